@@ -24,7 +24,7 @@ const HOST_NAMES = [
 
 const EXECUTION = {
   selector: `BinaryExpression[right.value=true] > ChainExpression > MemberExpression[property.name="lockstep"]`,
-  message: 'Ask executionOf (harness/hosts/execution.ts) how a plan runs.',
+  message: 'Ask resolveExecutionMode (harness/hosts/execution.ts) how a plan runs.',
 };
 
 export default tseslint.config(

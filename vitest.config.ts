@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { fromBuild } from './testing/from-build.ts';
+import { resolveFromBuildPlugin } from './testing/from-build.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
@@ -34,7 +34,7 @@ export default defineConfig({
     projects: [
       {
         extends: true,
-        plugins: [fromBuild],
+        plugins: [resolveFromBuildPlugin],
         test: {
           name: 'shared',
           include: [`{bench,checkers,harness,history,nemesis,plans,systems,workloads}/${TEST_FILES}`],
@@ -44,7 +44,7 @@ export default defineConfig({
       },
       {
         extends: true,
-        plugins: [fromBuild],
+        plugins: [resolveFromBuildPlugin],
         test: { name: 'isolated', include: [ISOLATED_TESTS], exclude: EXCLUDED_PATHS },
       },
     ],

@@ -9,12 +9,13 @@ import type { Op } from '../history/op.ts';
 import { runVerdictSchema } from '../harness/store/verdict.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
-const builtPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
-const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
+const resolveBuiltPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const selectedBenchmarkName = process.argv[process.argv.indexOf('--only') + 1] ?? '';
+const isSelected = (part: string): boolean =>
+  !process.argv.includes('--only') || selectedBenchmarkName === part;
 const printFigure = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(48)} ${figure.padEnd(34)} ${goal}`);
-const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
+const formatPercent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -37,7 +38,7 @@ try {
 
 /** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
 async function measureDashboardCost(columns: number, rows: number): Promise<void> {
-  const stage = builtPath('../harness/tui/dashboard/fixtures/stage.js');
+  const stage = resolveBuiltPath('../harness/tui/dashboard/fixtures/stage.js');
   const terminal = new Terminal(process.execPath, [stage, 'storm', resultsFolder, String(RUN_SECONDS)], {
     columns,
     rows,
@@ -48,7 +49,7 @@ async function measureDashboardCost(columns: number, rows: number): Promise<void
   const { share, fps } = JSON.parse(/over (\{.*\})/.exec(screen)![1]!) as { share: number; fps: number };
   printFigure(
     `dashboard alone, ${columns}×${rows}, ${fps.toFixed(1)} frames/s`,
-    `${percent(share)} of a core`,
+    `${formatPercent(share)} of a core`,
     'goal: under 5 %',
   );
 }
@@ -81,12 +82,12 @@ async function measureDuringRun(): Promise<void> {
       terminal.close();
     }
   }
-  const all = (mode: keyof typeof shares): string => shares[mode].map(percent).join(', ');
+  const all = (mode: keyof typeof shares): string => shares[mode].map(formatPercent).join(', ');
   printFigure('harness at 5,000 ops/s with the dashboard', `${all('dashboard')} of a core`, '');
   printFigure('  with plain lines', `${all('plain')} of a core`, '');
   printFigure(
     '  difference',
-    percent(median(shares.dashboard) - median(shares.plain)),
+    formatPercent(median(shares.dashboard) - median(shares.plain)),
     'goal: under 5 %, noise beside',
   );
 }
@@ -120,7 +121,7 @@ async function measureViolationDelay(): Promise<void> {
 }
 
 function startCli(...args: string[]): Terminal {
-  const command = [builtPath('../harness/cli/main.js'), 'run', ...args, '--out', resultsFolder];
+  const command = [resolveBuiltPath('../harness/cli/main.js'), 'run', ...args, '--out', resultsFolder];
   return new Terminal(process.execPath, command, { columns: 80, rows: 24 });
 }
 

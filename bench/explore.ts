@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { compare, startCli, PLAN_PATH, type Campaign } from './explore/campaigns.ts';
+import { compareCampaignTimes, startCli, PLAN_PATH, type Campaign } from './explore/campaigns.ts';
 
 const { values } = parseArgs({
   options: {
@@ -20,14 +20,17 @@ const { values } = parseArgs({
 });
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
-  const reports = await compare(campaignWithThreads(1), campaignWithThreads(Number(values.jobs)));
+  const reports = await compareCampaignTimes(
+    createThreadedCampaign(1),
+    createThreadedCampaign(Number(values.jobs)),
+  );
   if (!reports.every(({ marks }) => isDeepStrictEqual(marks, reports[0]!.marks)))
     throw new Error('the commands reached different marks, so their times are not comparable');
 } finally {
   rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-function campaignWithThreads(threads: number): Campaign {
+function createThreadedCampaign(threads: number): Campaign {
   const options = [
     '--seed',
     '1',

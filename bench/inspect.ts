@@ -53,7 +53,7 @@ async function measureInspector(run: string): Promise<void> {
       ),
     );
     const begin = performance.now();
-    const terminal = inspect(run);
+    const terminal = startInspector(run);
     await terminal.frame('[1 summary]');
     firsts.push(performance.now() - begin);
     await quitInspector(terminal);
@@ -62,7 +62,7 @@ async function measureInspector(run: string): Promise<void> {
   console.log(`first screen         ${formatLatencies(firsts)}   goal: under 2,000 ms`);
 
   const begin = performance.now();
-  const terminal = inspect(run);
+  const terminal = startInspector(run);
   await terminal.frame('[1 summary]');
   terminal.type('2');
   await terminal.frame('[2 ops]');
@@ -98,7 +98,7 @@ async function measureInspector(run: string): Promise<void> {
   await quitInspector(terminal);
 }
 
-function inspect(run: string): Terminal {
+function startInspector(run: string): Terminal {
   return new Terminal(process.execPath, [CLI_PATH, 'inspect', run], TERMINAL_SIZE);
 }
 

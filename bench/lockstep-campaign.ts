@@ -12,7 +12,7 @@ import pLimit from 'p-limit';
 import { loadCampaign } from '../harness/cli/explore/campaign.ts';
 import type { ExploreCliOptions } from '../harness/cli/explore/options.ts';
 import { freshCandidate } from '../harness/explore/strategy.ts';
-import { compareRuns, keepTracers, readSummary } from '../harness/hosts/lockstep/index.ts';
+import { compareRuns, enableTracerReuse, readSummary } from '../harness/hosts/lockstep/index.ts';
 import type { Plan } from '../harness/plan/index.ts';
 import { runPlan } from '../harness/runner/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
@@ -31,21 +31,21 @@ const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-campaign-'));
 chmodSync(resultsFolder, 0o711);
 
 for (const name of positionals) {
-  const plans = await plansOf(name);
+  const plans = await loadLockstepPlans(name);
   const campaigns = new Map<string, readonly string[]>();
   for (const jobs of values.jobs.split(',')) {
-    const closeTracers = keepTracers();
+    const closeTracers = enableTracerReuse();
     campaigns.set(jobs, await pLimit(Number(jobs)).map(plans, runAndHash).finally(closeTracers));
   }
   for (const [index, plan] of plans.entries()) {
     const standaloneRun = await runAndHash(plan);
     for (const [jobs, folders] of campaigns)
-      compare(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, standaloneRun);
+      compareHistoryFiles(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, standaloneRun);
   }
 }
 if (process.exitCode === undefined) rmSync(resultsFolder, { recursive: true });
 
-async function plansOf(name: string): Promise<readonly Plan[]> {
+async function loadLockstepPlans(name: string): Promise<readonly Plan[]> {
   const { seed, time, set } = values;
   const options = {
     host: 'lockstep',
@@ -69,7 +69,7 @@ async function runAndHash(plan: Plan): Promise<string> {
     .folder;
 }
 
-function compare(label: string, campaignFolder: string, standaloneFolder: string): void {
+function compareHistoryFiles(label: string, campaignFolder: string, standaloneFolder: string): void {
   const [first, second] = [campaignFolder, standaloneFolder].map((folder) =>
     readFileSync(new RunFolder(folder).history),
   );

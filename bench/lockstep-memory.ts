@@ -16,7 +16,7 @@ workload: { name: set, clients: 2, keys: 1 }
 time: 1s
 explore: { clients: [2], rate: [20/s], time: [1s], faults: [crash, power-loss] }
 `;
-const CAMPAIGN_PARTS = 5;
+const TIME_SLICE_COUNT = 5;
 const [seeds = '300'] = process.argv.slice(2);
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
@@ -30,17 +30,19 @@ const { stdout, stderr, exitCode = 255 } = await campaignProcess;
 clearInterval(samplingTimer);
 rmSync(cwd, { recursive: true, force: true });
 if (exitCode > 2) throw new Error(stderr);
-const peakByPart = Array.from({ length: CAMPAIGN_PARTS }, (_, part) =>
+const peakMemoryByTimeSlice = Array.from({ length: TIME_SLICE_COUNT }, (_, part) =>
   Math.max(
     0,
     ...memorySamples.slice(
-      (memorySamples.length * part) / CAMPAIGN_PARTS,
-      (memorySamples.length * (part + 1)) / CAMPAIGN_PARTS,
+      (memorySamples.length * part) / TIME_SLICE_COUNT,
+      (memorySamples.length * (part + 1)) / TIME_SLICE_COUNT,
     ),
   ),
 );
 console.log(/^[\d,]+ seeds,.*/m.exec(stdout)?.[0] ?? stdout);
-console.log(`peak resident memory: ${peakByPart.map((peak) => Math.round(peak / 1024)).join(', ')} MiB`);
+console.log(
+  `peak resident memory: ${peakMemoryByTimeSlice.map((peak) => Math.round(peak / 1024)).join(', ')} MiB`,
+);
 
 /** Returns the sum for a process and its descendants. One that has just ended counts as 0. */
 function residentKiB(pid: string): number {

@@ -43,7 +43,7 @@ const HIGH_RATE_OPTIONS = ['workload.rate=1000/s', 'workload.clients=32', 'nemes
 const cpuPerSeedFormatter = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
 const formatOpsPerSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
 /** Turns off what searches do by default to find races and to steer. */
-const PLAIN_OPTIONS = ['--no-holds', '--no-coverage', '--cpus', '1'];
+const NO_INSTRUMENTATION_ARGS = ['--no-holds', '--no-coverage', '--cpus', '1'];
 
 interface Case {
   readonly name: string;
@@ -66,7 +66,7 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'a seed of three etcd members, without holds or coverage, on one processor',
-    args: [...exploreArguments('./etcd.yaml', 12), ...PLAIN_OPTIONS],
+    args: [...exploreArguments('./etcd.yaml', 12), ...NO_INSTRUMENTATION_ARGS],
     formatCpu: cpuPerSeedFormatter(12),
     skipsBaseline: true,
   },
@@ -108,11 +108,11 @@ try {
 async function medianCpu(main: string, args: readonly string[]): Promise<number> {
   const times: number[] = [];
   while (times.length < Number(values.rounds)) {
-    const before = childrenCpu();
+    const before = readChildCpuSeconds();
     const { exitCode = 255, stderr } = await execa(process.execPath, [main, ...args], { cwd, reject: false });
     // Codes up to 2 are verdicts, and a finding costs as much as a valid run.
     if (exitCode > 2) throw new Error(stderr);
-    times.push(childrenCpu() - before);
+    times.push(readChildCpuSeconds() - before);
   }
   return times.sort((a, b) => a - b)[times.length >> 1]!;
 }
@@ -122,7 +122,7 @@ function countOperations(): number {
 }
 
 /** Returns the user and system time of all descendants that have ended, in seconds. */
-function childrenCpu(): number {
+function readChildCpuSeconds(): number {
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[13]) + Number(fields[14])) / 100;

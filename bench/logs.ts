@@ -6,7 +6,7 @@ import { Command } from 'commander';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkRecording, register, type Model, type Recording } from 'porcupine-ts';
-import { modelNamed } from '../checkers/linearizable/models.ts';
+import { createModelByName } from '../checkers/linearizable/models.ts';
 import { OperationPairing } from '../checkers/linearizable/operations.ts';
 import { readOps } from '../history/reader.ts';
 import { median } from './check/measure.ts';
@@ -27,7 +27,7 @@ async function runBenchmark(checkout: string): Promise<void> {
   );
   const stores = join(checkout, 'test_data', 'kv');
   // The store's keys start as empty strings.
-  const store = modelNamed('kv', { initial: '' })!;
+  const store = createModelByName('kv', { initial: '' })!;
   for (const file of filesEndingIn(stores, '.txt'))
     await measureFiles(file, [readRecording(join(stores, file), store)]);
 }

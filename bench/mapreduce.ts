@@ -18,8 +18,8 @@ import { systems } from '../systems/index.ts';
 import { processorTimeInDirectory } from './mapreduce/processor-time.ts';
 import { makeText } from './mapreduce/text.ts';
 
-const INPUT_FILES = 16;
-const REDUCERS = 4;
+const INPUT_FILE_COUNT = 16;
+const REDUCER_COUNT = 4;
 const SEQUENTIAL_SCRIPT = fileURLToPath(new URL('./mapreduce/sequential.js', import.meta.url));
 const OPERATION_TIMEOUT_MS = 600_000;
 
@@ -33,14 +33,14 @@ const median = (times: readonly number[]): number => [...times].sort((a, b) => a
 mkdirSync('results', { recursive: true });
 const resultsFolder = mkdtempSync(join('results', 'bench-mapreduce-'));
 try {
-  const names = Array.from({ length: INPUT_FILES }, (_, at) => `input-${at}`);
+  const names = Array.from({ length: INPUT_FILE_COUNT }, (_, at) => `input-${at}`);
   const input = join(resultsFolder, 'input');
   mkdirSync(input);
   for (const [at, name] of names.entries()) {
-    writeFileSync(join(input, name), makeText(at, (megabytes * 1e6) / INPUT_FILES));
+    writeFileSync(join(input, name), makeText(at, (megabytes * 1e6) / INPUT_FILE_COUNT));
   }
   console.log(
-    `word count of ${megabytes} MB in ${INPUT_FILES} files, ${REDUCERS} partitions; load ${loadavg()[0]!.toFixed(1)}`,
+    `word count of ${megabytes} MB in ${INPUT_FILE_COUNT} files, ${REDUCER_COUNT} partitions; load ${loadavg()[0]!.toFixed(1)}`,
   );
   const times: { sequential: number[]; workers: number[] } = { sequential: [], workers: [] };
   for (let round = 0; round < rounds; round++) {
@@ -53,7 +53,7 @@ try {
   }
   const ratio = median(times.sequential) / median(times.workers);
   console.log(
-    `medians: sequential ${seconds(median(times.sequential))}, two workers ${seconds(median(times.workers))}: ${ratio.toFixed(2)} × as fast (goal: more than 1)`,
+    `medians: sequential ${formatSeconds(median(times.sequential))}, two workers ${formatSeconds(median(times.workers))}: ${ratio.toFixed(2)} × as fast (goal: more than 1)`,
   );
 } finally {
   rmSync(resultsFolder, { recursive: true, force: true });
@@ -69,7 +69,12 @@ interface TimedRun {
 }
 
 async function runSequentially(input: string, names: readonly string[]): Promise<TimedRun> {
-  const { stdout } = await execa(process.execPath, [SEQUENTIAL_SCRIPT, input, String(REDUCERS), ...names]);
+  const { stdout } = await execa(process.execPath, [
+    SEQUENTIAL_SCRIPT,
+    input,
+    String(REDUCER_COUNT),
+    ...names,
+  ]);
   return JSON.parse(stdout) as TimedRun;
 }
 
@@ -91,7 +96,7 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
   });
   try {
     const client = system.createClient(host.clientEnv(1), config);
-    const spec: Json = { kind: 'word-count', reducers: REDUCERS, files: [...names] };
+    const spec: Json = { kind: 'word-count', reducers: REDUCER_COUNT, files: [...names] };
     const begin = performance.now();
     const answer = await new Promise<Json>((resolve, reject) => {
       client.invoke(
@@ -115,9 +120,9 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
 
 /** Formats wall time and CPU time. CPU time is more reliable on a busy machine. */
 function formatTimes({ ms, cpuMs }: TimedRun): string {
-  return `${seconds(ms)} (processor ${seconds(cpuMs)})`;
+  return `${formatSeconds(ms)} (processor ${formatSeconds(cpuMs)})`;
 }
 
-function seconds(ms: number): string {
+function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }

@@ -6,7 +6,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { Stats } from '../checkers/run/stats.ts';
+import { StatsChecker } from '../checkers/run/stats.ts';
 import { HistoryWriter } from '../history/writer.ts';
 import { readHistory } from '../history/reader.ts';
 import { GeneratedSource } from '../harness/runner/generated-source.ts';
@@ -21,7 +21,7 @@ const [ops, folder] = [Number(process.argv[2]), process.argv[3]!];
 
 /** An in-process key-value map, the fastest possible system. */
 const inMemoryStore = new Map<string, string>();
-const noop: System = {
+const noopSystem: System = {
   name: 'noop',
   about: 'answers at once, from memory',
   roles: [],
@@ -58,12 +58,12 @@ const history = new HistoryWriter(
   },
 );
 const workload = workloads['kv']!;
-const seconds = new PerSecondStats();
+const perSecondStats = new PerSecondStats();
 let completedCount = 0;
 let signalDone = (): void => {};
 const allCompleted = new Promise<void>((resolve) => (signalDone = resolve));
-const load = new Load({
-  system: noop,
+const loadGenerator = new Load({
+  system: noopSystem,
   config: { bugs: [], options: {} },
   workload,
   source: new GeneratedSource(
@@ -76,20 +76,20 @@ const load = new Load({
   history,
   clientEnv: () => ({}) as ClientEnv, // the no-op client does not use its env
   onCompletion: (completion, latency) => {
-    seconds.add(completion, latency);
+    perSecondStats.add(completion, latency);
     if (++completedCount === ops) signalDone();
   },
 });
-load.start();
+loadGenerator.start();
 await allCompleted;
-await load.drain();
+await loadGenerator.drain();
 history.close();
 const elapsedSeconds = (performance.now() - startTime) / 1000;
 const peakRssBytes = process.resourceUsage().maxRSS * 1024;
-load.close();
+loadGenerator.close();
 
 // Count the ops in the file rather than trusting the in-memory count.
-const stats = new Stats();
+const stats = new StatsChecker();
 let lineCount = 0;
 for (const op of readHistory(join(folder, 'history.jsonl'))) {
   stats.push(op);

@@ -21,12 +21,12 @@ try {
   const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', resultsFolder];
   // Capture the second half of the run, while a fault is active.
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
-  await picture('dashboard', plan, [{ expectedScreen: isBroken, keys: '\x03' }]);
+  await captureTerminalScreenshot('dashboard', plan, [{ expectedScreen: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', resultsFolder];
   execaSync(process.execPath, [CLI_PATH, ...bug]);
   const runs = join(resultsFolder, 'bug-stale-read');
   const run = join(runs, readdirSync(runs).sort().at(-1)!);
-  await picture(
+  await captureTerminalScreenshot(
     'inspector',
     ['inspect', run],
     [
@@ -35,8 +35,8 @@ try {
       { expectedScreen: 'it could come next', keys: 'q' },
     ],
   );
-  await pagePicture('report', run, 1750);
-  await pagePicture('campaign', recordCampaign(), 1400);
+  await capturePageScreenshot('report', run, 1750);
+  await capturePageScreenshot('campaign', recordCampaign(), 1400);
 } finally {
   rmSync(resultsFolder, { recursive: true, force: true });
 }
@@ -48,7 +48,11 @@ interface ScreenStep {
 }
 
 /** Runs a command and captures its screen at the last step, whose keys must end the command. */
-async function picture(name: string, args: readonly string[], steps: readonly ScreenStep[]): Promise<void> {
+async function captureTerminalScreenshot(
+  name: string,
+  args: readonly string[],
+  steps: readonly ScreenStep[],
+): Promise<void> {
   const terminal = new Terminal(process.execPath, [CLI_PATH, ...args], TERMINAL_SIZE);
   try {
     for (const [at, { expectedScreen, keys }] of steps.entries()) {
@@ -57,7 +61,7 @@ async function picture(name: string, args: readonly string[], steps: readonly Sc
         const title = `faultline ${args.slice(0, 2).join(' ')}`;
         writeFileSync(
           join(PICTURES_FOLDER, `${name}.svg`),
-          renderSvg(terminal.runs(), { title, columns: TERMINAL_SIZE.columns }),
+          renderSvg(terminal.styledRows(), { title, columns: TERMINAL_SIZE.columns }),
         );
         console.log(`${join(PICTURES_FOLDER, name)}.svg`);
       }
@@ -81,7 +85,7 @@ function recordCampaign(): string {
 }
 
 /** Captures the top of the page of a run or campaign in a browser. */
-async function pagePicture(name: string, folder: string, height: number): Promise<void> {
+async function capturePageScreenshot(name: string, folder: string, height: number): Promise<void> {
   const executablePath = execaSync('which', ['chromium'], { reject: false }).stdout;
   if (executablePath === '') {
     console.log(`no chromium here: ${name}.png stays as it is`);

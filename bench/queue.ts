@@ -17,7 +17,11 @@ import { mergedReport } from '../harness/explore/merged-report.ts';
 import type { SeedOutcome } from '../harness/explore/outcome.ts';
 import type { ExplorationReport } from '../harness/explore/report.ts';
 import { buildSpace } from '../harness/explore/space.ts';
-import { seedThreads, THREAD_MEMORY_BYTES, type Threads } from '../harness/explore/threads.ts';
+import {
+  createSeedThreadPool,
+  THREAD_MEMORY_BYTES,
+  type SeedRunnerPool,
+} from '../harness/explore/threads.ts';
 import { drawVariation, planForVariation } from '../harness/explore/variation.ts';
 import { programVersion } from '../harness/queue/identity.ts';
 import { openServer } from '../harness/queue/redis.ts';
@@ -41,7 +45,7 @@ const { values } = parseArgs({
   },
 });
 if (!hasRedis) throw new Error('this benchmark needs redis-server: apt-get install redis-server');
-const samples = await realSeeds();
+const samples = await timeRealSeeds();
 const meanSeedMs = samples.reduce((sum, { ms }) => sum + ms, 0) / SAMPLE_COUNT;
 console.log(`a seed takes ${meanSeedMs.toFixed(0)} ms of one core`);
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
@@ -59,10 +63,10 @@ try {
 }
 
 /** Times `SAMPLE_COUNT` real seeds, after the same number of warm-up seeds. */
-async function realSeeds(): Promise<readonly TimedOutcome[]> {
+async function timeRealSeeds(): Promise<readonly TimedOutcome[]> {
   const { plans, catalogue } = (await loadPlans([PLAN_PATH], {}))!;
   const space = buildSpace(plans[0]!.plan, catalogue);
-  const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY_BYTES });
+  const thread = createSeedThreadPool({ threads: 1, limit: 60_000, memory: THREAD_MEMORY_BYTES });
   const { signal } = new AbortController();
   const timedOutcomes: TimedOutcome[] = [];
   for (let seed = 0; seed < 2 * SAMPLE_COUNT; seed++) {
@@ -75,7 +79,7 @@ async function realSeeds(): Promise<readonly TimedOutcome[]> {
 }
 
 /** Returns stub threads for one worker, shared by all its campaigns. */
-function stubThreads(cores: number): Threads {
+function createStubThreads(cores: number): SeedRunnerPool {
   const whenFree = pLimit(cores);
   return {
     run: ({ seed }) =>
@@ -89,7 +93,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
   const workers = Array.from({ length: Math.ceil(cores / CORES_PER_WORKER) }, async (_, index) => {
     const server = await openServer(redis.url);
     const threads = Math.min(CORES_PER_WORKER, cores - index * CORES_PER_WORKER);
-    const shared = stubThreads(threads);
+    const shared = createStubThreads(threads);
     await runWorker({
       server,
       name: `stand-in-${cores}-${index}`,

@@ -53,7 +53,7 @@ try {
   console.log(`${verdict.ops} operations, ${verdict.verdict}`);
   console.log(`written in         ${median(times).toFixed(0)} ms   goal: under 3,000 ms`);
   console.log(`size               ${(Buffer.byteLength(html) / 1e6).toFixed(2)} MB  goal: under 5 MB`);
-  const painted = await firstPaint(join(path, 'report.html'));
+  const painted = await measureFirstPaintMs(join(path, 'report.html'));
   console.log(
     painted === undefined
       ? 'no browser here'
@@ -64,7 +64,7 @@ try {
 }
 
 /** Returns the median time in ms from navigation to first paint, or undefined if no browser is installed. */
-async function firstPaint(file: string): Promise<number | undefined> {
+async function measureFirstPaintMs(file: string): Promise<number | undefined> {
   const { stdout } = await execa('which', ['chromium', 'chromium-browser', 'google-chrome'], {
     reject: false,
   });

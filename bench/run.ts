@@ -12,8 +12,9 @@ import { systems } from '../systems/index.ts';
 import { startEtcd } from './etcd.ts';
 import { putsPerSecond } from './puts.ts';
 
-const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
-const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
+const selectedBenchmarkName = process.argv[process.argv.indexOf('--only') + 1] ?? '';
+const isSelected = (part: string): boolean =>
+  !process.argv.includes('--only') || selectedBenchmarkName === part;
 const printFigure = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(34)} ${goal}`);
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
@@ -58,7 +59,7 @@ async function measureHarnessAlone(): Promise<void> {
 async function measurePuts(): Promise<void> {
   const rates: { raft: number[]; etcd: number[] } = { raft: [], etcd: [] };
   for (let round = 0; round < 3; round++) {
-    rates.raft.push(await raftPuts(join(resultsFolder, `raft-${round}`)));
+    rates.raft.push(await measureRaftPuts(join(resultsFolder, `raft-${round}`)));
     const etcd = await startEtcd(join(resultsFolder, `etcd-${round}`), 3);
     if (etcd === undefined) continue;
     rates.etcd.push(
@@ -81,7 +82,7 @@ async function measurePuts(): Promise<void> {
   printFigure('  ratio', `${(median(rates.raft) / median(rates.etcd)).toFixed(2)}`, 'goal: at least 1');
 }
 
-async function raftPuts(directory: string): Promise<number> {
+async function measureRaftPuts(directory: string): Promise<number> {
   mkdirSync(directory, { recursive: true });
   const { system } = await systems['raft-kv']!();
   const config = { bugs: [], options: defaultOptions(system) };
@@ -146,7 +147,7 @@ async function measureSmallCommands(): Promise<void> {
   };
   const times = new Map(Object.keys(commands).map((name): [string, number[]] => [name, []]));
   for (let round = 0; round < 10; round++)
-    for (const [name, args] of Object.entries(commands)) times.get(name)!.push(await processorTime(args));
+    for (const [name, args] of Object.entries(commands)) times.get(name)!.push(await measureCpuSeconds(args));
   for (const [name, all] of times) {
     const goal = name.startsWith('node') ? '' : 'goal: under 0.25 s';
     printFigure(name, `${median(all).toFixed(2)} s of processor time`, goal);
@@ -154,7 +155,7 @@ async function measureSmallCommands(): Promise<void> {
 }
 
 /** Returns the CPU seconds of Node with these arguments. Uses a shell, which can time an exited child process. */
-async function processorTime(args: readonly string[]): Promise<number> {
+async function measureCpuSeconds(args: readonly string[]): Promise<number> {
   const timed = 'TIMEFORMAT="%U %S"; time "$0" "$@" >/dev/null';
   const { stderr } = await execa('bash', ['-c', timed, process.execPath, ...args]);
   const [user = 0, system = 0] = stderr.trim().split(/\s+/).map(Number);

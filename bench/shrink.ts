@@ -14,7 +14,7 @@ import {
   type Catalogue,
 } from '../harness/plan/index.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
-import { sizeOf, type FailingRun, type PlanSize } from '../harness/shrink/failing.ts';
+import { measurePlanSize, type FailingRun, type PlanSize } from '../harness/shrink/failing.ts';
 import { shrinkRun } from '../harness/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
 import { violationText } from '../harness/shrink/violation.ts';
@@ -32,15 +32,15 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 const plansFolder = join('plans/bugs', values.system);
-const budget = parseDuration(values.budget, { positive: true });
-if ('problem' in budget) throw new Error(`--budget: ${budget.problem}`);
-const catalogue = await loadCatalogue();
+const shrinkTimeBudget = parseDuration(values.budget, { positive: true });
+if ('problem' in shrinkTimeBudget) throw new Error(`--budget: ${shrinkTimeBudget.problem}`);
+const planCatalogue = await loadCatalogue();
 
 const rows: Row[] = [];
 for (const file of readdirSync(plansFolder).sort()) {
   const bug = basename(file, '.yaml');
   if (positionals.length > 0 && !positionals.includes(bug)) continue;
-  const row = await measureBug(bug, join(plansFolder, file), catalogue, budget.value);
+  const row = await measureBug(bug, join(plansFolder, file), planCatalogue, shrinkTimeBudget.value);
   rows.push(row);
   process.stderr.write(`${bug}: ${row.cells.join(' · ')}\n`);
 }
@@ -74,10 +74,10 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
   const shrunk = await shrinkRun(found.plan, { catalogue, budget });
   if (shrunk === undefined)
     return { bug, cells: [`${found.plan.seed}`, 'does not fail again'], size: undefined };
-  const [before, size] = [sizeOf(found), sizeOf(shrunk.smallestRun)];
+  const [before, size] = [measurePlanSize(found), measurePlanSize(shrunk.smallestRun)];
   const cells = [
     found.plan.seed,
-    seconds(elapsedMs),
+    formatSeconds(elapsedMs),
     `${before.ops} ops, ${before.faults} faults`,
     size.nodes,
     size.clients,
@@ -86,7 +86,7 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
     size.ops,
     `${Math.round(size.time)} ms`,
     shrunk.attemptCount,
-    `${seconds(shrunk.elapsedMs)}${shrunk.isMinimal ? '' : ', not done'}`,
+    `${formatSeconds(shrunk.elapsedMs)}${shrunk.isMinimal ? '' : ', not done'}`,
     violationText(shrunk.violation),
   ];
   return { bug, cells: cells.map(String), size };
@@ -102,7 +102,7 @@ async function firstFailingRun(file: string, catalogue: Catalogue): Promise<Fail
   return undefined;
 }
 
-function seconds(ms: number): string {
+function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 

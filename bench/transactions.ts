@@ -10,11 +10,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { simulate, type TrafficSettings } from '../checkers/transactions/testing/store.ts';
-import { Transactions } from '../checkers/transactions/transactions.ts';
+import { TransactionsChecker } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
 import { resetPeakMemory, readResidentMemory } from './check/proc.ts';
-import { longFork, snapshotHistory, type WorkloadSize } from './check/snapshot-store.ts';
+import {
+  createLongForkAnomaly,
+  generateSnapshotIsolationHistory,
+  type WorkloadSize,
+} from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
 interface BenchmarkCase extends TrafficSettings {
@@ -107,7 +111,7 @@ function measureCheck(file: string): Measurement {
     globalThis.gc?.();
     resetPeakMemory();
     const before = readResidentMemory('self', 'VmRSS') ?? 0;
-    const checker = new Transactions();
+    const checker = new TransactionsChecker();
     let seconds = 0;
     for (let from = 0, to = 0; from < text.length; from = to + 1) {
       to = text.indexOf('\n', from);
@@ -166,9 +170,9 @@ async function measureRegisterFiles(folder: string, nameFilter: string): Promise
   for (const { level, isBySession, hasFork, ...traffic } of files) {
     const name = `register file, ${traffic.transactions}${hasFork ? ' with a long fork' : ''}, ${level}`;
     if (!name.includes(nameFilter)) continue;
-    const ops = snapshotHistory(traffic);
+    const ops = generateSnapshotIsolationHistory(traffic);
     const listed = isBySession ? ops.toSorted((a, b) => Number(a.process) - Number(b.process)) : ops;
-    writeInBatches(file, hasFork ? [...listed, ...longFork(traffic)] : listed, (batch) =>
+    writeInBatches(file, hasFork ? [...listed, ...createLongForkAnomaly(traffic)] : listed, (batch) =>
       batch.map((op) => `${JSON.stringify(op)}\n`).join(''),
     );
     const { verdict, ms, cpuMs, peakBytes } = await runCheckCommand(file, '--level', level);

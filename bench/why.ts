@@ -36,7 +36,7 @@ const commandLineArguments = process.argv.slice(2);
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
 
 /** Records the first seed that fails after `fault`. `cause` is the time of the last such fault. */
-function firstFailure(bug: string, fault: string): { run: RunFolder; seed: number; cause: number } {
+function recordFirstFailingSeed(bug: string, fault: string): { run: RunFolder; seed: number; cause: number } {
   for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const args = ['run', `bugs/${bug}`, '--host', 'sim', '--seed', String(seed), '--out', resultsFolder];
     // The plans expect their violation.
@@ -59,7 +59,7 @@ async function searchTimeline(run: RunFolder): Promise<WhyReport> {
 try {
   for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
     if (commandLineArguments.length > 0 && !commandLineArguments.includes(bug)) continue;
-    const { run, seed, cause } = firstFailure(bug, fault);
+    const { run, seed, cause } = recordFirstFailingSeed(bug, fault);
     const before = process.cpuUsage();
     const { timeline, runs } = await searchTimeline(run);
     const { user, system } = process.cpuUsage(before);

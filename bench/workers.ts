@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
-import { compare, startCli, PLAN_PATH } from './explore/campaigns.ts';
+import { compareCampaignTimes, startCli, PLAN_PATH } from './explore/campaigns.ts';
 
 const PLAN_OVERRIDES = ['system.bugs=[vote-not-persisted]', 'checks=[linearizable]', 'expect=invalid'];
 
@@ -23,7 +23,7 @@ const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 const redis = await startRedis(resultsFolder);
 try {
   const queue = ['--queue', redis.url];
-  const reports = await compare(
+  const reports = await compareCampaignTimes(
     { name: '1 thread', start: () => [startCli([...exploreArguments('thread'), '--jobs', '1'])] },
     {
       name: `${workers} workers`,
@@ -35,8 +35,8 @@ try {
   );
   const { seed, plan } = reports[0]!.failures[0]!.failures[0]!;
   await startCli(['run', plan!, '--out', join(resultsFolder, 'again')]);
-  const repeated = historyIn(join(resultsFolder, 'again', 'latest'));
-  if (!reports.every(({ recorded }) => historyIn(recorded[0]!.folder).equals(repeated)))
+  const repeated = readHistoryFile(join(resultsFolder, 'again', 'latest'));
+  if (!reports.every(({ recorded }) => readHistoryFile(recorded[0]!.folder).equals(repeated)))
     throw new Error('the thread, the workers and faultline run did not record the same history');
   console.log(`seed ${seed} fails, and faultline run repeats it byte for byte (${repeated.length} bytes)`);
 } finally {
@@ -59,6 +59,6 @@ function exploreArguments(folder: string): string[] {
   ];
 }
 
-function historyIn(folder: string): Buffer {
+function readHistoryFile(folder: string): Buffer {
   return readFileSync(join(folder, 'history.jsonl'));
 }

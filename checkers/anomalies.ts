@@ -18,7 +18,7 @@ export function firstOfEachKind(anomalies: Iterable<Anomaly>): readonly Anomaly[
 }
 
 /** The kind of anomaly for each class of element that the checkers of sets and queues distinguish. */
-const ELEMENT_KINDS = {
+const ANOMALY_BY_ELEMENT_CLASS = {
   lost: 'lost element',
   stale: 'stale read',
   phantom: 'phantom element',
@@ -28,12 +28,12 @@ const ELEMENT_KINDS = {
   duplicated: 'duplicate element',
 } as const;
 
-export type ElementClass = keyof typeof ELEMENT_KINDS;
+export type ElementClass = keyof typeof ANOMALY_BY_ELEMENT_CLASS;
 
 /** Describes `count` elements of a class, such as `3 lost elements (7)`. */
 export function elementAnomaly(name: ElementClass, count: number, example: Json): Anomaly {
   return {
-    kind: ELEMENT_KINDS[name],
+    kind: ANOMALY_BY_ELEMENT_CLASS[name],
     summary: `${formatCount(count, `${name} element`)} (${formatValue(example)})`,
   };
 }

@@ -75,7 +75,7 @@ export class Budget {
 }
 
 /** Returns the result of `task`, or the error if its budget ran out. */
-export function withinBudget<T>(task: () => T): T | OutOfBudget {
+export function catchOutOfBudget<T>(task: () => T): T | OutOfBudget {
   try {
     return task();
   } catch (error) {

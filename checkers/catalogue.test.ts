@@ -8,8 +8,8 @@ import { register } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../history/op.ts';
 import { CHECKER_NAMES, checkersByName, unsupportedFunctions, type CheckerName } from './catalogue.ts';
-import { judge } from './testing/judge.ts';
-import { ops } from './testing/ops.ts';
+import { runCheckerOnHistory } from './testing/judge.ts';
+import { parseOps } from './testing/ops.ts';
 import { formatHistory } from './testing/simulate.ts';
 import { caseCount } from '../testing/same-draws.ts';
 
@@ -77,11 +77,11 @@ describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
 
   test('each checker reports its own name in its result', async () => {
     expect(entry.name).toBe(name);
-    expect((await judge(entry.make(options), [])).checker).toBe(name);
+    expect((await runCheckerOnHistory(entry.make(options), [])).checker).toBe(name);
   });
 
   test('each checker returns unknown for an empty history', async () => {
-    expect((await judge(entry.make(options), [])).verdict).toBe('unknown');
+    expect((await runCheckerOnHistory(entry.make(options), [])).verdict).toBe('unknown');
   });
 
   test.skipIf(name === 'log-pattern').each([
@@ -98,9 +98,9 @@ describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
        2 0 invoke read`,
     ],
   ])('each checker rejects a malformed history: %s', async (_, text) => {
-    const { verdict, summary } = await judge(
+    const { verdict, summary } = await runCheckerOnHistory(
       entry.make(options),
-      ops(text.replaceAll('read', firstFunctionOf(name))),
+      parseOps(text.replaceAll('read', firstFunctionOf(name))),
     );
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
@@ -114,7 +114,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
     async () => {
       await fc.assert(
         fc.asyncProperty(fc.oneof(arbitraryOps, pairedHistories), async (history) => {
-          const { summary, details } = await judge(entry.make(options), history);
+          const { summary, details } = await runCheckerOnHistory(entry.make(options), history);
           expect(summary, formatHistory(history)).not.toBe('');
           expect(JSON.parse(JSON.stringify(details))).toEqual(details);
         }),

@@ -1,40 +1,44 @@
 /** The checkers that plans and the command line can select by name. */
 import type { Model, ModelOptions } from 'porcupine-ts';
-import { JEPSEN_LOGS_FUNCTIONS, JepsenLogs } from './objects/jepsen-logs.ts';
+import { JEPSEN_LOGS_FUNCTIONS, JepsenLogsChecker } from './objects/jepsen-logs.ts';
 import type { Json } from '../history/op.ts';
-import { BANK_FUNCTIONS, bank } from './objects/bank.ts';
-import { COUNTER_FUNCTIONS, counterBounds, type CounterOptions } from './objects/counter-bounds.ts';
-import { ECHO_FUNCTIONS, echo } from './objects/echo.ts';
+import { BANK_FUNCTIONS, createBankChecker } from './objects/bank.ts';
+import {
+  COUNTER_FUNCTIONS,
+  createCounterBoundsChecker,
+  type CounterOptions,
+} from './objects/counter-bounds.ts';
+import { ECHO_FUNCTIONS, createEchoChecker } from './objects/echo.ts';
 import { ConvergenceChecker } from './objects/convergence.ts';
-import { FinalSum } from './objects/final-sum.ts';
-import { gfsRegions, REGION_FUNCTIONS } from './gfs/gfs-regions.ts';
-import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';
+import { FinalSumChecker } from './objects/final-sum.ts';
+import { createGfsRegionsChecker, REGION_FUNCTIONS } from './gfs/gfs-regions.ts';
+import { RECORD_FUNCTIONS, createRecordAppendChecker } from './gfs/record-append.ts';
 import { MAX_STALENESS_NS } from './gfs/staleness.ts';
-import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
-import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
+import { InvariantsChecker, type SystemInvariants } from './invariants/invariants.ts';
+import { DRAWS_FUNCTIONS, TokenDrawChecker } from './objects/draws.ts';
 import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
-import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
-import { LongLinearizable, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
-import { Answers } from './run/answers.ts';
-import { LogPattern, PANIC_PATTERN, type LogPatternOptions } from './run/log-pattern.ts';
-import { Logs, LOGS_FUNCTIONS } from './objects/logs.ts';
-import { MAPREDUCE_FUNCTIONS, mapreduceOutput } from './mapreduce/mapreduce-output.ts';
-import { Sequential } from './sequential/sequential.ts';
-import { setFull, type SetFullOptions } from './objects/set-full.ts';
-import { set, SET_FUNCTIONS } from './objects/set.ts';
-import { TICKS_FUNCTIONS, ticks } from './objects/ticks.ts';
-import { QUEUE_FUNCTIONS, totalQueue, type TotalQueueOptions } from './objects/total-queue.ts';
-import { Watch, WATCH_FUNCTIONS, type WatchOptions } from './streams/watch.ts';
-import { Durability } from './transactions/durability.ts';
+import { LinearizabilityChecker, type LinearizableOptions } from './linearizable/linearizable.ts';
+import { LongHistoryChecker, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
+import { AnswersChecker } from './run/answers.ts';
+import { LogPatternChecker, PANIC_PATTERN, type LogPatternOptions } from './run/log-pattern.ts';
+import { MessageLogChecker, LOGS_FUNCTIONS } from './objects/logs.ts';
+import { MAPREDUCE_FUNCTIONS, createMapReduceOutputChecker } from './mapreduce/mapreduce-output.ts';
+import { SequentialConsistencyChecker } from './sequential/sequential.ts';
+import { createSetFullChecker, type SetFullOptions } from './objects/set-full.ts';
+import { createSetChecker, SET_FUNCTIONS } from './objects/set.ts';
+import { TICKS_FUNCTIONS, createTicksChecker } from './objects/ticks.ts';
+import { QUEUE_FUNCTIONS, createTotalQueueChecker, type TotalQueueOptions } from './objects/total-queue.ts';
+import { WatchChecker, WATCH_FUNCTIONS, type WatchOptions } from './streams/watch.ts';
+import { DurabilityChecker } from './transactions/durability.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
-import { Transactions } from './transactions/transactions.ts';
+import { TransactionsChecker } from './transactions/transactions.ts';
 import type { Checker, CheckResult } from './types.ts';
-import { withModelAudit } from './user-model/audit.ts';
+import { wrapWithModelAudit } from './user-model/audit.ts';
 import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
-import { withDurableAfter, type DurableAfterOptions } from './objects/durable-after.ts';
+import { addDurableAfterOption, type DurableAfterOptions } from './objects/durable-after.ts';
 import { WellFormednessGuard } from './well-formed.ts';
-import { UNIQUE_IDS_FUNCTIONS, uniqueIds } from './objects/unique-ids.ts';
+import { UNIQUE_IDS_FUNCTIONS, createUniqueIdsChecker } from './objects/unique-ids.ts';
 
 /** The options of all checkers. Each checker uses a subset. */
 export interface CheckerOptions
@@ -81,7 +85,7 @@ export interface CatalogueEntry {
   make(options: CheckerOptions): Checker;
 }
 
-const catalogue = {
+const checkerDefinitions = {
   linearizable: {
     name: 'linearizable',
     anomaly: 'no order explains it',
@@ -89,8 +93,8 @@ const catalogue = {
     functions: undefined,
     make: ({ model, segmentation, ...options }) =>
       segmentation === undefined
-        ? withModelAudit('linearizable', model, new Linearizable(requireModel(model), options))
-        : new LongLinearizable(requireModel(model), options, segmentation),
+        ? wrapWithModelAudit('linearizable', model, new LinearizabilityChecker(requireModel(model), options))
+        : new LongHistoryChecker(requireModel(model), options, segmentation),
   },
   sequential: {
     name: 'sequential',
@@ -98,10 +102,10 @@ const catalogue = {
     summary: 'all operations have one order that respects each process and the model; for small histories',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
-      withModelAudit(
+      wrapWithModelAudit(
         'sequential',
         model,
-        new Sequential(requireModel(model), {
+        new SequentialConsistencyChecker(requireModel(model), {
           timeout,
           deadline,
           memory,
@@ -113,13 +117,13 @@ const catalogue = {
     name: 'set',
     summary: 'the final read contains every added element and nothing else',
     functions: SET_FUNCTIONS,
-    make: withDurableAfter(set),
+    make: addDurableAfterOption(createSetChecker),
   },
   'set-full': {
     name: 'set-full',
     summary: 'no read shows a lost or unexpected element; also measures stale reads',
     functions: SET_FUNCTIONS,
-    make: withDurableAfter(setFull),
+    make: addDurableAfterOption(createSetFullChecker),
   },
   everywhere: {
     name: 'everywhere',
@@ -133,13 +137,13 @@ const catalogue = {
     anomaly: 'wrong echo',
     summary: 'each response equals its request',
     functions: ECHO_FUNCTIONS,
-    make: echo,
+    make: createEchoChecker,
   },
   'total-queue': {
     name: 'total-queue',
     summary: 'every enqueued element is dequeued, and nothing else is',
     functions: QUEUE_FUNCTIONS,
-    make: totalQueue,
+    make: createTotalQueueChecker,
   },
   counter: {
     name: 'counter',
@@ -148,7 +152,7 @@ const catalogue = {
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
     make: ({ modelOptions: { initial } = {}, ...options }) =>
-      counterBounds({ ...options, ...(typeof initial === 'number' && { initial }) }),
+      createCounterBoundsChecker({ ...options, ...(typeof initial === 'number' && { initial }) }),
   },
   'final-sum': {
     name: 'final-sum',
@@ -157,48 +161,48 @@ const catalogue = {
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
     make: ({ modelOptions }) =>
-      new WellFormednessGuard('final-sum', new FinalSum(initialInteger(modelOptions))),
+      new WellFormednessGuard('final-sum', new FinalSumChecker(getNumericInitialValue(modelOptions))),
   },
   logs: {
     name: 'logs',
     summary: 'each message keeps its offset, and polls skip no message',
     functions: LOGS_FUNCTIONS,
     importedFunctions: JEPSEN_LOGS_FUNCTIONS,
-    make: () => new WellFormednessGuard('logs', new JepsenLogs(new Logs())),
+    make: () => new WellFormednessGuard('logs', new JepsenLogsChecker(new MessageLogChecker())),
   },
   'unique-ids': {
     name: 'unique-ids',
     anomaly: 'duplicate id',
     summary: 'no ID is generated twice',
     functions: UNIQUE_IDS_FUNCTIONS,
-    make: uniqueIds,
+    make: createUniqueIdsChecker,
   },
   bank: {
     name: 'bank',
     anomaly: 'total changed',
     summary: 'transfers between accounts never change the total, in any read',
     functions: BANK_FUNCTIONS,
-    make: ({ modelOptions }) => bank(initialInteger(modelOptions)),
+    make: ({ modelOptions }) => createBankChecker(getNumericInitialValue(modelOptions)),
   },
   'gfs-regions': {
     name: 'gfs-regions',
     summary: 'each read returns a value that GFS allows for its region; stale reads are allowed for a time',
     functions: REGION_FUNCTIONS,
     finalReadRepeats: { after: MAX_STALENESS_NS / 1e6, times: 4 },
-    make: gfsRegions,
+    make: createGfsRegionsChecker,
   },
   'record-append': {
     name: 'record-append',
     summary: 'records are intact and at their acknowledged offsets; stale reads are allowed for a time',
     functions: RECORD_FUNCTIONS,
-    make: recordAppend,
+    make: createRecordAppendChecker,
   },
   transactions: {
     name: 'transactions',
     summary: 'transactions meet the required isolation level; also reports the other levels',
     functions: ['txn', 'transaction'],
     make: ({ level, modelOptions, timeout, deadline, memory, onDecided }) =>
-      new Transactions(level, {
+      new TransactionsChecker(level, {
         initial: modelOptions?.initial as Json | undefined,
         timeout,
         deadline,
@@ -211,39 +215,39 @@ const catalogue = {
     anomaly: 'lost append',
     summary: 'every acknowledged append of a transaction is in the final reads',
     functions: ['txn', 'transaction'],
-    make: () => new WellFormednessGuard('durability', new Durability()),
+    make: () => new WellFormednessGuard('durability', new DurabilityChecker()),
   },
   invariants: {
     name: 'invariants',
     summary: 'the statuses that nodes report satisfy the invariants of their system',
     functions: 'any',
-    make: ({ invariants }) => new Invariants(invariants),
+    make: ({ invariants }) => new InvariantsChecker(invariants),
   },
   'mapreduce-output': {
     name: 'mapreduce-output',
     summary: 'each job’s output equals that of a sequential run, with every partition once',
     functions: MAPREDUCE_FUNCTIONS,
-    make: mapreduceOutput,
+    make: createMapReduceOutputChecker,
   },
   draws: {
     name: 'draws',
     anomaly: 'wrong token',
     summary: 'generated tokens are distinct, and every read returns the latest one',
     functions: DRAWS_FUNCTIONS,
-    make: ({ model: _, ...options }) => new Draws(options),
+    make: ({ model: _, ...options }) => new TokenDrawChecker(options),
   },
   ticks: {
     name: 'ticks',
     anomaly: 'time went back',
     summary: 'timestamps returned by the system never decrease',
     functions: TICKS_FUNCTIONS,
-    make: ticks,
+    make: createTicksChecker,
   },
   watch: {
     name: 'watch',
     summary: 'each change stream delivers every change once, in order and at the position its writer got',
     functions: WATCH_FUNCTIONS,
-    make: (options) => new WellFormednessGuard('watch', new Watch(options)),
+    make: (options) => new WellFormednessGuard('watch', new WatchChecker(options)),
   },
   lease: {
     name: 'lease',
@@ -256,13 +260,14 @@ const catalogue = {
     anomaly: 'malformed answer',
     summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
-    make: () => new WellFormednessGuard('answers', new Answers()),
+    make: () => new WellFormednessGuard('answers', new AnswersChecker()),
   },
   'log-pattern': {
     name: 'log-pattern',
     summary: 'no line of a node’s log matches a pattern; the default pattern matches panics',
     functions: 'any',
-    make: ({ logPattern = PANIC_PATTERN, logs = () => [] }) => new LogPattern(new RegExp(logPattern), logs),
+    make: ({ logPattern = PANIC_PATTERN, logs = () => [] }) =>
+      new LogPatternChecker(new RegExp(logPattern), logs),
   },
   workload: {
     name: 'workload',
@@ -272,11 +277,11 @@ const catalogue = {
   },
 } satisfies { readonly [name: string]: CatalogueEntry };
 
-export type CheckerName = keyof typeof catalogue;
-export const checkersByName: { readonly [Name in CheckerName]: CatalogueEntry } = catalogue;
-export const CHECKER_NAMES = Object.keys(catalogue) as CheckerName[];
+export type CheckerName = keyof typeof checkerDefinitions;
+export const checkersByName: { readonly [Name in CheckerName]: CatalogueEntry } = checkerDefinitions;
+export const CHECKER_NAMES = Object.keys(checkerDefinitions) as CheckerName[];
 
-function initialInteger({ initial }: ModelOptions = {}): number | undefined {
+function getNumericInitialValue({ initial }: ModelOptions = {}): number | undefined {
   return typeof initial === 'number' ? initial : undefined;
 }
 

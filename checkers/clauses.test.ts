@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { kv, register, type Model } from 'porcupine-ts';
 import { checkersByName, type CheckerName } from './catalogue.ts';
-import { judge } from './testing/judge.ts';
-import { ops } from './testing/ops.ts';
+import { runCheckerOnHistory } from './testing/judge.ts';
+import { parseOps } from './testing/ops.ts';
 
 interface ClauseExamples {
   /** A valid history, in the notation of `testing/ops.ts`. */
@@ -255,11 +255,11 @@ const EXAMPLES_BY_CHECKER: { readonly [name in CheckerName]?: ClauseExamples } =
 };
 
 const verdictOf = async (name: CheckerName, text: string, model: unknown): Promise<string> => {
-  const history = ops(text).map((op) =>
+  const history = parseOps(text).map((op) =>
     op.error === undefined ? op : { ...op, error: decodeURIComponent(op.error) },
   );
   const checker = checkersByName[name].make({ model: model as Model, timeout: 60_000 });
-  return (await judge(checker, history)).verdict;
+  return (await runCheckerOnHistory(checker, history)).verdict;
 };
 
 describe.each(Object.entries(EXAMPLES_BY_CHECKER))(

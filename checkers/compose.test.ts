@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { CheckerSet } from './compose.ts';
-import { Stats } from './run/stats.ts';
-import { ops } from './testing/ops.ts';
+import { StatsChecker } from './run/stats.ts';
+import { parseOps } from './testing/ops.ts';
 import { composeVerdicts, type Checker } from './types.ts';
 
-const history = ops(`0 0 invoke put x 1
+const history = parseOps(`0 0 invoke put x 1
                      1 0 ok     put x`);
 
 test('when one of several checkers throws, only its own verdict becomes unknown', async () => {
@@ -22,7 +22,7 @@ test('when one of several checkers throws, only its own verdict becomes unknown'
       throw new Error('broken finish');
     },
   };
-  const checkers = new CheckerSet({ inPush, inFinish, stats: new Stats() });
+  const checkers = new CheckerSet({ inPush, inFinish, stats: new StatsChecker() });
   for (const op of history) checkers.push(op);
   const results = await checkers.finish();
   expect(results.map(({ checker, verdict, summary }) => [checker, verdict, summary])).toEqual([

@@ -65,7 +65,7 @@ export class CheckerSet {
 
   /** Records a provisional result, which is reported until the checker `name` finishes. */
   setProvisional(name: string, result: CheckResult): void {
-    this.#results.set(name, withPlainSummary(result));
+    this.#results.set(name, stripSummaryTags(result));
   }
 
   /** Finishes the checkers in reverse order, because the first ones search longest. Calls `onResult` after each. */
@@ -85,14 +85,14 @@ export class CheckerSet {
       const result = await (this.#limitWatch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)
         ? checker.finish()
         : this.#limitWatch.run(() => checker.finish()));
-      return withPlainSummary(result);
+      return stripSummaryTags(result);
     } catch (error) {
       return error instanceof OutOfBudget ? limitExceededResult(name, error) : crashResult(name, error);
     }
   }
 }
 
-function withPlainSummary(result: CheckResult): CheckResult {
+function stripSummaryTags(result: CheckResult): CheckResult {
   const anomalies = result.anomalies?.map(({ kind, summary }) => ({ kind, summary: withoutTags(summary) }));
   return { ...result, summary: withoutTags(result.summary), ...(anomalies && { anomalies }) };
 }

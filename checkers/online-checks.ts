@@ -5,7 +5,7 @@
 import type { Model } from 'porcupine-ts';
 import type { Op } from '../history/op.ts';
 import type { CheckerName } from './catalogue.ts';
-import { Breaches, type MakeInvariant } from './invariants/breaches.ts';
+import { InvariantViolationTracker, type MakeInvariant } from './invariants/breaches.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
 import { OnlineTransactions } from './transactions/online.ts';
 import { OnlineLinearizable, type FoundViolation, type OnlineProgress } from './linearizable/online.ts';
@@ -35,7 +35,9 @@ export function onlineChecks({
   const keys =
     checks.includes('linearizable') && model !== undefined ? new OnlineLinearizable(model) : undefined;
   const breaches =
-    checks.includes('invariants') && invariants.length > 0 ? new Breaches(invariants) : undefined;
+    checks.includes('invariants') && invariants.length > 0
+      ? new InvariantViolationTracker(invariants)
+      : undefined;
   const transactions = checks.includes('transactions') ? new OnlineTransactions(isolation) : undefined;
   if (keys === undefined && breaches === undefined && transactions === undefined) return undefined;
   let last = -1;

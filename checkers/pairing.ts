@@ -1,5 +1,5 @@
 /** Pairs each client completion with its invocation in a streamed history. Stores only pending invocations. */
-import { ByProcess } from '../history/by-process.ts';
+import { ProcessMap } from '../history/by-process.ts';
 import { isClientOp, type Op } from '../history/op.ts';
 
 export type PairingEvent =
@@ -22,7 +22,7 @@ export class MalformedHistoryError extends Error {
 const ENDED_PROCESS = 'ended';
 
 export class Pairing {
-  readonly #processes = new ByProcess<Op | typeof ENDED_PROCESS>();
+  readonly #processes = new ProcessMap<Op | typeof ENDED_PROCESS>();
   #index = -1;
   #time = -Infinity;
 

@@ -1,7 +1,7 @@
 /** Phrases shared by the proofs of checkers and by explanations. */
 
 /** Formats nanoseconds since the start of the run: `12.034 s`. */
-export function seconds(ns: number): string {
+export function formatNsAsSeconds(ns: number): string {
   return `${(ns / 1e9).toFixed(3)} s`;
 }
 
@@ -12,6 +12,6 @@ export function joinWithAnd(items: readonly string[], limit = Infinity, total = 
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
 
-export function formatTimes(count: number): string {
+export function formatOccurrenceCount(count: number): string {
   return count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`;
 }

@@ -61,7 +61,7 @@ export class WorkloadCheck implements Checker {
     if (this.#check === undefined)
       return unknownResult('this check is the `check` function of a workload module, and none is loaded');
     try {
-      return resultOf(await this.#check(operationsIn(this.#history), { history: this.#history }));
+      return parseCheckResult(await this.#check(pairOperations(this.#history), { history: this.#history }));
     } catch (error) {
       return unknownResult(
         `the workload's check() threw ${error instanceof Error ? `${error.name}: ${error.message}` : inspect(error)}`,
@@ -70,7 +70,7 @@ export class WorkloadCheck implements Checker {
   }
 }
 
-function operationsIn(history: readonly Op[]): readonly CheckedOperation[] {
+function pairOperations(history: readonly Op[]): readonly CheckedOperation[] {
   const pairing = new Pairing();
   const operations = new Map<number, CheckedOperation>();
   for (const op of history) {
@@ -85,7 +85,7 @@ function operationsIn(history: readonly Op[]): readonly CheckedOperation[] {
   return [...operations.values()];
 }
 
-function resultOf(returned: unknown): CheckResult {
+function parseCheckResult(returned: unknown): CheckResult {
   const {
     verdict,
     summary,
@@ -107,11 +107,16 @@ function resultOf(returned: unknown): CheckResult {
   const conflict = cited
     .slice(0, MAX_CITED_OPS)
     .flatMap((one) => (typeof one?.invoked === 'number' ? [{ invoke: one.invoked }] : []));
-  return { checker: 'workload', verdict, summary, details: { conflict, found: asJson(details) } };
+  return {
+    checker: 'workload',
+    verdict,
+    summary,
+    details: { conflict, found: coerceDetailsToJson(details) },
+  };
 }
 
 /** Details that cannot be saved must not hide the verdict. */
-function asJson(details: unknown): Json {
+function coerceDetailsToJson(details: unknown): Json {
   try {
     return JSON.parse(JSON.stringify(details) ?? 'null') as Json;
   } catch {

@@ -57,7 +57,7 @@ export function connect<Remote extends Api, Local extends Api = Api>(
       try {
         return (await rpc.$call(name, ...args)) as never;
       } catch (error) {
-        throw error instanceof Error ? (closedError ?? error) : errorFrom(error as SerializedError);
+        throw error instanceof Error ? (closedError ?? error) : deserializeError(error as SerializedError);
       }
     },
     emit: (name, ...args) => (closedError === undefined ? rpc.$callEvent(name, ...args) : Promise.resolve()),
@@ -118,6 +118,6 @@ export function serializeError(error: unknown): SerializedError {
   return { name, message, stack, code: undefined };
 }
 
-export function errorFrom({ message, ...rest }: SerializedError): Error {
+export function deserializeError({ message, ...rest }: SerializedError): Error {
   return Object.assign(new Error(message), rest);
 }

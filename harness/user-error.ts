@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The folder of Faultline's own modules: `dist/`, or the repository under test. */
-const OWN_CODE = fileURLToPath(new URL('../', import.meta.url));
+const FAULTLINE_CODE_FOLDER = fileURLToPath(new URL('../', import.meta.url));
 /** Libraries, and Faultline's kit for building systems. Errors thrown in these are attributed to the caller. */
 const LIBRARY_PATH = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
@@ -16,15 +16,17 @@ const SELF_EXPLANATORY_ERRORS = ['SetupError', 'ModelError', 'TextEncodingError'
 export function userErrorText(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (SELF_EXPLANATORY_ERRORS.includes(error.name)) return error.message;
-  const frames = framesOf(error);
-  if (error.name === 'NondeterminismError') return `${error.message}${placeText(frames)}`;
+  const frames = parseStackFrames(error);
+  if (error.name === 'NondeterminismError') return `${error.message}${formatUserCodeLocation(frames)}`;
   if (frames[0]?.isOwn !== false) return undefined;
-  return `your code threw ${error.name}: ${error.message}${placeText(frames)}`;
+  return `your code threw ${error.name}: ${error.message}${formatUserCodeLocation(frames)}`;
 }
 
 /** Returns the message of an error that the user's code is known to have thrown, with its place in that code. */
 export function thrownText(error: unknown): string {
-  return error instanceof Error ? `${error.message}${placeText(framesOf(error))}` : String(error);
+  return error instanceof Error
+    ? `${error.message}${formatUserCodeLocation(parseStackFrames(error))}`
+    : String(error);
 }
 
 interface Frame {
@@ -34,15 +36,15 @@ interface Frame {
 }
 
 /** Returns the calls in Faultline and in the user's code, innermost first. */
-function framesOf({ stack = '' }: Error): readonly Frame[] {
+function parseStackFrames({ stack = '' }: Error): readonly Frame[] {
   return [...stack.matchAll(STACK_FRAME)].flatMap(([, location = '', line = '']) => {
     const file = location.startsWith('file:') ? fileURLToPath(location) : location;
-    const isOwn = file.startsWith(OWN_CODE);
+    const isOwn = file.startsWith(FAULTLINE_CODE_FOLDER);
     return LIBRARY_PATH.test(file) || (!isOwn && PACKAGE_PATH.test(file)) ? [] : [{ file, line, isOwn }];
   });
 }
 
-function placeText(frames: readonly Frame[]): string {
+function formatUserCodeLocation(frames: readonly Frame[]): string {
   const frame = frames.find(({ isOwn }) => !isOwn);
   return frame === undefined ? '' : ` (${relative(process.cwd(), frame.file)}:${frame.line})`;
 }

@@ -11,17 +11,17 @@ const HEADER_BYTES = BLOCK_SIGNATURE.length + 4;
 const PLAIN_HEADER_BYTES = 10;
 
 /** Loaded on first use, because most histories are not compressed. */
-const zlib = (): typeof import('node:zlib') => process.getBuiltinModule('node:zlib');
+const loadZlib = (): typeof import('node:zlib') => process.getBuiltinModule('node:zlib');
 
-export function toBlock(lines: Buffer): Buffer {
-  const body = zlib().gzipSync(lines, { level: 1 }).subarray(PLAIN_HEADER_BYTES);
+export function compressBlock(lines: Buffer): Buffer {
+  const body = loadZlib().gzipSync(lines, { level: 1 }).subarray(PLAIN_HEADER_BYTES);
   const block = Buffer.concat([BLOCK_SIGNATURE, Buffer.alloc(4), body]);
   block.writeUInt32LE(block.length, BLOCK_SIGNATURE.length);
   return block;
 }
 
-export function fromBlocks(blocks: Buffer): Buffer {
-  return zlib().gunzipSync(blocks);
+export function decompressBlocks(blocks: Buffer): Buffer {
+  return loadZlib().gunzipSync(blocks);
 }
 
 /** Random access to the uncompressed bytes of a file. */
@@ -32,20 +32,20 @@ export interface RandomAccessContent {
 }
 
 /** The content of an open file, as long as the file is now. Only a file of blocks is decompressed. */
-export function contentOf(fd: number): RandomAccessContent {
+export function createContentReader(fd: number): RandomAccessContent {
   const { size } = fstatSync(fd);
   const head = Buffer.alloc(BLOCK_SIGNATURE.length);
   readSync(fd, head, 0, head.length, 0);
-  if (head.equals(BLOCK_SIGNATURE)) return new Blocks(fd, size);
+  if (head.equals(BLOCK_SIGNATURE)) return new CompressedBlockReader(fd, size);
   return { size, read: (buffer, offset, length, position) => readSync(fd, buffer, offset, length, position) };
 }
 
-class Blocks implements RandomAccessContent {
+class CompressedBlockReader implements RandomAccessContent {
   readonly size: number;
   readonly #fd: number;
   /** Where each block starts in the file and in the content. The last entries mark the end. */
-  readonly #offsets = [0];
-  readonly #positions = [0];
+  readonly #fileOffsets = [0];
+  readonly #contentOffsets = [0];
   #cachedBlock: { readonly block: number; readonly bytes: Buffer } | undefined;
 
   /** Ignores an incomplete last block, which a killed writer may leave. */
@@ -63,8 +63,8 @@ class Blocks implements RandomAccessContent {
       if (offset > fileSize) break;
       readSync(fd, edge, 0, edge.length, offset - 4);
       position += edge.readUInt32LE(0);
-      this.#offsets.push(offset);
-      this.#positions.push(position);
+      this.#fileOffsets.push(offset);
+      this.#contentOffsets.push(position);
     }
     this.size = position;
   }
@@ -73,19 +73,19 @@ class Blocks implements RandomAccessContent {
     if (position >= this.size) return 0;
     const block = this.#blockAt(position);
     if (this.#cachedBlock?.block !== block) {
-      const compressed = Buffer.allocUnsafe(this.#offsets[block + 1]! - this.#offsets[block]!);
-      readSync(this.#fd, compressed, 0, compressed.length, this.#offsets[block]!);
-      this.#cachedBlock = { block, bytes: fromBlocks(compressed) };
+      const compressed = Buffer.allocUnsafe(this.#fileOffsets[block + 1]! - this.#fileOffsets[block]!);
+      readSync(this.#fd, compressed, 0, compressed.length, this.#fileOffsets[block]!);
+      this.#cachedBlock = { block, bytes: decompressBlocks(compressed) };
     }
-    const start = position - this.#positions[block]!;
+    const start = position - this.#contentOffsets[block]!;
     return this.#cachedBlock.bytes.subarray(start, start + length).copy(buffer, offset);
   }
 
   #blockAt(position: number): number {
-    let [low, high] = [0, this.#positions.length - 1];
+    let [low, high] = [0, this.#contentOffsets.length - 1];
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if (this.#positions[middle]! <= position) low = middle;
+      if (this.#contentOffsets[middle]! <= position) low = middle;
       else high = middle;
     }
     return low;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '../testing/same-draws.ts';
-import { ByProcess } from './by-process.ts';
+import { ProcessMap } from './by-process.ts';
 import type { ProcessId } from './op.ts';
 
 const anyProcessId = fc.oneof<fc.Arbitrary<ProcessId>[]>(
@@ -15,7 +15,7 @@ test(
   () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(anyProcessId, fc.option(fc.nat(), { nil: undefined }))), (steps) => {
-        const found = new ByProcess<number>();
+        const found = new ProcessMap<number>();
         const expected = new Map<ProcessId, number>();
         for (const [id, value] of steps) {
           found.set(id, value);

@@ -4,7 +4,7 @@ import type { ProcessId } from './op.ts';
 /** Process numbers below this limit use the array. No known history exceeds it. */
 const MAX_ARRAY_PROCESS = 1 << 20;
 
-export class ByProcess<T> {
+export class ProcessMap<T> {
   readonly #byNumber: (T | undefined)[] = [];
   readonly #otherProcesses = new Map<ProcessId, T>();
 

@@ -4,9 +4,9 @@
  */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
-import { contentOf, fromBlocks } from './blocks.ts';
+import { createContentReader, decompressBlocks } from './blocks.ts';
 import { HistoryFormatError } from './malformed.ts';
-import { isReadOnce, openKeptCopy } from './read-once.ts';
+import { isReadOnce, openInputCopy } from './read-once.ts';
 import { toUtf8Chunks } from './utf16.ts';
 import { unpackedZstd } from './zstd.ts';
 
@@ -30,7 +30,7 @@ const UNSUPPORTED_FORMATS: readonly (readonly [magic: string, name: string, comm
  */
 export async function* readChunks(file: string, onCut: () => void = () => {}): AsyncGenerator<Buffer> {
   const isKept = isReadOnce(file);
-  const fd = isKept ? await openKeptCopy(file) : openSync(file, 'r');
+  const fd = isKept ? await openInputCopy(file) : openSync(file, 'r');
   try {
     yield* toUtf8Chunks(decompress(fd, file, onCut), file);
   } finally {
@@ -61,7 +61,7 @@ export function hasCompressionMagic(head: Buffer): boolean {
 export function* readChunksSync(file: string): Generator<Buffer> {
   const fd = openSync(file, 'r');
   try {
-    const content = contentOf(fd);
+    const content = createContentReader(fd);
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     for (let at = 0, read; (read = content.read(chunk, 0, CHUNK_BYTES, at)) > 0; at += read)
       yield chunk.subarray(0, read);
@@ -74,7 +74,8 @@ export function* readChunksSync(file: string): Generator<Buffer> {
 export function* readRunChunksSync(file: string): Generator<Buffer> {
   let isFirst = true;
   for (const chunk of readChunksSync(file)) {
-    if (isFirst && chunk.toString('hex', 0, 2) === GZIP_MAGIC) return yield fromBlocks(readFileSync(file));
+    if (isFirst && chunk.toString('hex', 0, 2) === GZIP_MAGIC)
+      return yield decompressBlocks(readFileSync(file));
     isFirst = false;
     yield chunk;
   }
@@ -99,7 +100,7 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
     if (error.code !== 'Z_BUF_ERROR')
       throw new HistoryFormatError(file, 1, 1, `the gzip data is damaged: ${error.message}`);
     // The file is truncated. Decompress again with a sync flush to get the output that zlib held back.
-    for await (const chunk of gunzip(fd, zlib().constants.Z_SYNC_FLUSH)) {
+    for await (const chunk of gunzip(fd, loadZlib().constants.Z_SYNC_FLUSH)) {
       if (yieldedBytes < chunk.length) yield chunk.subarray(yieldedBytes);
       yieldedBytes = Math.max(0, yieldedBytes - chunk.length);
     }
@@ -107,8 +108,8 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
   }
 }
 
-async function* gunzip(fd: number, finishFlush = zlib().constants.Z_FINISH): AsyncGenerator<Buffer> {
-  const gunzip = zlib().createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
+async function* gunzip(fd: number, finishFlush = loadZlib().constants.Z_FINISH): AsyncGenerator<Buffer> {
+  const gunzip = loadZlib().createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
   const source = Readable.from(copyChunks(readPiecesAt(fd)));
   source.on('error', (error) => gunzip.destroy(error));
   try {
@@ -128,6 +129,6 @@ function isZlibError(error: unknown): error is Error & { readonly code: string }
 }
 
 /** Loaded on first use, because most histories are not compressed. */
-function zlib() {
+function loadZlib() {
   return process.getBuiltinModule('node:zlib');
 }

@@ -4,7 +4,7 @@ import { formatValue } from './notation.ts';
 import type { Json } from './op.ts';
 
 /** Returns undefined if `value` is not a map. */
-export function entriesOf(
+export function ednMapEntries(
   value: Json | undefined,
 ): readonly (readonly [key: Json, value: Json])[] | undefined {
   if (!isObject(value)) return undefined;
@@ -16,7 +16,7 @@ export function entriesOf(
 }
 
 /** The text of a string or a keyword; any other value formatted. */
-export function nameOf(value: Json): string {
+export function formatAsName(value: Json): string {
   const word = unwrapTag(value, '#keyword') ?? value;
   return typeof word === 'string' ? word : formatValue(word);
 }

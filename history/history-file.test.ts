@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { resolveHistoryPath } from './find.ts';
 import { AppendedLines, HistoryFile } from './history-file.ts';
-import { hasIndependentLines, readHistory, readOps } from './reader.ts';
+import { canParseLinesSeparately, readHistory, readOps } from './reader.ts';
 
 let folder: string;
 let path: string;
@@ -46,7 +46,7 @@ test('the run folder and a live reader have every history line before, during an
   ]);
   const all = Buffer.concat(Array.from({ length: 20 }, (_, batch) => batchOf(batch)));
   expect(gunzipSync(readFileSync(`${path}.gz`)).equals(all)).toBe(true);
-  expect(hasIndependentLines(`${path}.gz`)).toBe(true);
+  expect(canParseLinesSeparately(`${path}.gz`)).toBe(true);
 });
 
 test('closing a history file completes a compression that is in progress', () => {

@@ -6,7 +6,7 @@
  * Readers prefer the plain file, so a run that is killed at any point leaves one complete prefix of its history.
  */
 import { closeSync, fsyncSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { fromBlocks, toBlock } from './blocks.ts';
+import { decompressBlocks, compressBlock } from './blocks.ts';
 
 const PIECE_BYTES = 256 * 1024;
 
@@ -44,7 +44,7 @@ export class HistoryFile {
   append(lines: Buffer): AppendedRange {
     const isCompressed = this.#isCompressed;
     const from = this.#output.size;
-    write(this.#output, isCompressed ? toBlock(lines) : lines);
+    write(this.#output, isCompressed ? compressBlock(lines) : lines);
     const to = this.#output.size;
     if (!isCompressed && to > this.#compressionThreshold) this.#compressBacklog(2 * lines.length);
     return { from, to, isCompressed };
@@ -78,7 +78,7 @@ export class HistoryFile {
       if (read === 0) throw new Error('the file was truncated by another program');
       // A block ends with a whole line, unless the line is longer than a piece.
       const length = piece.lastIndexOf('\n', read - 1) + 1 || read;
-      write(draft, toBlock(piece.subarray(0, length)));
+      write(draft, compressBlock(piece.subarray(0, length)));
       draft.copiedBytes += length;
     }
     if (draft.copiedBytes < uncompressedFile.size) return;
@@ -120,6 +120,6 @@ export class AppendedLines {
       if (bytes === 0) throw new Error(`the history ended before byte ${to}`);
       read += bytes;
     }
-    return (isCompressed ? fromBlocks(buffer) : buffer).toString().split('\n').slice(0, -1);
+    return (isCompressed ? decompressBlocks(buffer) : buffer).toString().split('\n').slice(0, -1);
   }
 }

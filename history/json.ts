@@ -23,13 +23,13 @@ export function areCounts(json: Json | undefined): json is readonly number[] {
 }
 
 /** Returns the own property `name`, or undefined if `json` is not an object. */
-export function memberOf(json: unknown, name: string): Json | undefined {
+export function getOwnProperty(json: unknown, name: string): Json | undefined {
   return isObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
 /** Returns the array property `name`, or an empty array. */
 export function listAt(json: Json | undefined, name: string): readonly Json[] {
-  const list = memberOf(json, name);
+  const list = getOwnProperty(json, name);
   return isList(list) ? list : [];
 }
 

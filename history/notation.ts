@@ -64,14 +64,14 @@ function toEdnText(value: Json): string {
   if (isList(value)) return `[${value.map(toEdnText).join(' ')}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const entries = Object.entries(value);
-  return (entries.length === 1 ? taggedEdn(...entries[0]!) : undefined) ?? mapEdn(entries);
+  return (entries.length === 1 ? taggedEdn(...entries[0]!) : undefined) ?? formatEdnMap(entries);
 }
 
 /** Returns undefined if `tag` is an ordinary member name or `content` does not fit the tag. */
 function taggedEdn(tag: string, content: Json): string | undefined {
   if (isList(content)) {
     if (tag === '#set') return `#{${content.map(toEdnText).join(' ')}}`;
-    if (tag === '#map' && content.every(isList)) return mapEdn(content);
+    if (tag === '#map' && content.every(isList)) return formatEdnMap(content);
     const [name, inner] = content;
     return tag === '#tagged' && typeof name === 'string' ? `#${name} ${toEdnText(inner ?? null)}` : undefined;
   }
@@ -95,6 +95,6 @@ function taggedEdn(tag: string, content: Json): string | undefined {
   }
 }
 
-function mapEdn(entries: readonly (readonly Json[])[]): string {
+function formatEdnMap(entries: readonly (readonly Json[])[]): string {
   return `{${entries.map((entry) => entry.map(toEdnText).join(' ')).join(', ')}}`;
 }

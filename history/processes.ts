@@ -2,15 +2,15 @@
  * Validates that each client process runs one operation at a time. Rejects a completion without an invocation,
  * overlapping invocations, and any op after an unknown outcome, because no verdict on such a history would be sound.
  */
-import { ByProcess } from './by-process.ts';
+import { ProcessMap } from './by-process.ts';
 import { isClientOp, type Op } from './op.ts';
 
 /** The state of a process after an `info`. */
 const ENDED_PROCESS = 'ended';
 
-export class Processes {
+export class OpSequenceValidator {
   /** The pending invocation of each process. */
-  readonly #pendingInvocations = new ByProcess<Op | typeof ENDED_PROCESS>();
+  readonly #pendingInvocations = new ProcessMap<Op | typeof ENDED_PROCESS>();
 
   /** Returns an error message if `op` is invalid at this point. */
   push(op: Op): string | undefined {

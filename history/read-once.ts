@@ -16,14 +16,14 @@ export function isReadOnce(path: string): boolean {
 }
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
-export function openKeptCopy(path: string, signal?: AbortSignal): Promise<number> {
+export function openInputCopy(path: string, signal?: AbortSignal): Promise<number> {
   let copy = inputCopies.get(path);
   if (copy === undefined) inputCopies.set(path, (copy = copyInput(path, signal)));
   return copy;
 }
 
 /** Uses a copy that another thread made. A worker thread cannot read standard input itself. */
-export function adoptCopy(path: string, fd: number): void {
+export function registerInputCopy(path: string, fd: number): void {
   inputCopies.set(path, Promise.resolve(fd));
 }
 

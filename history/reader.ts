@@ -9,13 +9,13 @@ import { isRunHistory } from './long.ts';
 import { HistoryFormatError, type TornLine } from './malformed.ts';
 import type { Op } from './op.ts';
 import { isReadOnce } from './read-once.ts';
-import { Processes } from './processes.ts';
+import { OpSequenceValidator } from './processes.ts';
 
 export { HistoryFormatError, type TornLine } from './malformed.ts';
 export { FORMATS, type FormatName } from './formats/detect.ts';
 export type { KeySource } from './formats/parser.ts';
 
-export const KEY_MEMBER: KeySource = { from: 'member', name: 'key' };
+export const DEFAULT_KEY_SOURCE: KeySource = { from: 'member', name: 'key' };
 
 /**
  * Yields the ops of a `history.jsonl` in order. Calls `onTorn` if the last line is truncated. Throws
@@ -25,11 +25,11 @@ export function* readHistory(file: string, onTorn: (tornLine: TornLine) => void 
   let ops: Op[] = [];
   const parser = new JsonLinesParser({
     file,
-    key: KEY_MEMBER,
+    key: DEFAULT_KEY_SOURCE,
     isWrittenByRun: true,
     emit: (op) => ops.push(op),
     onTorn,
-    onChange: () => {},
+    onNormalization: () => {},
   });
   const read = function* (step: () => void): Generator<Op> {
     ops = [];
@@ -65,7 +65,7 @@ export async function readOps(
   file: string,
   push: (op: Op) => void,
   {
-    key = KEY_MEMBER,
+    key = DEFAULT_KEY_SOURCE,
     aliases,
     problemOf,
     onTorn = () => {},
@@ -73,7 +73,7 @@ export async function readOps(
     onProgress,
   }: ReadOptions = {},
 ): Promise<FormatName> {
-  const processes = new Processes();
+  const processes = new OpSequenceValidator();
   const emit = (op: Op, line: number): void => {
     const problem = processes.push(op) ?? problemOf?.(op);
     if (problem !== undefined) throw new HistoryFormatError(file, line, 1, problem);
@@ -94,7 +94,7 @@ export async function readOps(
         isWrittenByRun: isWrittenByRun(file),
         emit,
         onTorn,
-        onChange,
+        onNormalization: onChange,
       });
     }
     parser.push(chunk);
@@ -112,7 +112,7 @@ export async function readOps(
  * Whether each line can be parsed independently: the file belongs to a run, or its first chunk follows Faultline's
  * strict format. Throws `HistoryFormatError` if the file is not a history.
  */
-export function hasIndependentLines(file: string): boolean {
+export function canParseLinesSeparately(file: string): boolean {
   if (isReadOnce(file)) return false;
   const [head = Buffer.alloc(0)] = readChunksSync(file);
   if (hasCompressionMagic(head) || detectFormat(head, file) !== 'jsonl') return false;
@@ -120,11 +120,11 @@ export function hasIndependentLines(file: string): boolean {
   if (!head.includes('\n')) return false;
   const parser = new JsonLinesParser({
     file,
-    key: KEY_MEMBER,
+    key: DEFAULT_KEY_SOURCE,
     isWrittenByRun: true,
     emit: () => {},
     onTorn: () => {},
-    onChange: () => {},
+    onNormalization: () => {},
   });
   try {
     parser.push(head);

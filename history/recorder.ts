@@ -26,7 +26,7 @@ export class MemoryHistory implements Recorder {
   }
 
   record(entry: Entry): Op {
-    const op = opOf(this.ops.length, this.#now(), entry);
+    const op = createOpFromEntry(this.ops.length, this.#now(), entry);
     this.ops.push(op);
     return op;
   }
@@ -36,6 +36,10 @@ export class MemoryHistory implements Recorder {
  * Builds an op with a fixed property order, so that all lines look alike. Every property is present, possibly as
  * undefined: checkers read objects of one hidden class several times faster than objects of ten.
  */
-export function opOf(index: number, time: number, { process, type, f, key, value, node, error }: Entry): Op {
+export function createOpFromEntry(
+  index: number,
+  time: number,
+  { process, type, f, key, value, node, error }: Entry,
+): Op {
   return { index, time, process, type, f, key, value, node, error } as Op;
 }

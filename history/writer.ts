@@ -12,7 +12,7 @@
 import { HistoryFile, type AppendedRange } from './history-file.ts';
 import { LONG_HISTORY_BYTES } from './long.ts';
 import type { Op } from './op.ts';
-import { opOf, type Entry, type Recorder } from './recorder.ts';
+import { createOpFromEntry, type Entry, type Recorder } from './recorder.ts';
 
 /** Lines are buffered for at most this long, or up to this size. */
 const FLUSH_MS = 10;
@@ -70,7 +70,7 @@ export class HistoryWriter implements Recorder {
     // The clock may not advance between two calls; indices define the order.
     const time = Math.max(this.#now(), this.#lastTime);
     this.#lastTime = time;
-    const op = opOf(this.#index++, time, entry);
+    const op = createOpFromEntry(this.#index++, time, entry);
     if (this.#hasFailed || this.#isClosed) return op;
     const line = JSON.stringify(op);
     this.#pendingLines.push(line);

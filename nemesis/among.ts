@@ -7,7 +7,7 @@ export function isProcessId(id: string): boolean {
 }
 
 /** Returns the node of a process, or a node's own ID. */
-export function nodeOf(id: string): NodeId {
+export function owningNodeId(id: string): NodeId {
   return id.split('.', 1)[0]!;
 }
 
@@ -17,6 +17,6 @@ export function restrictToGroups(host: NemesisHost, groupNames: readonly string[
   const members = [...new Set(groupNames.flatMap((name) => host.groups?.get(name) ?? [name]))];
   return {
     ...host,
-    nodes: host.nodes.flatMap((node) => members.filter((member) => nodeOf(member) === node)),
+    nodes: host.nodes.flatMap((node) => members.filter((member) => owningNodeId(member) === node)),
   };
 }

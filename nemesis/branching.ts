@@ -42,7 +42,7 @@ export class Branching {
 }
 
 /** Returns undefined for a run without branches, whose streams then never read the clock. */
-export function branchingOf(
+export function createBranching(
   branches: readonly Branch[] | undefined,
   now: () => number,
 ): Branching | undefined {
@@ -50,7 +50,7 @@ export function branchingOf(
 }
 
 /** Returns the plan or the options of a run that equals the given one before `branch.at`, and differs from then on. */
-export function withBranch<Run extends { readonly branches?: readonly Branch[] | undefined }>(
+export function addBranch<Run extends { readonly branches?: readonly Branch[] | undefined }>(
   run: Run,
   branch: Branch,
 ): Run {

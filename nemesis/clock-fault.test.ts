@@ -1,6 +1,6 @@
 import type { NemesisEntry } from './faults.ts';
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashEntry, memberNamed, fixedSpan, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashEntry, getProperty, fixedSpan, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
 const bump = (ms: number, overrides: object = {}): NemesisEntry => ({
@@ -36,7 +36,7 @@ test('a clock jump fault is confirmed to take effect, and is then healed', async
 test('a clock drift is measured when it ends', async () => {
   const fixture = new NemesisFixture(3000);
   await fixture.run([drift]);
-  expect(memberNamed(fixture.recordsOf('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
+  expect(getProperty(fixture.recordsOf('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
   expect(stopValueOf(fixture)).toEqual({
     observed: true,
     evidence: { skewed: { n1: -100 }, after: { n1: 0 } },
@@ -83,7 +83,7 @@ test("clock faults of several nemesis entries add up, and healing one keeps the 
   expect(drifted).toMatchObject({ observed: true });
   // The drift adds a tenth of the 1000 ms since it began. Only that amount remains once the other skew is healed.
   const at = (value: typeof ahead, phase: string) =>
-    Number(memberNamed(memberNamed(memberNamed(value, 'evidence'), phase), 'n1'));
+    Number(getProperty(getProperty(getProperty(value, 'evidence'), phase), 'n1'));
   expect(Math.abs(at(ahead, 'skewed') - 900)).toBeLessThan(1);
   expect(Math.abs(at(ahead, 'after') + 100)).toBeLessThan(1);
   expect(Math.abs(at(drifted, 'skewed') + 200)).toBeLessThan(1);

@@ -86,7 +86,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
   recordedParameters: (entry) => ({
     target: targetText(entry.target),
     mode: entry.mode,
-    ...(entry.mode === 'drift' ? { drift: spanJson(entry.drift) } : { offset: spanJson(entry.offset) }),
+    ...(entry.mode === 'drift' ? { drift: spanToJson(entry.drift) } : { offset: spanToJson(entry.offset) }),
     ...(entry.mode === 'strobe' && { period: entry.period }),
   }),
 
@@ -99,7 +99,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
         node,
         entry.mode === 'drift'
           ? { offset: 0, rate: 1 + drawDrift(entry.drift, options.random) }
-          : { offset: offsetOf(entry.offset, options.random), rate: 1 },
+          : { offset: drawOffset(entry.offset, options.random), rate: 1 },
       ]),
     );
     const description = `${entry.mode} ${nodes.map((node) => `${node} ${skewText(skews[node]!)}`).join(' ')}`;
@@ -277,7 +277,7 @@ function readingsAsJson(readings: readonly ClockReading[]): { readonly [node: No
 }
 
 /** Picks a random offset. An offset of 0 is replaced by the end of the span that is farther from 0. */
-function offsetOf(offset: Span, random: Random): number {
+function drawOffset(offset: Span, random: Random): number {
   const drawnOffset = randomDuration(offset, random);
   return drawnOffset === 0 ? largestMagnitude(offset) : drawnOffset;
 }
@@ -292,7 +292,7 @@ function largestMagnitude({ min, max }: Span): number {
   return Math.abs(min) > Math.abs(max) ? min : max;
 }
 
-function spanJson({ min, max }: Span): Json {
+function spanToJson({ min, max }: Span): Json {
   return min === max ? min : { min, max };
 }
 

@@ -11,7 +11,13 @@ import type { Target, Timing } from './entry.ts';
 import { effectFields, type ActiveFault, type Fault, type StartOptions } from './fault.ts';
 import type { StopNode } from './holds.ts';
 import type { DataLoss } from './host.ts';
-import { restartNodes, targetsInStates, statesOf, targetText, type RestartResult } from './node-fault.ts';
+import {
+  restartNodes,
+  targetsInStates,
+  getNodeStates,
+  targetText,
+  type RestartResult,
+} from './node-fault.ts';
 
 /** SIGKILL, and a restart when `for` is over; `for: 0` restarts at once. */
 export interface CrashEntry {
@@ -64,7 +70,7 @@ export async function holdNodesDown(
   { host, holds }: StartOptions,
 ): Promise<ActiveFault> {
   const release = await holds.holdNodes(nodes, 'down', end);
-  const killed = statesOf(host, nodes);
+  const killed = getNodeStates(host, nodes);
   // A node that halted because of another fault counts as killed.
   const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
   let restartResult: RestartResult | undefined;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { describeCut } from './cut.ts';
 import { grudge, shapes } from './grudge.ts';
-import { DIRECTIONS, SHAPES } from './entry.ts';
+import { DIRECTIONS, PARTITION_SHAPES } from './entry.ts';
 import type { Link } from './host.ts';
 import { randomStream } from './random.ts';
 
@@ -34,7 +34,7 @@ test.each([
 
 test('an isolated node is described as isolated, whatever the order of the cut links', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
-  for (const shape of SHAPES.filter((name) => shapes[name].sided)) {
+  for (const shape of PARTITION_SHAPES.filter((name) => shapes[name].sided)) {
     for (const direction of DIRECTIONS) {
       const drawnGrudge = grudge(shape, {
         nodes,

@@ -25,7 +25,7 @@ export function describeCut(links: readonly Link[]): {
   readonly isolated: readonly NodeId[];
   readonly about: string;
 } {
-  const sides = sidesOf(links);
+  const sides = findPartitionSides(links);
   if (sides === undefined) return { isolated: [], about: describeEachLink(links) };
   const { firstSide, secondSide, direction } = sides;
   const isFar =
@@ -38,7 +38,7 @@ export function describeCut(links: readonly Link[]): {
 }
 
 /** Returns two sets of endpoints if the cut is exactly all links between them, in one or both directions. */
-function sidesOf(links: readonly Link[]): PartitionSides | undefined {
+function findPartitionSides(links: readonly Link[]): PartitionSides | undefined {
   const first = links[0];
   if (first === undefined) return undefined;
   const tos = (start: Endpoint): Endpoint[] =>
@@ -69,14 +69,14 @@ function describeEachLink(links: readonly Link[]): string {
   const linkTexts = links.flatMap(({ from, to }) => {
     if (!isCut(to, from)) return [cutText([from], [to], 'out')];
     // Describe a bidirectional cut once, at the direction that is listed first.
-    const isFirst = links.find((link) => linksEndpoints(link, from, to))!.from === from;
+    const isFirst = links.find((link) => isLinkBetween(link, from, to))!.from === from;
     return isFirst ? [cutText([from], [to], 'both')] : [];
   });
   const rest = linkTexts.length > MAX_LISTED_CUTS ? `, and ${linkTexts.length - MAX_LISTED_CUTS} more` : '';
   return linkTexts.slice(0, MAX_LISTED_CUTS).join(', ') + rest;
 }
 
-function linksEndpoints({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {
+function isLinkBetween({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {
   return (from === one && to === other) || (from === other && to === one);
 }
 

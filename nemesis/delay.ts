@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { LinkSet, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import type { LinkCounters } from './host.ts';
-import { linkSetText, linksOf } from './link-sets.ts';
+import { linkSetText, expandLinkSet } from './link-sets.ts';
 
 export interface DelayEntry {
   readonly fault: 'delay';
@@ -44,7 +44,7 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
   recordedParameters: ({ links, delay, jitter }) => ({ links, delay, jitter }),
 
   async resolveEffect({ links, delay, jitter }, { host }) {
-    const slowed = linksOf(links, host.nodes);
+    const slowed = expandLinkSet(links, host.nodes);
     if (slowed.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
     // The sum of two decimal fractions can have a binary rounding error.
     const longest = Number((delay + jitter).toPrecision(15));
@@ -54,7 +54,7 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
 
   async start({ links, delay, jitter }, { host, holds }) {
     const release = await holds.shape(links, { delay, jitter });
-    const read = (): Promise<number | undefined> => host.counters(links).then(sum, () => undefined);
+    const read = (): Promise<number | undefined> => host.counters(links).then(sumDelivered, () => undefined);
     const before = await read();
     let after: number | undefined;
     return {
@@ -74,6 +74,6 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
   },
 };
 
-function sum(counters: readonly LinkCounters[]): number {
+function sumDelivered(counters: readonly LinkCounters[]): number {
   return counters.reduce((total, { delivered }) => total + delivered, 0);
 }

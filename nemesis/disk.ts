@@ -11,10 +11,10 @@ import type { NodeId } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { errorText } from './holds.ts';
 import type { DiskCounters, DiskFault, NemesisHost, NodeState } from './host.ts';
-import { targetsInStates, statesOf, targetText } from './node-fault.ts';
+import { targetsInStates, getNodeStates, targetText } from './node-fault.ts';
 
 /** Default extra delay of a sync on a slow disk, in ms. */
-export const SLOW_DISK = 100;
+export const DEFAULT_SYNC_DELAY_MS = 100;
 
 type CountersByNode = { readonly [node: NodeId]: DiskCounters };
 
@@ -56,7 +56,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
     { name: 'trouble', about: 'slow: every sync is delayed; fail: every sync fails; full: no free space' },
     { name: 'delay', about: 'latency added to each sync on a slow disk' },
   ],
-  defaults: { target: 'one', trouble: 'slow', delay: SLOW_DISK, every: 10_000, for: 3000 },
+  defaults: { target: 'one', trouble: 'slow', delay: DEFAULT_SYNC_DELAY_MS, every: 10_000, for: 3000 },
   needs: ['trouble', 'diskCounters', 'state', 'restart'],
   effect: effectSchema,
   recordedParameters: (entry) => ({
@@ -78,7 +78,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
     let blind: string | undefined;
     const read = async (): Promise<CountersByNode | undefined> => {
       try {
-        return await countersOf(host, nodes);
+        return await readDiskCounters(host, nodes);
       } catch (error) {
         blind = errorText(error);
         return undefined;
@@ -96,7 +96,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
       ...(trouble.kind !== 'slow' && { mayHalt: nodes }),
       async stop() {
         after = await read();
-        during = statesOf(host, nodes);
+        during = getNodeStates(host, nodes);
         await release();
       },
       observe() {
@@ -112,7 +112,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
         const evidence = {
           disks: Object.fromEntries(nodes.map((node, index) => [node, { ...increases[index]! }])),
           during,
-          after: statesOf(host, nodes),
+          after: getNodeStates(host, nodes),
         };
         if (asked.length === 0) return { observed: false, idle: true, evidence };
         return { observed: asked.every(({ slowed, failed }) => (isSlow ? slowed : failed) > 0), evidence };
@@ -121,7 +121,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   },
 };
 
-async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<CountersByNode> {
+async function readDiskCounters(host: NemesisHost, nodes: readonly NodeId[]): Promise<CountersByNode> {
   const { diskCounters } = host;
   if (diskCounters === undefined) throw new Error('this host has no disk counters');
   return Object.fromEntries(

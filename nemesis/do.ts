@@ -71,15 +71,15 @@ export const doFault: Fault<DoEntry, z.infer<typeof effectSchema>> = {
         // Actions are not undone.
       },
       observe() {
-        const [isDone, hasFailed] = [hasFields(answers), hasFields(errors)];
+        const [isDone, hasFailed] = [isNonEmptyObject(answers), isNonEmptyObject(errors)];
         return {
           observed: isDone && !hasFailed,
           ...(!isDone && !hasFailed && { idle: true as const }),
-          evidence: { answers, ...(hasFailed && { errors }), ...(hasFields(idle) && { idle }) },
+          evidence: { answers, ...(hasFailed && { errors }), ...(isNonEmptyObject(idle) && { idle }) },
         };
       },
     };
   },
 };
 
-const hasFields = (value: object): boolean => Object.keys(value).length > 0;
+const isNonEmptyObject = (value: object): boolean => Object.keys(value).length > 0;

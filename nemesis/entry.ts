@@ -43,7 +43,7 @@ type Recurrence =
     };
 
 /** Partition shapes. `grudge.ts` computes the links that each shape cuts. */
-export const SHAPES = [
+export const PARTITION_SHAPES = [
   'one',
   'random-halves',
   'majority-minority',
@@ -54,7 +54,7 @@ export const SHAPES = [
   'clients',
   'link',
 ] as const;
-export type PartitionShape = (typeof SHAPES)[number];
+export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 
 /** Direction of the cut traffic, relative to the isolated side: `in` is inbound traffic. */
 export const DIRECTIONS = ['both', 'in', 'out'] as const;
@@ -76,7 +76,7 @@ export const NAMED_TARGETS = [
 ] as const;
 export type NamedTarget = (typeof NAMED_TARGETS)[number];
 /** Minimum cluster size for a target to match any node. */
-export const NODES_FOR_TARGET: { readonly [target: string]: number } = { minority: 3, followers: 2 };
+export const MIN_NODES_BY_TARGET: { readonly [target: string]: number } = { minority: 3, followers: 2 };
 /** The nodes a fault hits, chosen anew at each start. `role` selects one member of the host's group of that name, or else one node that reports this role. */
 export type Target = NamedTarget | { readonly node: NodeId } | { readonly role: string };
 

@@ -36,9 +36,9 @@ export const effectFields = {
 };
 
 /** The result of `resolveEffect`: the effect to apply, or the reason why the fault is skipped. */
-export type AimResult<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
+export type ResolveEffectResult<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
 
-export interface AimOptions extends TargetOptions {
+export interface ResolveEffectOptions extends TargetOptions {
   readonly holds: Holds;
   readonly clients: Clients;
 }
@@ -105,7 +105,7 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
   /** Returns an entry's parameters, without the timing, for the history. */
   recordedParameters(entry: Entry): { readonly [name: string]: Json };
-  resolveEffect(entry: Entry, options: AimOptions): Promise<AimResult<Effect>>;
+  resolveEffect(entry: Entry, options: ResolveEffectOptions): Promise<ResolveEffectResult<Effect>>;
   /** Resolves when the fault is active. On rejection, partial changes have been undone. */
   start(effect: Effect, options: StartOptions): Promise<ActiveFault>;
 }

@@ -10,7 +10,7 @@ import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
 import { doFault } from './do.ts';
-import type { ActiveFault, AimResult, AimOptions, Fault, StartOptions } from './fault.ts';
+import type { ActiveFault, ResolveEffectResult, ResolveEffectOptions, Fault, StartOptions } from './fault.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
 import { packet } from './packet.ts';
@@ -22,7 +22,7 @@ import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
 import { upgrade } from './upgrade.ts';
 
-const catalogue = {
+const faultDefinitions = {
   partition,
   pause,
   crash,
@@ -40,33 +40,39 @@ const catalogue = {
   hold,
 };
 
-export type FaultName = keyof typeof catalogue;
-export type EntryOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['resolveEffect']>[0];
-export type EffectOf<N extends FaultName> = Parameters<(typeof catalogue)[N]['start']>[0];
+export type FaultName = keyof typeof faultDefinitions;
+export type EntryOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['resolveEffect']>[0];
+export type EffectOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['start']>[0];
 /** `among` names the nodes, kinds or processes to which the fault is limited. */
 export type NemesisEntry = EntryOf<FaultName> & { readonly among?: readonly string[] };
 export type Effect = EffectOf<FaultName>;
 
-export const faults: { readonly [N in FaultName]: Fault<EntryOf<N>, EffectOf<N>> } = catalogue;
+export const faults: { readonly [N in FaultName]: Fault<EntryOf<N>, EffectOf<N>> } = faultDefinitions;
 
-function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
+function getFaultByName<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
   return faults[name];
 }
 
-export function resolveFaultEffect(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
-  return faultOf(entry.fault).resolveEffect(entry, {
+export function resolveFaultEffect(
+  entry: NemesisEntry,
+  options: ResolveEffectOptions,
+): Promise<ResolveEffectResult<Effect>> {
+  return getFaultByName(entry.fault).resolveEffect(entry, {
     ...options,
     host: restrictToGroups(options.host, entry.among),
   });
 }
 
 export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {
-  return faultOf(effect.fault).start(effect, options);
+  return getFaultByName(effect.fault).start(effect, options);
 }
 
 export function parametersOf(entry: NemesisEntry): { readonly [name: string]: Json } {
-  return { ...faultOf(entry.fault).recordedParameters(entry), ...(entry.among && { among: entry.among }) };
+  return {
+    ...getFaultByName(entry.fault).recordedParameters(entry),
+    ...(entry.among && { among: entry.among }),
+  };
 }
 
-const [first, ...others] = Object.values(catalogue).map(({ effect }) => effect);
+const [first, ...others] = Object.values(faultDefinitions).map(({ effect }) => effect);
 export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('fault', [first!, ...others]);

@@ -4,7 +4,7 @@ import {
   clockTiming,
   crashEntry,
   diskEntry,
-  memberNamed,
+  getProperty,
   flipEntry,
   NemesisFixture,
 } from './testing/scene.ts';
@@ -58,7 +58,7 @@ test('bit flips affect at most a minority of nodes, counted over the whole run a
     fixture.host.log.filter((line) => line.includes('flip')).map((line) => line.split(' ')[2]),
   );
   expect(flipped.size).toBe(2);
-  const skipped = fixture.recordsOf('ok', 'flip.start').map(({ value }) => memberNamed(value, 'skipped'));
+  const skipped = fixture.recordsOf('ok', 'flip.start').map(({ value }) => getProperty(value, 'skipped'));
   expect(
     skipped.some((reason) =>
       /^n\d, n\d already had a bit flipped; adding n\d.* would exceed a minority$/.test(String(reason)),
@@ -118,7 +118,7 @@ test("replaying a run's bit-flip faults flips the same bits", async () => {
   const again = new NemesisFixture(3000);
   await again.replay(parsed.schedule);
   const places = (nemesisFixture: NemesisFixture) =>
-    memberNamed(memberNamed(nemesisFixture.recordsOf('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
+    getProperty(getProperty(nemesisFixture.recordsOf('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
   expect(places(again)).toEqual(places(fixture));
   expect(Object.keys(places(fixture) as object)).toHaveLength(2);
 });

@@ -12,7 +12,7 @@ import type { Target, Timing } from './entry.ts';
 import type { NodeId } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { minorityOf } from './grudge.ts';
-import { targetsInStates, statesOf, targetText } from './node-fault.ts';
+import { targetsInStates, getNodeStates, targetText } from './node-fault.ts';
 import { releaseAfterError } from './shared-holds.ts';
 
 /** Number of possible values of `where`, chosen so that JSON represents each value exactly. */
@@ -85,7 +85,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
       mayHalt: hit,
       stop: release,
       observe() {
-        const evidence = { places, after: statesOf(host, nodes) };
+        const evidence = { places, after: getNodeStates(host, nodes) };
         return hit.length > 0 ? { observed: true, evidence } : { observed: false, idle: true, evidence };
       },
     };

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DIRECTIONS, SHAPES, type Direction, type PartitionShape } from './entry.ts';
+import { DIRECTIONS, PARTITION_SHAPES, type Direction, type PartitionShape } from './entry.ts';
 import { grudge, linkText, majorityOf, minorityOf, shapes, type Grudge } from './grudge.ts';
 import { CLIENTS } from './host.ts';
 import { randomStream } from './random.ts';
@@ -33,7 +33,7 @@ test('every partition shape cuts existing links once each, and the same seed cut
     fc.property(
       seeds,
       fc.integer({ min: 1, max: 11 }),
-      fc.constantFrom(...SHAPES),
+      fc.constantFrom(...PARTITION_SHAPES),
       fc.constantFrom(...DIRECTIONS),
       (seed, count, shape, direction) => {
         const cut = drawTestGrudge(shape, count, { seed, direction });
@@ -60,7 +60,7 @@ test('a partition with a direction cuts only the links into, or only those out o
     fc.property(
       seeds,
       fc.integer({ min: 4, max: 9 }),
-      fc.constantFrom(...SHAPES.filter((shape) => shapes[shape].sided)),
+      fc.constantFrom(...PARTITION_SHAPES.filter((shape) => shapes[shape].sided)),
       (seed, count, shape) => {
         const [bidirectional, inbound, outbound] = DIRECTIONS.map((direction) =>
           drawTestGrudge(shape, count, { seed, direction })!,

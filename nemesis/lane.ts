@@ -3,7 +3,7 @@
  */
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
-import { restrictToGroups, nodeOf } from './among.ts';
+import { restrictToGroups, owningNodeId } from './among.ts';
 import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
@@ -22,7 +22,7 @@ import { heldPointText, type HeldNode, type Moment } from './moments/moment.ts';
 import {
   unreachedMomentText,
   releaseIfUnresponsive,
-  waitFor,
+  waitForNodeAtMoment,
   type MomentSources,
 } from './moments/waiting.ts';
 import { randomDuration, createRandom, subSeed, type Random } from './random.ts';
@@ -112,7 +112,12 @@ export class Lane {
         await this.#runFault(effect, () => until);
         continue;
       }
-      const heldNode = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
+      const heldNode = await waitForNodeAtMoment(
+        moment,
+        this.#context,
+        this.#signal,
+        faults[effect.fault].prolongsWait,
+      );
       if (heldNode === undefined)
         return this.#recordSkipped(
           f,
@@ -195,7 +200,7 @@ export class Lane {
     const { host, clock } = this.#context;
     const { every, after = 0 } = timing;
     const isForTrigger = 'target' in entry && entry.target === 'trigger';
-    const candidates = restrictToGroups(host, entry.among).nodes.map(nodeOf);
+    const candidates = restrictToGroups(host, entry.among).nodes.map(owningNodeId);
     let count = 0;
     do {
       const waitStartTime = after > 0 ? undefined : clock.now();
@@ -203,7 +208,7 @@ export class Lane {
       let trigger: NodeId | undefined;
       if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
       else {
-        const heldNode = await waitFor(
+        const heldNode = await waitForNodeAtMoment(
           timing.moment,
           this.#context,
           this.#signal,

@@ -3,7 +3,7 @@ import type { NodeId } from '../systems/contract.ts';
 import type { LinkSet } from './entry.ts';
 import { CLIENTS, type Link } from './host.ts';
 
-export function linksOf(set: LinkSet, nodes: readonly NodeId[]): Link[] {
+export function expandLinkSet(set: LinkSet, nodes: readonly NodeId[]): Link[] {
   const links: Link[] = [];
   for (const from of nodes) {
     if (set !== 'clients') for (const to of nodes) if (from !== to) links.push({ from, to });

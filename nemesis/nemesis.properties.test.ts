@@ -7,7 +7,7 @@ import type { NemesisEntry } from './faults.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { memberNamed, NemesisFixture } from './testing/scene.ts';
+import { getProperty, NemesisFixture } from './testing/scene.ts';
 import { caseCount } from '../testing/same-draws.ts';
 
 const timing = fc.oneof(
@@ -104,8 +104,8 @@ test('any combination of nemesis entries takes effect, composes correctly and en
       // Overlapping faults must not make each other look ineffective, unless no traffic could flow.
       const unobserved = fixture.records.filter(
         ({ f, value }) =>
-          memberNamed(value, 'observed') === false &&
-          memberNamed(value, 'idle') !== true &&
+          getProperty(value, 'observed') === false &&
+          getProperty(value, 'idle') !== true &&
           f !== 'delay.stop',
       );
       expect(unobserved, fixture.transcript().join('\n')).toEqual([]);

@@ -7,7 +7,7 @@ import {
   clockTiming,
   crashEntry,
   partitionEntry,
-  memberNamed,
+  getProperty,
   fixedSpan,
   halvesPartition,
   pauseNodeEntry,
@@ -131,7 +131,7 @@ describe('a fault that waits for a mark', () => {
     }
     await fixture.run([onMark]);
     expect(fixture.host.log).toEqual(['501 crash n4', '702 restart n4', '2001 crash n2', '2202 restart n2']);
-    expect(memberNamed(fixture.recordsOf('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
+    expect(getProperty(fixture.recordsOf('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
     fixture.expectHealed();
   });
 
@@ -159,7 +159,7 @@ test('a fault without a target is skipped, with the reason', async () => {
   const skipped = [
     ...fixture.recordsOf('ok', 'partition.start'),
     ...fixture.recordsOf('ok', 'pause.start'),
-  ].map(({ value }) => memberNamed(value, 'skipped'));
+  ].map(({ value }) => getProperty(value, 'skipped'));
   expect(skipped.sort()).toEqual(['n3 is halted', 'no minority-third of 3 nodes', 'no node leads']);
   expect(fixture.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
 });

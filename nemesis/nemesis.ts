@@ -71,7 +71,7 @@ export function runNemesis({
   firstLane = 0,
   ...setting
 }: NemesisOptions): Promise<readonly RecordedFault[]> {
-  return withLanes(setting, (nemesis) =>
+  return runLanesThenHeal(setting, (nemesis) =>
     entries.map((entry, index) =>
       nemesis.lane(firstLane + index, entry.timing.until, index).runEntry(entry, seed),
     ),
@@ -85,13 +85,13 @@ export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<re
     lanes.set(fault.lane, [...(lanes.get(fault.lane) ?? []), fault]);
   }
   const { onManualFaults, ...rest } = setting;
-  return withLanes({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onManualFaults }) }, (nemesis) =>
+  return runLanesThenHeal({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onManualFaults }) }, (nemesis) =>
     [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
   );
 }
 
 /** Starts the lanes, waits for all of them, and heals everything, however they ended. */
-async function withLanes(
+async function runLanesThenHeal(
   setting: NemesisContext,
   startLanes: (nemesis: Nemesis) => readonly Promise<void>[],
 ): Promise<readonly RecordedFault[]> {

@@ -22,7 +22,7 @@ export async function targetsInStates(
   return { skipped: resolvedTarget.nodes.map((node) => `${node} is ${options.host.state(node)}`).join(', ') };
 }
 
-export function statesOf(
+export function getNodeStates(
   host: NemesisHost,
   nodes: readonly NodeId[],
 ): { readonly [node: NodeId]: NodeState } {
@@ -54,7 +54,7 @@ export async function restartNodes(
   // Check both before and after the wait, because another fault may release its hold in between.
   const before = nodes.filter(isHeld);
   await released;
-  const statesAfter = statesOf(host, nodes);
+  const statesAfter = getNodeStates(host, nodes);
   const heldNodes = nodes.filter((node) => before.includes(node) || isHeld(node) || holds.mayHalt(node));
   return {
     statesAfter,

@@ -9,7 +9,7 @@ import type { LinkSet, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import type { LinkCounters } from './host.ts';
 import { LinkCounts } from './link-counts.ts';
-import { linkSetText, linksOf } from './link-sets.ts';
+import { linkSetText, expandLinkSet } from './link-sets.ts';
 
 /** The probabilities apply to each message independently. */
 export interface PacketEntry {
@@ -52,7 +52,7 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
   recordedParameters: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
 
   async resolveEffect({ links, loss, duplicate, reorder }, { host }) {
-    const hit = linksOf(links, host.nodes);
+    const hit = expandLinkSet(links, host.nodes);
     if (hit.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
     const description = `${linkSetText(links)}: ${probabilitiesText({ loss, duplicate, reorder })}`;
     return { effect: { fault: 'packet', about: description, links: hit, loss, duplicate, reorder } };
@@ -73,7 +73,7 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
         if (before === undefined || after === undefined) {
           return { observed: false, evidence: { error: counts.problem } };
         }
-        const [first, last] = [sum(before), sum(after)];
+        const [first, last] = [sumPacketCounts(before), sumPacketCounts(after)];
         const mangled = last.mangled - first.mangled;
         const evidence = { links: links.length, offered: last.offered - first.offered, mangled };
         return mangled > 0 ? { observed: true, evidence } : { observed: false, idle: true, evidence };
@@ -100,7 +100,7 @@ interface PacketCounts {
   readonly mangled: number;
 }
 
-function sum(counters: readonly LinkCounters[]): PacketCounts {
+function sumPacketCounts(counters: readonly LinkCounters[]): PacketCounts {
   return {
     offered: counters.reduce((total, { offered }) => total + offered, 0),
     mangled: counters.reduce((total, { mangled = 0 }) => total + mangled, 0),

@@ -104,7 +104,7 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
         if (before === undefined || after === undefined) {
           return { observed: false, evidence: { error: counts.problem } };
         }
-        return compare(links, before, after);
+        return compareLinkCounters(links, before, after);
       },
     };
   },
@@ -114,7 +114,7 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
  * Compares the counters at the start and end of a cut. In the evidence, `carried` is the bytes delivered before the
  * cut, which shows that the counters work. `idle` counts the links that were offered nothing and so prove nothing.
  */
-function compare(
+function compareLinkCounters(
   links: readonly Link[],
   before: readonly LinkCounters[],
   after: readonly LinkCounters[],

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
 import type { ProgramStatus } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { targetsInStates, statesOf, targetText } from './node-fault.ts';
+import { targetsInStates, getNodeStates, targetText } from './node-fault.ts';
 
 /** Maximum timeout of the status probe, in ms. A short fault uses 80% of its duration instead. */
 const MAX_PROBE_TIMEOUT_MS = 300;
@@ -39,7 +39,7 @@ export const pause: Fault<PauseEntry, z.infer<typeof effectSchema>> = {
 
   async start({ nodes }, { host, holds, duration }) {
     const release = await holds.holdNodes(nodes, 'paused');
-    const states = statesOf(host, nodes);
+    const states = getNodeStates(host, nodes);
     const halted = nodes.filter((node) => states[node] === 'halted' && holds.mayHalt(node));
     const limit = Math.min(MAX_PROBE_TIMEOUT_MS, Math.max(1, duration * 0.8));
     // Probe in the background, so that the fault is not prolonged. A probe that rejects is not evidence of a pause.

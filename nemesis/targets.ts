@@ -4,7 +4,7 @@
  * leader.
  */
 import type { NodeId, ProgramStatus } from '../systems/contract.ts';
-import { nodeOf } from './among.ts';
+import { owningNodeId } from './among.ts';
 import type { Clock } from './clock.ts';
 import type { NamedTarget, Target } from './entry.ts';
 import { majorityOf, minorityOf, pickNodes } from './grudge.ts';
@@ -54,7 +54,9 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   if (typeof target === 'object' && 'role' in target) {
     const members = nodes.includes(target.role) ? [target.role] : options.host.groups?.get(target.role);
     if (members === undefined) return pickNodeWithRole(target.role, options);
-    const candidates = members.filter((member) => nodes.includes(member) || nodes.includes(nodeOf(member)));
+    const candidates = members.filter(
+      (member) => nodes.includes(member) || nodes.includes(owningNodeId(member)),
+    );
     return candidates.length > 0
       ? { nodes: pickNodes(candidates, 1, random) }
       : { skipped: `no ${target.role}` };
@@ -64,19 +66,19 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   }
   switch (target) {
     case 'one':
-      return nodesOrSkipped(pickNodes(nodes, 1, random), target, options);
+      return skipIfNoNodes(pickNodes(nodes, 1, random), target, options);
     case 'minority':
-      return nodesOrSkipped(pickNodes(nodes, minorityOf(nodes.length), random), target, options);
+      return skipIfNoNodes(pickNodes(nodes, minorityOf(nodes.length), random), target, options);
     case 'majority':
-      return nodesOrSkipped(pickNodes(nodes, majorityOf(nodes.length), random), target, options);
+      return skipIfNoNodes(pickNodes(nodes, majorityOf(nodes.length), random), target, options);
     case 'all':
-      return nodesOrSkipped(nodes, target, options);
+      return skipIfNoNodes(nodes, target, options);
     case 'random':
-      return nodesOrSkipped(pickNodes(nodes, 1 + random.int(nodes.length), random), target, options);
+      return skipIfNoNodes(pickNodes(nodes, 1 + random.int(nodes.length), random), target, options);
     case 'trigger':
       if (trigger === undefined) return { skipped: 'no node reached a mark' };
-      return nodesOrSkipped(
-        nodes.filter((node) => nodeOf(node) === trigger),
+      return skipIfNoNodes(
+        nodes.filter((node) => owningNodeId(node) === trigger),
         target,
         options,
       );
@@ -86,7 +88,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
       const [leader] = search.matchingNodes;
       if (leader === undefined) return skippedTarget('no node leads', search);
       if (target === 'leader') return { nodes: [leader] };
-      return nodesOrSkipped(
+      return skipIfNoNodes(
         nodes.filter((node) => node !== leader),
         target,
         options,
@@ -95,7 +97,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   }
 }
 
-function nodesOrSkipped(
+function skipIfNoNodes(
   chosen: readonly NodeId[],
   target: NamedTarget,
   { host }: TargetOptions,
@@ -116,11 +118,11 @@ async function pickNodeWithRole(role: string, options: TargetOptions): Promise<R
   return { nodes: [matchingNodes[Math.floor(place * matchingNodes.length)]!] };
 }
 
-async function findLeader(options: TargetOptions): Promise<Search> {
+async function findLeader(options: TargetOptions): Promise<NodeSearchResult> {
   return await findNodeByStatus((node, status) => isLeader(node, status, options.leaderRole), options);
 }
 
-interface Search {
+interface NodeSearchResult {
   /** The matching nodes with the highest term, in the host's order. */
   readonly matchingNodes: readonly NodeId[];
   /** Running nodes that never reported a status. */
@@ -134,7 +136,7 @@ interface Search {
 async function findNodeByStatus(
   matches: (node: NodeId, status: ProgramStatus) => boolean,
   { host, clock, signal }: TargetOptions,
-): Promise<Search> {
+): Promise<NodeSearchResult> {
   const start = clock.now();
   const answered = new Set<NodeId>();
   for (;;) {
@@ -163,7 +165,7 @@ async function findNodeByStatus(
   }
 }
 
-function skippedTarget(reason: string, { silentNodes }: Search): ResolvedTarget {
+function skippedTarget(reason: string, { silentNodes }: NodeSearchResult): ResolvedTarget {
   if (silentNodes.length === 0) return { skipped: reason };
   return {
     skipped: `${reason} among those that answered; ${silentNodes.join(', ')} reported no status in time`,

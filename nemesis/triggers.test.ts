@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Timing } from './entry.ts';
 import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
-import { clockTiming, memberNamed, fixedSpan, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, getProperty, fixedSpan, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 
 const timingAt = (moment: Moment, overrides: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
@@ -15,7 +15,7 @@ const timingAt = (moment: Moment, overrides: { readonly until?: number } = {}): 
 const pauseEntry = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
 
 /** Returns a scene in which n3 takes over from n1 at 2 s. */
-function withElection(): NemesisFixture {
+function createLeaderChangeFixture(): NemesisFixture {
   const fixture = new NemesisFixture(5000, 3);
   void fixture.clock.sleepUntil(2000, fixture.abort.signal).then(() => (fixture.host.leader = 'n3'));
   return fixture;
@@ -33,10 +33,10 @@ test.each<[string, Timing]>([
 });
 
 test('a fault triggered by a change of role hits the node that took the role, soon after the change', async () => {
-  const scene = withElection();
+  const scene = createLeaderChangeFixture();
   await scene.run([pauseEntry(timingAt({ when: 'after', operation: 'role-change', to: 'leader' }))]);
   const [start] = scene.recordsOf('ok', 'pause.start');
-  expect(memberNamed(start!.value, 'targets')).toEqual(['n3']);
+  expect(getProperty(start!.value, 'targets')).toEqual(['n3']);
   expect(start!.at - 2000).toBeGreaterThanOrEqual(0);
   expect(start!.at - 2000).toBeLessThan(150);
   scene.expectHealed();
@@ -46,9 +46,9 @@ test.each([
   ['the term stays', timingAt({ when: 'after', operation: 'term-change', node: 'n2' })],
   ['the role changes after `until`', timingAt({ when: 'after', operation: 'role-change' }, { until: 1500 })],
 ])('a fault triggered by a change of node status is skipped if %s', async (_, timing) => {
-  const scene = withElection();
+  const scene = createLeaderChangeFixture();
   expect(await scene.run([pauseEntry(timing)])).toEqual([]);
-  expect(memberNamed(scene.recordsOf('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
+  expect(getProperty(scene.recordsOf('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
 });
 
 test("a fault that is triggered by an administrative action hits that action's node before the action has ended", async () => {
@@ -63,6 +63,6 @@ test("a fault that is triggered by an administrative action hits that action's n
   };
   await fixture.run([action, pauseEntry(timingAt({ when: 'during', operation: 'action' }))]);
   const [start] = fixture.recordsOf('ok', 'pause.start');
-  expect(memberNamed(start!.value, 'targets')).toEqual(['n2']);
+  expect(getProperty(start!.value, 'targets')).toEqual(['n2']);
   expect(start!.at).toBeLessThan(fixture.recordsOf('ok', 'do.start')[0]!.at);
 });

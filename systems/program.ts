@@ -249,7 +249,7 @@ export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
   /**
    * Set if one process may run the clients and hooks of several runs in turn. They must then keep state only through
-   * `perRun`, and take random values only from their `env`, as must their libraries. Applies only to built-in systems.
+   * `definePerRunState`, and take random values only from their `env`, as must their libraries. Applies only to built-in systems.
    */
   readonly isReusable?: boolean;
   /** Set if the client can use nodes that are already running (`system.at`). */

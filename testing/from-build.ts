@@ -15,7 +15,7 @@ const RUN_FROM_SOURCE_PATTERN = /\.test\.tsx?$|^testing\/|^harness\/(.*\/)?testi
 
 const isBuilt = (file: string): boolean => /\.c?tsx?$/.test(file) && !RUN_FROM_SOURCE_PATTERN.test(file);
 
-export const fromBuild: Plugin = {
+export const resolveFromBuildPlugin: Plugin = {
   name: 'from-build',
   enforce: 'pre',
   resolveId(source, importer) {

@@ -3,7 +3,7 @@
  * loss.
  */
 import { identityKey } from '../checkers/identity.ts';
-import { listSteps } from '../checkers/transactions/durability.ts';
+import { extractAppendsAndReads } from '../checkers/transactions/durability.ts';
 import { keyOf } from '../checkers/transactions/steps.ts';
 import { isList } from '../history/json.ts';
 import type { Generator } from './types.ts';
@@ -19,13 +19,13 @@ export function withAppendVisibilityWait(generator: Generator): Generator {
     completed(invocation, completion) {
       generator.completed?.(invocation, completion);
       if (completion.type !== 'ok') return;
-      for (const step of listSteps(invocation.value).appends) {
+      for (const step of extractAppendsAndReads(invocation.value).appends) {
         const key = keyOf(step);
         missing.set(key, (missing.get(key) ?? new Set<number | string>()).add(identityKey(step[2] ?? null)));
       }
     },
     isSettled(invocation, completion) {
-      const left = listSteps(completion.value).reads.filter((step) => {
+      const left = extractAppendsAndReads(completion.value).reads.filter((step) => {
         const [elements, list] = [missing.get(keyOf(step)), step[2]];
         for (const element of isList(list) ? list : []) elements?.delete(identityKey(element));
         return elements !== undefined && elements.size > 0;

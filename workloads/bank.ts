@@ -11,19 +11,19 @@ import { Weights } from './weights.ts';
 /** The greatest amount of one transfer. */
 const MAX_AMOUNT = 5;
 
-const FUNCTIONS = { transfer: 1, read: 1 };
+const FUNCTION_WEIGHTS = { transfer: 1, read: 1 };
 
 export const bank: Workload = {
   name: 'bank',
   about: 'transfer money between accounts and read all of them; the total never changes',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 5,
   needs: ['transfer', 'read'],
   checks: ['bank'],
   generator: (options, random) => new BankGenerator(options, random),
   toClient: (invocation) => invocation,
-  fromClient,
-  inTransactions,
+  fromClient: decodeClientCompletion,
+  inTransactions: createTransactionTranslation,
 };
 
 /** The `keys` option sets the number of accounts (at least 2). */
@@ -33,7 +33,7 @@ class BankGenerator implements Generator {
   readonly #accounts: number;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#accounts = accountCount(keys);
   }
@@ -52,13 +52,13 @@ class BankGenerator implements Generator {
   }
 }
 
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   return extendObject(completion, { value: parseBalances(value ?? {}) });
 }
 
 /** Maps bank operations to transactions. Each account is stored as a list of its credits and debits. */
-function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): ClientTranslation {
+function createTransactionTranslation({ keys }: Pick<WorkloadOptions, 'keys'>): ClientTranslation {
   const accounts = Array.from({ length: accountCount(keys) }, (_, at) => accountName(at));
   return {
     toClient({ f, value }) {

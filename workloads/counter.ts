@@ -9,18 +9,18 @@ import { Weights } from './weights.ts';
 /** The largest increment. Increments vary so that a sum reveals more about which of them it includes. */
 const MAX_INCREMENT = 5;
 
-const FUNCTIONS = { add: 1, read: 1 };
+const FUNCTION_WEIGHTS = { add: 1, read: 1 };
 
 export const counter: Workload = {
   name: 'counter',
   about: 'add to counters and read them; no addition may be lost or counted twice',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 3,
   needs: ['add', 'read'],
   checks: ['counter'],
   generator: (options, random) => new CounterGenerator(options, random),
   toClient: (invocation) => invocation,
-  fromClient,
+  fromClient: decodeClientCompletion,
   model: counterModel(),
 };
 
@@ -30,7 +30,7 @@ class CounterGenerator implements Generator {
   readonly #keys: readonly string[];
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#keys = Array.from({ length: keys }, (_, index) => keyName(index + 1));
   }
@@ -47,7 +47,7 @@ class CounterGenerator implements Generator {
 }
 
 /** Discards the result of `add`, which is often the new sum. A missing counter reads as 0. */
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   return extendObject(completion, { value: parseIfInteger(value ?? 0) });
 }

@@ -12,12 +12,12 @@ import type { Generator, Random, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
 /** The kind of operation. With `draw`, the system generates a value, stores it and returns it. */
-type Kind = 'read' | 'write' | 'cas' | 'append' | 'delete' | 'draw';
+type OperationKind = 'read' | 'write' | 'cas' | 'append' | 'delete' | 'draw';
 
 /** Describes a workload's function names and values. */
 export interface Vocabulary {
   /** The kind of each function. */
-  readonly kinds: { readonly [f: string]: Kind };
+  readonly kinds: { readonly [f: string]: OperationKind };
   /** The function used for final reads. */
   readonly read: string;
   /** Returns the `n`th value of a key. Writes start at 1, so value 0 is never written. */

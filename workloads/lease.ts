@@ -12,7 +12,7 @@ import { Weights } from './weights.ts';
  * Default weights. A client without a lock always acquires. If `acquire` is chosen for a client that holds a lock, the
  * client abandons its lease. `revoke` ends another client's lease, also while that client waits for the lock.
  */
-const FUNCTIONS = { acquire: 1, renew: 12, release: 3, revoke: 0 };
+const FUNCTION_WEIGHTS = { acquire: 1, renew: 12, release: 3, revoke: 0 };
 /** The time to live in ms: the shortest lease that common servers grant with their default settings. */
 const TTL_MS = 2000;
 
@@ -20,7 +20,7 @@ export const lease: Workload = {
   name: 'lease',
   about:
     'acquire, renew and release locks that expire; no lock changes hands before its lease can have ended',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 2,
   needs: ['acquire', 'renew', 'release'],
   object: 'lease',
@@ -48,7 +48,7 @@ class LeaseGenerator implements Generator {
   readonly #processes = new WeakMap<Invocation, number>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#keys = keys;
   }

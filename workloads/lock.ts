@@ -13,18 +13,18 @@ import { parseIfInteger, keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-const FUNCTIONS = { acquire: 1, release: 1 };
+const FUNCTION_WEIGHTS = { acquire: 1, release: 1 };
 
 export const lock: Workload = {
   name: 'lock',
   about: 'acquire and release locks; one holder at a time, with increasing fencing tokens',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 5,
   needs: ['acquire', 'release'],
   checks: ['linearizable'],
   generator: (options, random) => new LockGenerator(options, random),
   toClient: (invocation) => invocation,
-  fromClient,
+  fromClient: decodeClientCompletion,
   model: fencedMutex(),
 };
 
@@ -46,7 +46,7 @@ class LockGenerator implements Generator {
   readonly #pendingAttempts = new Map<Invocation, Attempt>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#locks = Array.from({ length: keys }, (_, index) => keyName(index + 1));
     this.#createdCount = keys;
@@ -106,7 +106,7 @@ function holderName(process: number): string {
 }
 
 /** Records a failed release as an unknown outcome: the lock may still expire, so its state is unknown from then on. */
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f === 'release') return completion.type === 'fail' ? { ...completion, type: 'info' } : completion;
   if (completion.type !== 'ok' || value === undefined) return completion;
   return extendObject(completion, { value: parseIfInteger(value) });

@@ -4,20 +4,22 @@
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { catalogueOf, planOf } from './testing/plans.ts';
+import { loadTestCatalogue, createTestPlan } from './testing/plans.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
 
-const catalogue = await catalogueOf(
+const catalogue = await loadTestCatalogue(
   fileURLToPath(new URL('../dist/workloads/testing/one-server.js', import.meta.url)),
 );
 
-const OBJECTS = ['kv', 'set', 'counter', 'queue', 'lock', 'unique-ids', 'bank'] as const;
+const OBJECT_TYPES = ['kv', 'set', 'counter', 'queue', 'lock', 'unique-ids', 'bank'] as const;
 const FAULTS = 'nemesis: [{ fault: partition, shape: clients, every: 2s, for: 600ms }]';
 
-describe.each(OBJECTS)('%s', (object) => {
+describe.each(OBJECT_TYPES)('%s', (object) => {
   test('each workload gives a valid run on a correct system, even if clients are cut off from it', async () => {
     for (const seed of [1, 2, 3]) {
-      const { verdict, checks } = await simulate(planOf(catalogue, object, { seed, extraYaml: FAULTS }));
+      const { verdict, checks } = await simulate(
+        createTestPlan(catalogue, object, { seed, extraYaml: FAULTS }),
+      );
       expect(verdict, JSON.stringify(checks)).toBe('valid');
     }
   });
@@ -34,7 +36,7 @@ test.each([
   ['unique-ids', 'answers-for-itself', 'unique-ids'],
   ['bank', 'half-transfers', 'bank'],
 ])('with the workload %s, the bug "%s" is found by the check %s', async (object, bug, check) => {
-  const { verdict, checks } = await simulate(planOf(catalogue, object, { seed: 1, bug }));
+  const { verdict, checks } = await simulate(createTestPlan(catalogue, object, { seed: 1, bug }));
   expect(verdict, JSON.stringify(checks)).toBe('invalid');
   expect(checks.find(({ checker }) => checker === check)?.verdict).toBe('invalid');
 });

@@ -7,10 +7,10 @@ import { resolvePlan } from '../harness/plan/resolve.ts';
 import { stringifyPlan } from '../harness/plan/stringify.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
 import { createRandom } from '../nemesis/random.ts';
-import { catalogueOf } from './testing/plans.ts';
+import { loadTestCatalogue } from './testing/plans.ts';
 import { needsExplicitValues, ownWorkload, defaultFunctions, type OwnWorkload } from './own.ts';
 
-const { catalogue, path } = await catalogueOf(
+const { catalogue, path } = await loadTestCatalogue(
   fileURLToPath(new URL('../dist/workloads/testing/one-stack.js', import.meta.url)),
 );
 

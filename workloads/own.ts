@@ -62,7 +62,7 @@ export function ownWorkload(definition: OwnWorkload): Workload {
   const { model, functions } = definition;
   const names = Object.keys(functions);
   const wordOf = (f: string): string => functions[f]?.word ?? f;
-  const isOfNumbers = !takesText(definition) && names.every((f) => isNumeric(functions[f]!.value));
+  const isOfNumbers = !hasStringArgument(definition) && names.every((f) => isNumeric(functions[f]!.value));
   return {
     name: model,
     about: `operations defined in the plan, on ${models[model]!.summary}`,
@@ -73,7 +73,7 @@ export function ownWorkload(definition: OwnWorkload): Workload {
     checks: ['linearizable'],
     generator: (options, random) => new CustomWorkloadGenerator(definition, options, random),
     toClient: (invocation) => ({ ...invocation, f: wordOf(invocation.f) }),
-    fromClient: ({ f }, completion) => fromClient(signatureOf(model, f), isOfNumbers, completion),
+    fromClient: ({ f }, completion) => normalizeCompletion(signatureOf(model, f), isOfNumbers, completion),
     model: models[model]!.make(),
   };
 }
@@ -85,12 +85,12 @@ const isNumeric = (value: ValueSource | undefined): boolean =>
 const isList = (value: ValueSource): value is readonly Json[] => Array.isArray(value);
 
 /** Returns whether a function takes text, as append does, in which case all generated writes are strings. */
-function takesText({ model, functions }: OwnWorkload): boolean {
+function hasStringArgument({ model, functions }: OwnWorkload): boolean {
   return Object.keys(functions).some((f) => signatureOf(model, f).argumentType === 'text');
 }
 
 /** Normalizes a result: a missing value becomes null, and numeric workloads convert decimal strings to integers. */
-function fromClient(
+function normalizeCompletion(
   { resultType }: FunctionSignature,
   isOfNumbers: boolean,
   completion: Completion,
@@ -128,7 +128,7 @@ class CustomWorkloadGenerator implements Generator {
     this.#definition = definition;
     this.#weights = new Weights(ops, names);
     this.#random = random;
-    this.#usesStringValues = takesText(definition);
+    this.#usesStringValues = hasStringArgument(definition);
     const hasKeys = models[definition.model]!.make().keyOf !== undefined;
     this.#objects = Array.from({ length: hasKeys ? keys : 1 }, (_, index) => ({
       key: hasKeys ? keyName(index + 1) : undefined,

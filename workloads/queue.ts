@@ -12,18 +12,18 @@ import { parseIfInteger, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
-const FUNCTIONS = { enqueue: 1, dequeue: 1 };
+const FUNCTION_WEIGHTS = { enqueue: 1, dequeue: 1 };
 
 export const queue: Workload = {
   name: 'queue',
   about: 'enqueue and dequeue, then drain the queues; every acknowledged element must be dequeued',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 1,
   needs: ['enqueue', 'dequeue'],
   checks: ['total-queue'],
   generator: (options, random) => new QueueGenerator(options, random),
   toClient: (invocation) => invocation,
-  fromClient,
+  fromClient: decodeClientCompletion,
   model: fifoQueue(),
 };
 
@@ -40,7 +40,7 @@ class QueueGenerator implements Generator {
   readonly #queues: readonly QueueState[];
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#queues = Array.from({ length: keys }, (_, index) => ({
       key: keyName(index + 1),
@@ -82,7 +82,7 @@ class QueueGenerator implements Generator {
 }
 
 /** A dequeue without a value means that the queue was empty. */
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'dequeue' || completion.type !== 'ok') return completion;
   return extendObject(completion, { value: parseIfInteger(value ?? null) });
 }

@@ -26,12 +26,12 @@ export const register: Workload = {
   words: CLIENT_FUNCTION_NAMES,
   checks: ['linearizable'],
   generator: (options, random) => new KeyedGenerator(vocabulary, options, random),
-  toClient,
-  fromClient,
+  toClient: encodeClientInvocation,
+  fromClient: decodeClientCompletion,
   model: registerModel(),
 };
 
-function toClient({ f, key, value }: Invocation): Invocation {
+function encodeClientInvocation({ f, key, value }: Invocation): Invocation {
   const word = CLIENT_FUNCTION_NAMES[f];
   if (word === undefined) throw new RangeError(`this workload has no function ${f}`);
   const words = { f: word, ...(key !== undefined && { key }) };
@@ -39,7 +39,7 @@ function toClient({ f, key, value }: Invocation): Invocation {
   return extendObject(words, { value: Array.isArray(value) ? value.map(numberAsText) : numberAsText(value) });
 }
 
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   return extendObject(completion, { value: value === undefined ? null : parseIfInteger(value) });
 }

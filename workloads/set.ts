@@ -15,18 +15,18 @@ import { Weights } from './weights.ts';
 /** The number of elements added to a set before it is replaced. */
 const ELEMENTS_PER_SET = 1000;
 
-const FUNCTIONS = { add: 9, read: 1 };
+const FUNCTION_WEIGHTS = { add: 9, read: 1 };
 
 export const set: Workload = {
   name: 'set',
   about: 'add elements to sets and read the sets; no acknowledged element may be lost',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 1,
   needs: ['add', 'read'],
   checks: ['set-full'],
   generator: (options, random) => new SetGenerator(options, random),
   toClient: (invocation) => invocation,
-  fromClient,
+  fromClient: decodeClientCompletion,
   model: setModel(),
 };
 
@@ -38,7 +38,7 @@ class SetGenerator implements Generator {
   #setCount: number;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#activeSets = Array.from({ length: keys }, (_, index) => ({
       key: keyName(index + 1),
@@ -68,7 +68,7 @@ class SetGenerator implements Generator {
 }
 
 /** Treats a missing value as an empty set, and converts decimal strings to integers. */
-function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   const elements: Json = value ?? [];
   return extendObject(completion, {

@@ -1,7 +1,7 @@
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { expect, test } from 'vitest';
-import { Transactions } from '../checkers/transactions/transactions.ts';
+import { TransactionsChecker } from '../checkers/transactions/transactions.ts';
 import type { Json } from '../systems/contract.ts';
 import { workloads } from './index.ts';
 
@@ -15,7 +15,7 @@ test.each(['list-append', 'rw-register', 'long-fork'])(
     const workload = workloads[name]!;
     const source = workload.generator({ keys: 3, ops: workload.functions }, random);
     const store = new Map<string, readonly Json[]>();
-    const checker = new Transactions();
+    const checker = new TransactionsChecker();
     let index = 0;
     const invoke = (steps: readonly Step[]): void => {
       const answered = steps.map(([f, key, value]): Json => {

@@ -63,11 +63,11 @@ class TransactionGenerator implements Generator {
   }
 
   listed({ value }: Invocation): void {
-    this.#steps.keyCount = Math.max(this.#steps.keyCount, ...keysOf(value).map(keyNumber));
+    this.#steps.keyCount = Math.max(this.#steps.keyCount, ...transactionKeys(value).map(keyNumber));
   }
 
   final(): readonly Invocation[] {
-    return readsOf(this.#steps.keyCount);
+    return buildReadAllTransactions(this.#steps.keyCount);
   }
 }
 
@@ -103,15 +103,15 @@ class ForkGenerator implements Generator {
   }
 
   listed({ value }: Invocation): void {
-    this.#keys = Math.max(this.#keys, ...keysOf(value).map(keyNumber));
+    this.#keys = Math.max(this.#keys, ...transactionKeys(value).map(keyNumber));
   }
 
   final(): readonly Invocation[] {
-    return readsOf(this.#keys);
+    return buildReadAllTransactions(this.#keys);
   }
 }
 
-function readsOf(keys: number): readonly Invocation[] {
+function buildReadAllTransactions(keys: number): readonly Invocation[] {
   const all = Array.from({ length: keys }, (_, index): Json => ['r', keyName(index + 1), null]);
   const transactions = Math.ceil(keys / DEFAULT_MAX_STEPS);
   return Array.from({ length: transactions }, (_, at) => ({
@@ -120,6 +120,6 @@ function readsOf(keys: number): readonly Invocation[] {
   }));
 }
 
-function keysOf(value: Json | undefined): readonly string[] {
+function transactionKeys(value: Json | undefined): readonly string[] {
   return Array.isArray(value) ? value.map((step: Json) => String(Array.isArray(step) ? step[1] : '')) : [];
 }

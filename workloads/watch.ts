@@ -10,7 +10,7 @@ import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
 /** Watchers open and close streams as needed. The weights of `open` and `close` add further reconnections. */
-const FUNCTIONS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
+const FUNCTION_WEIGHTS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
 const WATCHER_COUNT = 8;
 /** The number of watchers that also reconnect voluntarily. The other watchers keep their streams open across faults. */
 const RECONNECTING_WATCHERS = 2;
@@ -21,7 +21,7 @@ const FINAL_STREAM = 'final';
 export const watch: Workload = {
   name: 'watch',
   about: 'write keys and follow change streams; each stream has every change once and in order',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 5,
   needs: ['put', 'open', 'poll', 'close'],
   object: 'stream',
@@ -57,7 +57,7 @@ class WatchGenerator implements Generator {
   #trimmedUpTo = 0;
 
   constructor({ keys, ops, openAhead }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#keys = keys;
     this.#maxOpenOffset = openAhead;

@@ -9,7 +9,7 @@ import { kv } from './kv.ts';
 import { register } from './register.ts';
 import type { Generator, Random, Workload } from './types.ts';
 
-function randomOf(seed: number): Random {
+function createSeededRandom(seed: number): Random {
   const generator = xoroshiro128plus(seed);
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
@@ -74,7 +74,7 @@ describe.each([kv, register])('$name', (workload) => {
       fc.property(fc.integer(), fc.integer({ min: 1, max: 12 }), (seed, keys) => {
         const options = { keys, ops: equalWeights(workload) };
         const run = (seed: number): CompletedOperation[] =>
-          runWorkload(workload, workload.generator(options, randomOf(seed)), 200);
+          runWorkload(workload, workload.generator(options, createSeededRandom(seed)), 200);
         expect(run(seed)).toEqual(run(seed));
         expect(run(seed)).not.toEqual(run(seed + 1));
       }),
@@ -88,7 +88,11 @@ describe.each([kv, register])('$name', (workload) => {
       const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
       const total = Object.values(ops).reduce((sum, weight) => sum + weight, 0);
       const count = 20_000;
-      const done = runWorkload(workload, workload.generator({ keys: 3, ops }, randomOf(index)), count);
+      const done = runWorkload(
+        workload,
+        workload.generator({ keys: 3, ops }, createSeededRandom(index)),
+        count,
+      );
       for (const f of functions) {
         const share = done.filter(({ invocation }) => invocation.f === f).length / count;
         expect(Math.abs(share - ops[f]! / total), `${f}: ${share}`).toBeLessThan(0.02);
@@ -97,7 +101,7 @@ describe.each([kv, register])('$name', (workload) => {
   });
 
   test('generated operations are spread evenly over the keys', () => {
-    const generator = workload.generator({ keys: 10, ops: workload.functions }, randomOf(1));
+    const generator = workload.generator({ keys: 10, ops: workload.functions }, createSeededRandom(1));
     const counts = new Map<string, number>();
     for (let i = 0; i < 10_000; i++) {
       const { key } = generator.next(0);
@@ -108,7 +112,7 @@ describe.each([kv, register])('$name', (workload) => {
   });
 
   test('each value is written to its key only once, and a cas never writes its expected value', () => {
-    const generator = workload.generator({ keys: 4, ops: equalWeights(workload) }, randomOf(3));
+    const generator = workload.generator({ keys: 4, ops: equalWeights(workload) }, createSeededRandom(3));
     const seen = new Set<string>();
     for (const { invocation } of runWorkload(workload, generator, 5000)) {
       for (const value of writtenValues(invocation)) {
@@ -124,7 +128,7 @@ describe.each([kv, register])('$name', (workload) => {
   });
 
   test('generated cas operations both succeed and mismatch frequently', () => {
-    const generator = workload.generator({ keys: 5, ops: workload.functions }, randomOf(4));
+    const generator = workload.generator({ keys: 5, ops: workload.functions }, createSeededRandom(4));
     const done = runWorkload(workload, generator, 5000).filter(({ invocation }) => invocation.f === 'cas');
     const ok = done.filter(({ completion }) => completion.type === 'ok').length / done.length;
     expect(ok).toBeGreaterThan(0.5);
@@ -133,24 +137,25 @@ describe.each([kv, register])('$name', (workload) => {
   });
 
   test("a workload's generator works without being notified of completions", () => {
-    const generator = workload.generator({ keys: 2, ops: { cas: 1 } }, randomOf(5));
+    const generator = workload.generator({ keys: 2, ops: { cas: 1 } }, createSeededRandom(5));
     for (let i = 0; i < 100; i++) expect(generator.next(0).f).toBe('cas');
   });
 
   test('a key-value workload has one final read per key', () => {
-    const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(6));
+    const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(6));
     const read = Object.keys(workload.functions)[0];
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: read, key })));
   });
 
   test('a client receives only the operations that the workload declares', () => {
-    const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
+    const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(7));
     const knownFunctions = Object.keys(workload.functions).map((f) => workload.words?.[f] ?? f);
     for (let i = 0; i < 500; i++) expect(knownFunctions).toContain(workload.toClient(generator.next(0)).f);
   });
 
   test('a key-value workload rejects unknown functions and all-zero weights', () => {
-    const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
+    const make = (ops: { [f: string]: number }) => () =>
+      workload.generator({ keys: 1, ops }, createSeededRandom(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ cas: 0 })).toThrow('no function has a weight');
   });
@@ -160,7 +165,10 @@ describe.each([kv, register])('$name', (workload) => {
     if (model === undefined) throw new Error('a key-value workload has a model');
     fc.assert(
       fc.property(fc.integer(), (seed) => {
-        const generator = workload.generator({ keys: 1, ops: equalWeights(workload) }, randomOf(seed));
+        const generator = workload.generator(
+          { keys: 1, ops: equalWeights(workload) },
+          createSeededRandom(seed),
+        );
         let state = model.init();
         for (const { invocation, completion } of runWorkload(workload, generator, 100)) {
           const output = { value: completion.value, ok: completion.type === 'ok' };

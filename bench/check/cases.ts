@@ -60,7 +60,7 @@ const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
 const KV_WEIGHTS = { get: 2, put: 1, cas: 1 };
 const APPEND_WEIGHTS = { get: 5, put: 2, append: 2, cas: 1 };
 /** Puts are so rare that a value grows to dozens of appends. */
-const LONG_APPENDS = { get: 50, put: 1, append: 49 };
+const APPEND_HEAVY_WEIGHTS = { get: 50, put: 1, append: 49 };
 
 const QUEUE_WEIGHTS = { enqueue: 1, dequeue: 1 };
 /** Reads are rare, because each returns the whole set. */
@@ -83,7 +83,7 @@ function collectionHistory(model: 'queue' | 'set', traffic: TrafficOverrides): H
 }
 
 /** Returns a case name such as `register, 5 values, 10 clients, 5 % unknown, 100k ops`. */
-function nameOf({ model, traffic, staleReadPosition }: HistorySpec): string {
+function formatCaseName({ model, traffic, staleReadPosition }: HistorySpec): string {
   const { keys, values, clients, unknownOutcomeFraction, operations, weights } = traffic;
   return [
     model,
@@ -103,28 +103,40 @@ function formatCount(count: number): string {
   return count >= MILLION ? `${count / MILLION}M` : count >= 1000 ? `${count / 1000}k` : String(count);
 }
 
-function checkCase(file: HistorySpec, goals: Goals = {}): CheckCase {
-  return { kind: 'check', name: nameOf(file), file, goals };
+function createCheckCase(file: HistorySpec, goals: Goals = {}): CheckCase {
+  return { kind: 'check', name: formatCaseName(file), file, goals };
 }
 
 function generalSearchCase(file: HistorySpec): CheckCase {
-  return { kind: 'check', name: `general search: ${nameOf(file)}`, file, goals: {}, algorithm: 'general' };
+  return {
+    kind: 'check',
+    name: `general search: ${formatCaseName(file)}`,
+    file,
+    goals: {},
+    algorithm: 'general',
+  };
 }
 
-function arrayCase(file: HistorySpec): CheckCase {
-  return { kind: 'check', name: `from an array: ${nameOf(file)}`, file, goals: {}, usesOperationArray: true };
+function createArrayInputCase(file: HistorySpec): CheckCase {
+  return {
+    kind: 'check',
+    name: `from an array: ${formatCaseName(file)}`,
+    file,
+    goals: {},
+    usesOperationArray: true,
+  };
 }
 
 function onlineCase(file: HistorySpec, goals: Goals = { eventsPerSecond: 200_000 }): CheckCase {
-  return { kind: 'check', name: `online: ${nameOf(file)}`, file, goals, online: true };
+  return { kind: 'check', name: `online: ${formatCaseName(file)}`, file, goals, online: true };
 }
 
 function staleReadCase(file: HistorySpec, part: number, goals: Goals): CheckCase {
-  return checkCase({ ...file, staleReadPosition: part }, goals);
+  return createCheckCase({ ...file, staleReadPosition: part }, goals);
 }
 
 function commandCase(file: HistorySpec, goals: Goals): CommandCase {
-  return { kind: 'command', name: `faultline check: ${nameOf(file)}`, file, goals };
+  return { kind: 'command', name: `faultline check: ${formatCaseName(file)}`, file, goals };
 }
 
 function decidedShareCase(clients: number, operations: number): DecidedShareCase {
@@ -148,46 +160,48 @@ function cartesianProduct<A, B, C>(
   return as.flatMap((a) => bs.flatMap((b) => cs.map((c) => [a, b, c] as const)));
 }
 
-const FAST_REGISTER: Goals = { seconds: 0.5, megabytes: 300 };
+const FAST_REGISTER_GOALS: Goals = { seconds: 0.5, megabytes: 300 };
 const STALE_READ_GOALS: Goals = { seconds: 0.5, explainedSeconds: 0.5, counterexample: 10 };
 
 export const cases: readonly Case[] = [
   ...cartesianProduct([5, 10, 25, 50], [0, 0.01, 0.05], [1000, 10_000, 100_000]).map(
     ([clients, unknownOutcomeFraction, operations]) =>
-      checkCase(
+      createCheckCase(
         registerHistory({ clients, unknownOutcomeFraction, operations }),
-        clients <= 10 ? FAST_REGISTER : {},
+        clients <= 10 ? FAST_REGISTER_GOALS : {},
       ),
   ),
-  checkCase(registerHistory({ clients: 50, unknownOutcomeFraction: 0, operations: 100 })),
+  createCheckCase(registerHistory({ clients: 50, unknownOutcomeFraction: 0, operations: 100 })),
   ...cartesianProduct([5, 10, 25, 50], [0, 0.05], [100_000]).map(
     ([clients, unknownOutcomeFraction, operations]) =>
-      checkCase(
+      createCheckCase(
         registerHistory({ clients, unknownOutcomeFraction, operations, values: 'unique' }),
-        FAST_REGISTER,
+        FAST_REGISTER_GOALS,
       ),
   ),
 
-  checkCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
+  createCheckCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
     seconds: 1,
   }),
   ...[100_000, MILLION].map((operations) =>
-    checkCase(kvHistory({ keys: 10, clients: 50, unknownOutcomeFraction: 0, operations }), {
+    createCheckCase(kvHistory({ keys: 10, clients: 50, unknownOutcomeFraction: 0, operations }), {
       seconds: 1,
       megabytes: 1000,
     }),
   ),
   ...[10, 100, 1000].map((keys) =>
-    checkCase(kvHistory({ keys, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION }), {
+    createCheckCase(kvHistory({ keys, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION }), {
       seconds: 1,
       megabytes: 1000,
     }),
   ),
-  arrayCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION })),
-  arrayCase(kvHistory({ keys: 1000, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION })),
-  arrayCase(registerHistory({ clients: 10, unknownOutcomeFraction: 0, operations: 100_000 })),
-  ...[APPEND_WEIGHTS, LONG_APPENDS].map((weights) =>
-    checkCase(
+  createArrayInputCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION })),
+  createArrayInputCase(
+    kvHistory({ keys: 1000, clients: 50, unknownOutcomeFraction: 0.05, operations: MILLION }),
+  ),
+  createArrayInputCase(registerHistory({ clients: 10, unknownOutcomeFraction: 0, operations: 100_000 })),
+  ...[APPEND_WEIGHTS, APPEND_HEAVY_WEIGHTS].map((weights) =>
+    createCheckCase(
       kvHistory({ keys: 10, weights, clients: 50, unknownOutcomeFraction: 0.05, operations: 100_000 }),
       {
         seconds: 2,
@@ -237,9 +251,12 @@ export const cases: readonly Case[] = [
   ),
 
   ...(['queue', 'set'] as const).map((model) =>
-    checkCase(collectionHistory(model, { clients: 20, unknownOutcomeFraction: 0, operations: 100_000 }), {
-      seconds: 2,
-    }),
+    createCheckCase(
+      collectionHistory(model, { clients: 20, unknownOutcomeFraction: 0, operations: 100_000 }),
+      {
+        seconds: 2,
+      },
+    ),
   ),
 
   // The second history is ten times as long, but the online check's memory must not grow with it.

@@ -30,7 +30,7 @@ export interface ContestResult {
 }
 
 /** Timeout for loading the history, generous for large files on a busy machine. */
-const LOAD_SECONDS = 120;
+const LOAD_TIMEOUT_SECONDS = 120;
 /** Extra time for a program to report that its own timeout expired. */
 const GRACE_SECONDS = 3;
 const POLL_INTERVAL_MS = 50;
@@ -50,7 +50,7 @@ export async function runContestant(
     end = why;
     child.kill('SIGKILL');
   };
-  let deadline = performance.now() + LOAD_SECONDS * 1000;
+  let deadline = performance.now() + LOAD_TIMEOUT_SECONDS * 1000;
   const pollTimer = setInterval(() => {
     if (performance.now() > deadline) stop({ kind: 'timeout', seconds: limits.seconds });
     const bytes = (child.pid !== undefined && readResidentMemory(child.pid, 'VmRSS')) || 0;
@@ -79,13 +79,13 @@ export async function runContestant(
   if (problem !== undefined && end.kind === 'finished') end = { kind: 'failed', message: problem };
   const last = rounds.at(-1);
   if (last?.verdict === 'unknown' && end.kind === 'finished') {
-    end = endOfUnknownVerdict(last, limits);
+    end = classifyUnknownVerdict(last, limits);
   }
   return { loadedEvent, rounds, end, peakBytes };
 }
 
 /** An unknown verdict without a reason is a timeout. */
-function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): ContestOutcome {
+function classifyUnknownVerdict({ reason }: Round, { seconds }: Limits): ContestOutcome {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }
 

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistorySpec } from './cases.ts';
 import { simulate } from './simulate.ts';
-import { withStaleRead } from './stale-read.ts';
+import { injectStaleRead } from './stale-read.ts';
 import { writeHistory } from './write-history.ts';
 
 export class HistoryFiles {
@@ -26,7 +26,7 @@ export class HistoryFiles {
       path,
       file.staleReadPosition === undefined
         ? history
-        : withStaleRead(history, from, () => (hasStaleRead = true)),
+        : injectStaleRead(history, from, () => (hasStaleRead = true)),
     );
     if (file.staleReadPosition !== undefined && !hasStaleRead)
       throw new Error(`no read of ${path} could be spoilt`);

@@ -45,9 +45,9 @@ const options = Options.parse(JSON.parse(json!));
 const printEvent = (line: ContestantEvent): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
 function main(): void {
-  const model = options.models.map(modelNamed).find((found) => found !== undefined);
+  const model = options.models.map(createModelByName).find((found) => found !== undefined);
   if (!model) return printEvent({ event: 'unavailable', needs: `a model ${options.models.join(' or ')}` });
-  if (options.algorithm !== undefined && !choosesAlgorithms()) {
+  if (options.algorithm !== undefined && !supportsAlgorithmOption()) {
     return printEvent({
       event: 'unavailable',
       needs: `checkOperations with algorithm: '${options.algorithm}'`,
@@ -143,7 +143,7 @@ function outcomeOf(checkedHistory: CheckedHistory): Outcome {
   const decisive = checkedHistory.partitions.find(({ verdict }) => verdict === checkedHistory.verdict);
   return {
     verdict: checkedHistory.verdict,
-    algorithms: algorithmsOf(checkedHistory),
+    algorithms: listUsedAlgorithms(checkedHistory),
     counterexample: decisive?.counterexample?.operations.length,
     reason: decisive?.reason?.message.split('\n')[0],
   };
@@ -161,7 +161,7 @@ function checkOptionsFor(phase: Round['phase']): CheckOptions {
   };
 }
 
-function modelNamed(name: string): Model | undefined {
+function createModelByName(name: string): Model | undefined {
   const exported: Readonly<Record<string, unknown>> = porcupine;
   const make = exported[name];
   return isModelMaker(make) ? make() : undefined;
@@ -172,7 +172,7 @@ function isModelMaker(value: unknown): value is () => Model {
 }
 
 /** Detects support for the `algorithm` option: such a version reports the algorithm that it used. */
-function choosesAlgorithms(): boolean {
+function supportsAlgorithmOption(): boolean {
   const write = {
     id: 0,
     process: 0,
@@ -187,7 +187,7 @@ function choosesAlgorithms(): boolean {
 const chosenAlgorithmSchema = z.object({ algorithm: z.object({ name: z.string() }) });
 
 /** Returns the names of the algorithms that decided the partitions, if the checker reports them. */
-function algorithmsOf({ partitions }: CheckedHistory): string[] {
+function listUsedAlgorithms({ partitions }: CheckedHistory): string[] {
   const names = partitions.map(
     (partition) => chosenAlgorithmSchema.safeParse(partition).data?.algorithm.name,
   );

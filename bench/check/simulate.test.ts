@@ -12,13 +12,13 @@ import type { Input, Output } from '../../checkers/linearizable/operations.ts';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import type { Op } from '../../history/op.ts';
 import { simulate, type TrafficSettings } from './simulate.ts';
-import { withStaleRead } from './stale-read.ts';
+import { injectStaleRead } from './stale-read.ts';
 
 const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
 const KV_WEIGHTS = { get: 5, put: 2, append: 2, cas: 1 };
 const BASE_SETTINGS = { clients: 4, keys: 1, values: 'unique', unknownOutcomeFraction: 0.1 } as const;
 
-const TRAFFIC: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
+const TRAFFIC_SETTINGS_BY_NAME: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
   'a register of unique values': { ...BASE_SETTINGS, weights: REGISTER_WEIGHTS },
   'a register of few values': { ...BASE_SETTINGS, weights: REGISTER_WEIGHTS, values: 3 },
   'a store': { ...BASE_SETTINGS, weights: { get: 2, put: 1, cas: 1 }, keys: 3 },
@@ -54,11 +54,11 @@ function isLinearizable(model: Model, left: readonly Operation[], state = model.
 }
 
 const formatHistory = (history: readonly Op[]): string => history.map((op) => JSON.stringify(op)).join('\n');
-const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
+const listSeeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
 
-describe.each(Object.entries(TRAFFIC))('generated histories of %s', (_, traffic) => {
+describe.each(Object.entries(TRAFFIC_SETTINGS_BY_NAME))('generated histories of %s', (_, traffic) => {
   test('in a generated history, the order in which operations took effect is a linearization', () => {
-    for (const seed of seeds(20)) {
+    for (const seed of listSeeds(20)) {
       const applied: number[] = [];
       const history = [...simulate({ ...traffic, seed, operations: 400 }, (index) => applied.push(index))];
       for (const [key, operations] of partitionsOf(history)) {
@@ -70,7 +70,7 @@ describe.each(Object.entries(TRAFFIC))('generated histories of %s', (_, traffic)
   });
 
   test('short generated histories are linearizable according to brute force', () => {
-    for (const seed of seeds(200)) {
+    for (const seed of listSeeds(200)) {
       const history = [...simulate({ ...traffic, seed, operations: 10, unknownOutcomeFraction: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
         expect(isLinearizable(modelOf(traffic), operations), `seed ${seed}\n${formatHistory(history)}`).toBe(
@@ -98,12 +98,12 @@ describe.each(Object.entries(TRAFFIC))('generated histories of %s', (_, traffic)
   });
 });
 
-describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'unique'))(
+describe.each(Object.entries(TRAFFIC_SETTINGS_BY_NAME).filter(([, { values }]) => values === 'unique'))(
   'a stale read in %s',
   (_, traffic) => {
     test('a history with an injected stale read is not linearizable according to brute force', () => {
       let spoiltOnes = 0;
-      for (const seed of seeds(300)) {
+      for (const seed of listSeeds(300)) {
         let staleReadIndex: number | undefined;
         const valid = simulate({
           ...traffic,
@@ -112,7 +112,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
           clients: 3,
           unknownOutcomeFraction: 0.2,
         });
-        const history = [...withStaleRead(valid, 6, (index) => (staleReadIndex = index))];
+        const history = [...injectStaleRead(valid, 6, (index) => (staleReadIndex = index))];
         if (staleReadIndex === undefined) continue;
         spoiltOnes++;
         const partitions = partitionsOf(history);
@@ -126,10 +126,10 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
     });
 
     test('injecting a stale read into a long history changes only that read', () => {
-      for (const seed of seeds(5)) {
+      for (const seed of listSeeds(5)) {
         const valid = [...simulate({ ...traffic, seed, operations: 2000 })];
         let staleReadIndex: number | undefined;
-        const history = [...withStaleRead(valid, 2000, (index) => (staleReadIndex = index))];
+        const history = [...injectStaleRead(valid, 2000, (index) => (staleReadIndex = index))];
         expect(staleReadIndex).toBeGreaterThan(2000);
         expect(history.filter((op, i) => op !== valid[i]).map(({ index }) => index)).toEqual([
           staleReadIndex,
@@ -146,7 +146,7 @@ test.each([
   ['a queue', { enqueue: 1, dequeue: 1 }],
   ['a set', { add: 5, read: 1 }],
 ])('reads of %s in a generated history return the elements in order', (_, weights) => {
-  for (const seed of seeds(20)) {
+  for (const seed of listSeeds(20)) {
     const applied: number[] = [];
     const traffic = { ...BASE_SETTINGS, weights, seed, operations: 200, unknownOutcomeFraction: 0 };
     const history = [...simulate(traffic, (index) => applied.push(index))];

@@ -30,9 +30,9 @@ export interface TrafficSettings {
 const NS_PER_TIME_UNIT = 100_000;
 const CLIENT_TIMEOUT = 20;
 const CLIENT_PAUSE = 0.5;
-const SLOW_OPERATIONS = { share: 0.05, factor: 4 };
+const SLOW_OPERATION_SETTINGS = { share: 0.05, factor: 4 };
 /** Fraction of timed-out operations that take effect much later, and their delay factor. */
-const LATE_OPERATIONS = { share: 0.1, factor: 20 };
+const LATE_EFFECT_SETTINGS = { share: 0.1, factor: 20 };
 
 interface Client {
   process: number;
@@ -90,7 +90,7 @@ export function* simulate(
       } else {
         agenda.add(at + CLIENT_TIMEOUT, { kind: 'give-up', operation: openOperation });
         if (draw.fraction() < 0.5) continue;
-        const delayFactor = draw.fraction() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
+        const delayFactor = draw.fraction() < LATE_EFFECT_SETTINGS.share ? LATE_EFFECT_SETTINGS.factor : 1;
         agenda.add(at + draw.fraction() * latency * 3 * delayFactor, {
           kind: 'apply',
           operation: openOperation,
@@ -119,7 +119,7 @@ export function* simulate(
           undefined,
           answer.error,
         );
-        const learned = answer.value ?? (answer.type === 'ok' ? valueAfter(f, value) : undefined);
+        const learned = answer.value ?? (answer.type === 'ok' ? valueAfterOperation(f, value) : undefined);
         if (learned !== undefined) client.lastValueByKey.set(key, learned);
         break;
       }
@@ -132,7 +132,7 @@ export function* simulate(
 }
 
 /** Returns the key's value after the operation took effect, or undefined if it depends on the previous value. */
-function valueAfter(f: string, value: Json | undefined): Json | undefined {
+function valueAfterOperation(f: string, value: Json | undefined): Json | undefined {
   if (f === 'cas') return Array.isArray(value) ? value[1] : undefined;
   return f === 'append' ? undefined : value;
 }
@@ -140,7 +140,7 @@ function valueAfter(f: string, value: Json | undefined): Json | undefined {
 /** Source of all random choices. */
 class RandomChoices {
   readonly #generator;
-  readonly #traffic: TrafficSettings;
+  readonly #trafficSettings: TrafficSettings;
   readonly #functions: readonly string[];
   readonly #cumulativeWeights: readonly number[];
   /** The `kv` workload stores strings, and `register` stores numbers. */
@@ -149,7 +149,7 @@ class RandomChoices {
 
   constructor(traffic: TrafficSettings) {
     this.#generator = xoroshiro128plus(traffic.seed);
-    this.#traffic = traffic;
+    this.#trafficSettings = traffic;
     this.#functions = Object.keys(traffic.weights);
     let total = 0;
     this.#cumulativeWeights = this.#functions.map((f) => (total += traffic.weights[f]!));
@@ -166,7 +166,9 @@ class RandomChoices {
 
   latency(): number {
     const baseLatency = 1 + 9 * this.fraction();
-    return this.fraction() < SLOW_OPERATIONS.share ? baseLatency * SLOW_OPERATIONS.factor : baseLatency;
+    return this.fraction() < SLOW_OPERATION_SETTINGS.share
+      ? baseLatency * SLOW_OPERATION_SETTINGS.factor
+      : baseLatency;
   }
 
   /**
@@ -183,7 +185,7 @@ class RandomChoices {
       case 'cas':
         return {
           f,
-          value: [this.#traffic.values === 'unique' ? seen : this.#nextValue(), this.#nextValue()],
+          value: [this.#trafficSettings.values === 'unique' ? seen : this.#nextValue(), this.#nextValue()],
         };
       case 'append':
         return { f, value: ` ${String(this.#nextValue())}` };
@@ -193,7 +195,7 @@ class RandomChoices {
   }
 
   #nextValue(): Json {
-    const { values } = this.#traffic;
+    const { values } = this.#trafficSettings;
     const number = values === 'unique' ? ++this.#freshValueCounter : this.int(values);
     return this.#storesStrings ? String(number) : number;
   }

@@ -17,7 +17,7 @@ interface RunningTransaction {
   readonly began: number;
 }
 
-export function snapshotHistory({
+export function generateSnapshotIsolationHistory({
   transactions,
   clients,
   keys,
@@ -65,7 +65,7 @@ export function snapshotHistory({
 }
 
 /** Returns a long fork anomaly to add to a history: two readers that see two writes in opposite orders. */
-export function longFork({ clients }: WorkloadSize): readonly HistoryEntry[] {
+export function createLongForkAnomaly({ clients }: WorkloadSize): readonly HistoryEntry[] {
   const read = (x: Json, y: Json): Json => [
     ['r', 'x', x],
     ['r', 'y', y],

@@ -32,7 +32,7 @@ interface PendingRead {
  * Yields the history with one read, invoked at index `from` or later, changed to return an overwritten value. Calls
  * `onStaleRead` with the index of that read's completion, or not at all if no read qualifies.
  */
-export function* withStaleRead(
+export function* injectStaleRead(
   history: Iterable<Op>,
   from: number,
   onStaleRead: (index: number) => void = () => {},

@@ -25,11 +25,11 @@ export function formatRow(caseMeasurement: CaseMeasurement): string {
     name,
     decided
       ? `${decided.count} of ${decided.of}`
-      : (seconds(ours.warm) ?? (ours.cold ? '' : describeEnd(ours))),
-    seconds(ours.cold) ?? '',
+      : (formatEstimatedTime(ours.warm) ?? (ours.cold ? '' : describeEnd(ours))),
+    formatEstimatedTime(ours.cold) ?? '',
     formatMemory(ours),
     ours.commandCpuMs === undefined ? formatNote(ours) : formatCpuTimes(ours, peer),
-    peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? describeEnd(peer)) : '',
+    peer ? (formatEstimatedTime(peer.warm) ?? formatEstimatedTime(peer.cold) ?? describeEnd(peer)) : '',
     peer ? formatMemory(peer) : '',
     times ? ratioText(times) : '',
   );
@@ -121,7 +121,7 @@ function eventsPerSecond({ warm, cold, operations }: MedianMeasurements): number
     : undefined;
 }
 
-function seconds(figure: ResourceUse | undefined): string | undefined {
+function formatEstimatedTime(figure: ResourceUse | undefined): string | undefined {
   return figure && timeText(estimateIdleMachineMs(figure));
 }
 

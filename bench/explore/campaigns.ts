@@ -1,12 +1,12 @@
 /** Times two campaigns against each other, as whole commands. */
 import { execa, type ResultPromise } from 'execa';
 import { fileURLToPath } from 'node:url';
-import { interruption } from '../../harness/cli/interruption.ts';
+import { listenForInterruption } from '../../harness/cli/interruption.ts';
 import type { ExplorationReport } from '../../harness/explore/report.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 export const PLAN_PATH = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
-const { signal: cancelSignal } = interruption(console.error);
+const { signal: cancelSignal } = listenForInterruption(console.error);
 
 export interface Campaign {
   readonly name: string;
@@ -26,7 +26,10 @@ export function startCli(args: readonly string[], cores?: string): ResultPromise
  * ratio, and gives the four reports. Pausing one campaign for the other would distort both: V8 shrinks the heap of a
  * paused process, and a core that was idle is slow at first.
  */
-export async function compare(slow: Campaign, fast: Campaign): Promise<readonly ExplorationReport[]> {
+export async function compareCampaignTimes(
+  slow: Campaign,
+  fast: Campaign,
+): Promise<readonly ExplorationReport[]> {
   const runs: { campaign: Campaign; seconds: number; report: ExplorationReport }[] = [];
   for (const campaign of [fast, slow, slow, fast]) {
     const { seconds, report } = await timeCampaign(campaign);

@@ -42,7 +42,7 @@ export async function createSeedRunner(
   seconds: number,
   build: Build = OUR_BUILD,
 ): Promise<{ readonly families: number; run(seed: number): ReturnType<Build['simulate']> }> {
-  const plan = await planOf(seconds, build);
+  const plan = await buildBenchmarkPlan(seconds, build);
   return {
     families: plan.nemesis.length,
     run: (seed) => build.simulate({ ...plan, seed }, EXPLORE_OPTIONS),
@@ -50,7 +50,7 @@ export async function createSeedRunner(
 }
 
 /** Builds a plan with every fault family that has defaults, with staggered starts. */
-async function planOf(seconds: number, build: Build): Promise<Plan> {
+async function buildBenchmarkPlan(seconds: number, build: Build): Promise<Plan> {
   const catalogue = await build.loadCatalogue();
   const text = `
 name: bench

@@ -51,7 +51,7 @@ export async function compareWithBuild(
   };
 }
 
-interface Server {
+interface SeedServer {
   /** Resolves with the elapsed time in ms. */
   run(seed: number): Promise<number>;
   end(): void;
@@ -61,7 +61,7 @@ async function startSeedServer(
   program: string,
   nodeOptions: readonly string[],
   args: readonly string[],
-): Promise<Server> {
+): Promise<SeedServer> {
   const child = execaNode(program, ['--serve', ...args], {
     ipc: true,
     nodeOptions,

@@ -2,9 +2,9 @@
 import { execa } from 'execa';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { CpuTime } from './cpu-time.ts';
+import { ProcessTreeCpuMeter } from './cpu-time.ts';
 
-const READ_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const PROGRESS_LINE = /^[\d,]+ seeds?( ·|$)/;
 
 export interface CampaignOptions {
@@ -27,7 +27,7 @@ export interface Campaign {
 }
 
 /** Ends when all symptoms have appeared, or when the budget or the seeds are used up. */
-export async function campaign(
+export async function runCampaign(
   { build, args, budget, outputFolder }: CampaignOptions,
   symptoms: readonly RegExp[],
 ): Promise<Campaign> {
@@ -39,13 +39,13 @@ export async function campaign(
     all: true,
     reject: false,
   });
-  const cpu = new CpuTime(command.pid!);
+  const cpu = new ProcessTreeCpuMeter(command.pid!);
   let cpuSeconds: number | undefined;
   const stop = (): void => {
     if (cpuSeconds === undefined) command.kill('SIGINT');
     cpuSeconds ??= cpu.read();
   };
-  const timer = setInterval(() => cpu.read() >= budget && stop(), READ_EVERY_MS);
+  const timer = setInterval(() => cpu.read() >= budget && stop(), POLL_INTERVAL_MS);
   const cpuSecondsBySymptom = new Map<RegExp, number>();
   let output = '';
   for await (const line of command.iterable({ from: 'all' })) {

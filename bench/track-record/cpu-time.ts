@@ -13,14 +13,14 @@ interface Process {
   readonly reapedChildTicks: number;
 }
 
-export class CpuTime {
-  readonly #root: number;
+export class ProcessTreeCpuMeter {
+  readonly #rootPid: number;
   /** The last reading of every process that was seen, in ticks. */
   readonly #ticksByProcess = new Map<string, number>();
   #ticks = 0;
 
   constructor(root: number) {
-    this.#root = root;
+    this.#rootPid = root;
   }
 
   /**
@@ -29,7 +29,7 @@ export class CpuTime {
    */
   read(): number {
     const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readProcessStat(name) : []));
-    const tree = all.filter(({ pid }) => pid === this.#root);
+    const tree = all.filter(({ pid }) => pid === this.#rootPid);
     for (const { pid } of tree) tree.push(...all.filter(({ parent }) => parent === pid));
     for (const { key, ownTicks } of tree) this.#ticksByProcess.set(key, ownTicks);
     const seen = [...this.#ticksByProcess.values()].reduce((sum, ticks) => sum + ticks, 0);

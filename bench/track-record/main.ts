@@ -7,11 +7,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseOptions } from './options.ts';
 import { PLAIN_PLANS } from './plain-rows.ts';
-import { measurePlain } from './plain.ts';
-import { measurePublished } from './published.ts';
+import { measurePlainPlan } from './plain.ts';
+import { measurePublishedBugs } from './published.ts';
 import { ROWS, type Row } from './rows.ts';
 import { ROOT } from './search.ts';
-import { withRow, type MeasuredRow } from './table.ts';
+import { upsertTableRow, type MeasuredRow } from './table.ts';
 
 const PAGE_PATH = join(ROOT, 'docs/reference/track-record.md');
 
@@ -22,7 +22,8 @@ function recordRows(section: string, rows: readonly MeasuredRow[]): void {
   for (const row of rows) {
     const cells = Object.entries(row.cells).map(([column, text]) => `${column}: ${text}`);
     console.log([row.name, ...cells].join(' | '));
-    if (options.write) writeFileSync(PAGE_PATH, withRow(readFileSync(PAGE_PATH, 'utf8'), section, row));
+    if (options.write)
+      writeFileSync(PAGE_PATH, upsertTableRow(readFileSync(PAGE_PATH, 'utf8'), section, row));
     if (!row.hasPassed) process.exitCode = 1;
   }
 }
@@ -31,7 +32,7 @@ for (const plainPlan of PLAIN_PLANS) {
   const rows = plainPlan.rows.filter(isSelected);
   if (rows.length === 0) continue;
   if (plainPlan.package !== undefined || options.libraries !== undefined)
-    recordRows('Plain plans', await measurePlain({ ...plainPlan, rows }, options));
+    recordRows('Plain plans', await measurePlainPlan({ ...plainPlan, rows }, options));
   else {
     console.error(`skipped ${plainPlan.plan}, which needs --libraries`);
     if (options.only !== undefined) process.exitCode = 254;
@@ -44,4 +45,4 @@ for (const row of options.plain ? [] : ROWS.filter(isSelected)) {
   rowsByGroup.set(key, [...(rowsByGroup.get(key) ?? []), row]);
 }
 for (const rows of rowsByGroup.values())
-  recordRows('Swarms and aimed plans', await measurePublished(rows, options));
+  recordRows('Swarms and aimed plans', await measurePublishedBugs(rows, options));

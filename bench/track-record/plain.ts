@@ -2,12 +2,12 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { campaign, type Campaign } from './campaign.ts';
+import { runCampaign, type Campaign } from './campaign.ts';
 import type { Options } from './options.ts';
 import type { PlainPlan } from './plain-rows.ts';
 import { installRelease, type Release } from './releases.ts';
 import { ROOT } from './search.ts';
-import { timesCell, type MeasuredRow } from './table.ts';
+import { formatDetectionTimes, type MeasuredRow } from './table.ts';
 
 const CONTROL_SEEDS = 60;
 /** Keeps the seeds of different campaigns apart. */
@@ -20,7 +20,10 @@ const ABLATION_COLUMNS = {
   'no holds': ['--no-holds'],
 };
 
-export async function measurePlain(plainPlan: PlainPlan, options: Options): Promise<readonly MeasuredRow[]> {
+export async function measurePlainPlan(
+  plainPlan: PlainPlan,
+  options: Options,
+): Promise<readonly MeasuredRow[]> {
   const { rows, control } = plainPlan;
   const first = options.seed ?? randomInt(2 ** 30);
   const run = async (
@@ -29,7 +32,7 @@ export async function measurePlain(plainPlan: PlainPlan, options: Options): Prom
     { release = plainPlan as Release, build = ROOT, args = [] as readonly string[] },
   ): Promise<readonly Campaign[]> => {
     const bin = await installRelease(plainPlan.package, release, options.releases);
-    const plan = planOf(plainPlan, release, build === ROOT, options);
+    const plan = resolvePlanForRelease(plainPlan, release, build === ROOT, options);
     const campaigns: Campaign[] = [];
     for (let seed = first; campaigns.length < count; seed += CAMPAIGN_SEED_STRIDE) {
       const resultsFolder = resolve(
@@ -42,7 +45,7 @@ export async function measurePlain(plainPlan: PlainPlan, options: Options): Prom
         `${plainPlan.plan} ${release.release}, ${column}: see ${join(resultsFolder, 'output.log')}`,
       );
       campaigns.push(
-        await campaign(
+        await runCampaign(
           {
             build,
             args: [plan, ...bin, '--seed', String(seed), ...args],
@@ -70,9 +73,9 @@ export async function measurePlain(plainPlan: PlainPlan, options: Options): Prom
     cells: {
       bug: `[${title}](${source})`,
       release: plainPlan.release,
-      'CPU time': timesCell(withDefaults, symptom),
+      'CPU time': formatDetectionTimes(withDefaults, symptom),
       ...Object.fromEntries(
-        [...others].map(([column, campaigns]) => [column, timesCell(campaigns, symptom)]),
+        [...others].map(([column, campaigns]) => [column, formatDetectionTimes(campaigns, symptom)]),
       ),
       ...(fixed && {
         control: `${control!.release}: ${fixed.cpuSecondsBySymptom.has(symptom) ? 'found' : 'none'} in ${fixed.seeds} seeds`,
@@ -85,7 +88,7 @@ export async function measurePlain(plainPlan: PlainPlan, options: Options): Prom
 }
 
 /** A baseline may not know all fields of a library's plan, and then gets `PLAN-RELEASE.baseline.yaml`. */
-function planOf(
+function resolvePlanForRelease(
   plainPlan: PlainPlan,
   { release }: Release,
   isOwnBuild: boolean,

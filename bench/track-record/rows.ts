@@ -16,11 +16,11 @@ export interface Row {
   readonly control?: Release & { readonly arguments?: readonly string[] };
 }
 
-export function isSwarm({ command }: Row): boolean {
+export function usesExploreCommand({ command }: Row): boolean {
   return command.startsWith('explore');
 }
 
-const POSTGRES_G2 = {
+const POSTGRES_WRITE_SKEW_BUG = {
   title: 'PostgreSQL: G2-item at serializable',
   source: 'https://jepsen.io/analyses/postgresql-12.3',
   package: 'postgresql',
@@ -29,11 +29,11 @@ const POSTGRES_G2 = {
   control: { release: '13.2' },
 };
 
-const POSTGRES_SWARM = { package: 'postgresql', command: 'explore postgres --for 5m --no-shrink' };
+const POSTGRES_EXPLORE_FIELDS = { package: 'postgresql', command: 'explore postgres --for 5m --no-shrink' };
 const postgresRelease = (version: string): string => `https://www.postgresql.org/docs/release/${version}/`;
 const CORRUPT_INDEX_PATTERN = /✗.*lacks matching index tuple/;
 
-const REDIS_SWARM = { package: 'redis-server', command: 'explore redis --for 5m --no-shrink' };
+const REDIS_EXPLORE_FIELDS = { package: 'redis-server', command: 'explore redis --for 5m --no-shrink' };
 const redisPullRequest = (number: number) => ({
   name: `redis-${number}`,
   source: `https://github.com/redis/redis/pull/${number}`,
@@ -55,7 +55,7 @@ const MONGODB_LOST_WRITES = {
   symptom: /✗.*\blost\b/,
 };
 
-const ETCD_SWARM = {
+const ETCD_EXPLORE_FIELDS = {
   package: 'etcd',
   release: '3.4.16',
   command: 'explore etcd --for 5m --no-shrink',
@@ -77,10 +77,15 @@ const ETCD_17780 = {
 };
 
 export const ROWS: readonly Row[] = [
-  { ...POSTGRES_G2, ...POSTGRES_SWARM, name: 'postgres-g2', control: { release: '13.23' } },
-  { ...POSTGRES_G2, name: 'postgres-g2-aimed', command: 'run published/postgres-12.3-g2-item' },
   {
-    ...POSTGRES_SWARM,
+    ...POSTGRES_WRITE_SKEW_BUG,
+    ...POSTGRES_EXPLORE_FIELDS,
+    name: 'postgres-g2',
+    control: { release: '13.23' },
+  },
+  { ...POSTGRES_WRITE_SKEW_BUG, name: 'postgres-g2-aimed', command: 'run published/postgres-12.3-g2-item' },
+  {
+    ...POSTGRES_EXPLORE_FIELDS,
     name: 'postgres-prepared-index',
     title: 'PostgreSQL: a concurrent index build misses prepared transactions',
     source: postgresRelease('12.6'),
@@ -89,7 +94,7 @@ export const ROWS: readonly Row[] = [
     control: { release: '13.23' },
   },
   {
-    ...POSTGRES_SWARM,
+    ...POSTGRES_EXPLORE_FIELDS,
     name: 'postgres-tid-scan',
     title: 'PostgreSQL: an update by ctid overwrites a concurrent update',
     source: postgresRelease('13.23'),
@@ -98,7 +103,7 @@ export const ROWS: readonly Row[] = [
     control: { release: '13.23' },
   },
   {
-    ...POSTGRES_SWARM,
+    ...POSTGRES_EXPLORE_FIELDS,
     name: 'postgres-pruned-index',
     title: 'PostgreSQL: a concurrent index build misses updated rows',
     source: postgresRelease('14.4'),
@@ -107,7 +112,7 @@ export const ROWS: readonly Row[] = [
     control: { release: '14.5' },
   },
   {
-    ...POSTGRES_SWARM,
+    ...POSTGRES_EXPLORE_FIELDS,
     name: 'postgres-merge',
     title: 'PostgreSQL: MERGE ignores a concurrent update at repeatable read',
     source: postgresRelease('18.4'),
@@ -152,7 +157,7 @@ export const ROWS: readonly Row[] = [
     symptom: /✗.*duplicate element/,
     control: { release: '4.2.8' },
   },
-  { ...ETCD_14370, ...ETCD_SWARM, symptom: /✗.*\blost\b/ },
+  { ...ETCD_14370, ...ETCD_EXPLORE_FIELDS, symptom: /✗.*\blost\b/ },
   {
     ...ETCD_14370,
     name: 'etcd-14370-aimed',
@@ -161,38 +166,38 @@ export const ROWS: readonly Row[] = [
     command: 'run published/etcd-14370',
     symptom: /lost element/,
   },
-  { ...ETCD_17780, ...ETCD_SWARM },
+  { ...ETCD_17780, ...ETCD_EXPLORE_FIELDS },
   { ...ETCD_17780, name: 'etcd-17780-aimed', release: '3.4.23', command: 'run published/etcd-17780' },
   {
-    ...ETCD_SWARM,
+    ...ETCD_EXPLORE_FIELDS,
     ...etcdIssue(15_271),
     title: 'etcd: a watch goes back in time',
     symptom: /watch: event out of order/,
     control: ETCD_3_5_16,
   },
   {
-    ...ETCD_SWARM,
+    ...ETCD_EXPLORE_FIELDS,
     ...etcdIssue(19_179),
     title: 'etcd: a watch misses a deletion',
     symptom: /missed event.*skipping the deletion/,
     control: ETCD_3_5_30,
   },
   {
-    ...ETCD_SWARM,
+    ...ETCD_EXPLORE_FIELDS,
     ...etcdIssue(15_220),
     title: 'etcd: a progress notice overtakes events',
     symptom: /watch: progress past a gap/,
     control: ETCD_3_5_16,
   },
   {
-    ...ETCD_SWARM,
+    ...ETCD_EXPLORE_FIELDS,
     ...etcdIssue(20_221),
     title: 'etcd: a watch from a future revision receives older events',
     symptom: /watch: event before the start/,
     control: ETCD_3_5_30,
   },
   {
-    ...ETCD_SWARM,
+    ...ETCD_EXPLORE_FIELDS,
     ...etcdIssue(15_247),
     title: 'etcd: a stalled leader revokes live leases',
     symptom: /lease: two holders/,
@@ -247,7 +252,7 @@ export const ROWS: readonly Row[] = [
     control: { release: '7.0.15', isInstalled: true },
   },
   {
-    ...REDIS_SWARM,
+    ...REDIS_EXPLORE_FIELDS,
     ...redisPullRequest(11_973),
     title: 'Redis: an idle server does not sync its log after a rewrite',
     release: '7.0.10',

@@ -4,14 +4,17 @@ import { join, resolve } from 'node:path';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 
-export interface Search {
+export interface SymptomSearchResult {
   readonly outcome: 'found' | 'clean' | 'other violation' | 'inconclusive';
   /** The time until the symptom appeared, or else until the command ended. */
   readonly seconds: number;
 }
 
 /** Returns a result for each symptom. Interrupts an exploration once all symptoms have appeared. */
-export async function search(args: readonly string[], symptoms: readonly RegExp[]): Promise<Search[]> {
+export async function searchForSymptoms(
+  args: readonly string[],
+  symptoms: readonly RegExp[],
+): Promise<SymptomSearchResult[]> {
   const start = performance.now();
   const seconds = (): number => Math.round((performance.now() - start) / 1000);
   const command = execa(process.execPath, [join(ROOT, 'dist/harness/cli/main.js'), ...args], {

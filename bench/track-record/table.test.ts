@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { timesCell, withRow } from './table.ts';
+import { formatDetectionTimes, upsertTableRow } from './table.ts';
 
-const TIMES = '| row | time | control |\n| - | - | - |\n| `a` | 9 s | none |\n';
-const SAMPLE_PAGE = `## One\n\n${TIMES}\n| row | no holds |\n| - | - |\n\n## Two\n\n${TIMES}`;
+const SAMPLE_TIMING_TABLE = '| row | time | control |\n| - | - | - |\n| `a` | 9 s | none |\n';
+const SAMPLE_PAGE = `## One\n\n${SAMPLE_TIMING_TABLE}\n| row | no holds |\n| - | - |\n\n## Two\n\n${SAMPLE_TIMING_TABLE}`;
 
 test('a new measurement replaces only the measured cells of its row in the bug-finding results table, and only in its section', () => {
-  const page = withRow(SAMPLE_PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
+  const page = upsertTableRow(SAMPLE_PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
   expect(page).toBe(SAMPLE_PAGE.replace('9 s', '5 s'));
 });
 
 test('a new bug-finding measurement is appended as a row to each results table that has one of its columns', () => {
-  const page = withRow(SAMPLE_PAGE, 'One', {
+  const page = upsertTableRow(SAMPLE_PAGE, 'One', {
     name: 'b',
     cells: { time: '5 s', 'no holds': '7 s' },
     hasPassed: true,
@@ -22,7 +22,7 @@ test('a campaign that missed the bug is shown as a lower bound on the CPU time',
   const symptom = /lost/;
   const campaigns = [new Map([[symptom, 12.4]]), new Map<RegExp, number>()];
   expect(
-    timesCell(
+    formatDetectionTimes(
       campaigns.map((cpuSecondsBySymptom) => ({ cpuSecondsBySymptom, cpuSeconds: 60, seeds: 9 })),
       symptom,
     ),

@@ -1,7 +1,7 @@
 /** Formats the rows of docs/reference/track-record.md. */
 import type { Campaign } from './campaign.ts';
 import type { Row } from './rows.ts';
-import type { Search } from './search.ts';
+import type { SymptomSearchResult } from './search.ts';
 
 export interface MeasuredRow {
   readonly name: string;
@@ -10,10 +10,10 @@ export interface MeasuredRow {
   readonly hasPassed: boolean;
 }
 
-export function publishedCells(
+export function formatPublishedBugCells(
   row: Row,
-  bug: readonly Search[],
-  control: Search | undefined,
+  bug: readonly SymptomSearchResult[],
+  control: SymptomSearchResult | undefined,
 ): MeasuredRow['cells'] {
   const { title, source, release, command } = row;
   const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
@@ -30,7 +30,7 @@ export function publishedCells(
 }
 
 /** A campaign that missed the symptom shows the time that it had. */
-export function timesCell(campaigns: readonly Campaign[], symptom: RegExp): string {
+export function formatDetectionTimes(campaigns: readonly Campaign[], symptom: RegExp): string {
   const times = campaigns.map(({ cpuSecondsBySymptom, cpuSeconds }) =>
     cpuSecondsBySymptom.has(symptom)
       ? `${Math.round(cpuSecondsBySymptom.get(symptom)!)} s`
@@ -43,7 +43,7 @@ export function timesCell(campaigns: readonly Campaign[], symptom: RegExp): stri
  * Updates the row in each table of a section that has one of its columns, and appends it to a table that lacks it. Cells
  * that were not measured keep their text.
  */
-export function withRow(page: string, section: string, { name, cells }: MeasuredRow): string {
+export function upsertTableRow(page: string, section: string, { name, cells }: MeasuredRow): string {
   const cellsOf = (line: string): readonly string[] =>
     line
       .split('|')

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { gfsRegions, type RegionDetails } from './gfs-regions.ts';
+import { createGfsRegionsChecker, type RegionDetails } from './gfs-regions.ts';
 import type { ObjectsDetails } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
@@ -317,7 +317,7 @@ describe('gfs-regions', () => {
   test.each(cases)(
     'the gfs-regions check requires reads to return whole written values, and to agree after the staleness bound (%s)',
     (_, text, verdict, summary) => {
-      const result = judge(gfsRegions(), ops(text));
+      const result = runCheckerOnHistory(createGfsRegionsChecker(), parseOps(text));
       expect(result, text).toMatchObject({ checker: 'gfs-regions', verdict });
       expect(result.summary).toMatch(summary);
     },
@@ -326,7 +326,7 @@ describe('gfs-regions', () => {
   test('the gfs-regions check accepts the history of a linearizable register', () => {
     fc.assert(
       fc.property(histories, (history) => {
-        const { verdict, summary } = judge(gfsRegions(), history);
+        const { verdict, summary } = runCheckerOnHistory(createGfsRegionsChecker(), history);
         expect(verdict, `${summary}\n${formatHistory(history)}`).not.toBe('invalid');
       }),
     );
@@ -344,7 +344,7 @@ describe('gfs-regions', () => {
             if (op.f !== 'read' || op.type !== 'ok' || answer > 8) return op;
             return { ...op, value: answer < 0 ? null : `${answer}` };
           });
-          const { verdict } = judge(gfsRegions(), mutated);
+          const { verdict } = runCheckerOnHistory(createGfsRegionsChecker(), mutated);
           verdicts[verdict]++;
           const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
           expect(verdict, formatHistory(mutated)).toEqual(expected);
@@ -357,9 +357,9 @@ describe('gfs-regions', () => {
   });
 
   test('the result of the gfs-regions check includes the counts that the verdict is based on', () => {
-    const { details } = judge(
-      gfsRegions(),
-      ops(`0 0 invoke write x "1"
+    const { details } = runCheckerOnHistory(
+      createGfsRegionsChecker(),
+      parseOps(`0 0 invoke write x "1"
            1 0 ok     write x "1"
            2 0 invoke read x
            3 0 ok     read x "1" @n2

@@ -24,7 +24,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
@@ -46,7 +46,7 @@ export type BadRead = {
   readonly other?: number;
 };
 
-const ANOMALIES: { readonly [why in BadRead['why']]: string } = {
+const ANOMALY_BY_REASON: { readonly [why in BadRead['why']]: string } = {
   nowhere: 'phantom value',
   failed: 'dirty read',
   lost: 'lost write',
@@ -62,8 +62,12 @@ export type RegionDetails = {
   readonly bad: TruncatedList<BadRead>;
 };
 
-export function gfsRegions(): Objects {
-  return new Objects({ name: 'gfs-regions', functions: REGION_FUNCTIONS, judge: () => new RegionJudge() });
+export function createGfsRegionsChecker(): PerObjectChecker {
+  return new PerObjectChecker({
+    name: 'gfs-regions',
+    functions: REGION_FUNCTIONS,
+    judge: () => new RegionJudge(),
+  });
 }
 
 interface RegionWrite {
@@ -98,7 +102,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
   readonly #observedReads = new Map<number, Map<RegionWrite, ObservedRead>>();
   readonly #badReads: BadRead[] = [];
-  #reads = 0;
+  #readCount = 0;
   #stalenessCheckedReadCount = 0;
 
   onInvocation(invocation: Op): void {
@@ -118,7 +122,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
 
   onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'read') {
-      if (completion.type === 'ok') this.#read(invocation, completion);
+      if (completion.type === 'ok') this.#checkRead(invocation, completion);
       return;
     }
     const write = this.#writes.get(identityKey(invocation.value ?? null));
@@ -140,29 +144,29 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const details: RegionDetails = {
       writes: this.#writes.size,
       acknowledged: this.#acknowledgements.length,
-      reads: this.#reads,
+      reads: this.#readCount,
       bounded: this.#stalenessCheckedReadCount,
       bad: toTruncatedList(badReads, (read) => read),
     };
     if (badReads[0]) {
       const anomalies = firstOfEachKind(
-        badReads.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRead(one) })),
+        badReads.map((one) => ({ kind: ANOMALY_BY_REASON[one.why], summary: describeBadRead(one) })),
       );
       return {
         verdict: 'invalid',
-        summary: `${describeBadRead(badReads[0])}${moreReadsText(badReads.length - 1)}`,
+        summary: `${describeBadRead(badReads[0])}${formatExtraReadCount(badReads.length - 1)}`,
         anomalies,
         details,
       };
     }
-    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${formatCount(this.#reads, 'read')}, each with an allowed value`;
+    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    const summary = `${formatCount(this.#readCount, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };
   }
 
-  #read(invocation: Op, completion: Op): void {
+  #checkRead(invocation: Op, completion: Op): void {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
-    this.#reads++;
+    this.#readCount++;
     const settled = this.#countAcknowledgedUntil(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledgements[settled - 1]?.latestWrite;
     if (floor) this.#stalenessCheckedReadCount++;
@@ -239,6 +243,6 @@ function describeBadRead({ read, value, why, write, after, other }: BadRead): st
   }
 }
 
-function moreReadsText(count: number): string {
+function formatExtraReadCount(count: number): string {
   return count === 0 ? '' : `; and ${formatCount(count, 'more such read')}`;
 }

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from '../objects/objects.ts';
-import { recordAppend, type RecordDetails } from './record-append.ts';
+import { createRecordAppendChecker, type RecordDetails } from './record-append.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
@@ -204,7 +204,7 @@ describe('record-append', () => {
   test.each(cases)(
     'the record-append check requires each acknowledged record to be read whole at its offset, and allows duplicates (%s)',
     (_, text, verdict, summary) => {
-      const result = judge(recordAppend(), ops(text));
+      const result = runCheckerOnHistory(createRecordAppendChecker(), parseOps(text));
       expect(result, text).toMatchObject({ checker: 'record-append', verdict });
       expect(result.summary).toMatch(summary);
     },
@@ -213,7 +213,7 @@ describe('record-append', () => {
   test('the record-append check accepts a file with at-least-once appends and no stale reads', () => {
     fc.assert(
       fc.property(histories, (history) => {
-        const { verdict, summary } = judge(recordAppend(), history);
+        const { verdict, summary } = runCheckerOnHistory(createRecordAppendChecker(), history);
         expect(verdict, `${summary}\n${formatHistory(history)}`).not.toBe('invalid');
       }),
     );
@@ -233,7 +233,7 @@ describe('record-append', () => {
             const mutate = mutations[draws[op.index]!];
             return mutate ? { ...op, value: mutate(op, n) } : op;
           });
-          const { verdict } = judge(recordAppend(), mutated);
+          const { verdict } = runCheckerOnHistory(createRecordAppendChecker(), mutated);
           verdicts[verdict]++;
           const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
           expect(verdict, formatHistory(mutated)).toEqual(expected);
@@ -246,9 +246,9 @@ describe('record-append', () => {
   });
 
   test('the record-append check counts the duplicate records in the last read', () => {
-    const { details } = judge(
-      recordAppend(),
-      ops(`0 0 invoke append "1"
+    const { details } = runCheckerOnHistory(
+      createRecordAppendChecker(),
+      parseOps(`0 0 invoke append "1"
            1 1 invoke append "2"
            2 2 invoke records
            3 2 ok     records [[0,"1"],[20,"1"],[40,"2"],[60,"1"]]`),

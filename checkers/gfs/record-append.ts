@@ -17,7 +17,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
@@ -39,7 +39,7 @@ export type BadRecord = {
   readonly read: number;
 };
 
-const ANOMALIES: { readonly [why in BadRecord['why']]: string } = {
+const ANOMALY_BY_REASON: { readonly [why in BadRecord['why']]: string } = {
   nowhere: 'phantom record',
   failed: 'dirty read',
   order: 'wrong order',
@@ -56,8 +56,12 @@ export type RecordDetails = {
   readonly bad: TruncatedList<BadRecord>;
 };
 
-export function recordAppend(): Objects {
-  return new Objects({ name: 'record-append', functions: RECORD_FUNCTIONS, judge: () => new RecordJudge() });
+export function createRecordAppendChecker(): PerObjectChecker {
+  return new PerObjectChecker({
+    name: 'record-append',
+    functions: RECORD_FUNCTIONS,
+    judge: () => new RecordJudge(),
+  });
 }
 
 interface RecordAppend {
@@ -82,8 +86,8 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   readonly #acknowledgedAppends: AcknowledgedAppend[] = [];
   readonly #byOffset = new Map<number, RecordAppend>();
   readonly #badRecords: BadRecord[] = [];
-  #reads = 0;
-  #duplicates = 0;
+  #readCount = 0;
+  #duplicateCount = 0;
 
   onInvocation(invocation: Op): void {
     if (invocation.f !== 'append') return;
@@ -103,7 +107,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
 
   onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'append') this.#recordAppend(invocation, completion);
-    else if (completion.type === 'ok') this.#read(invocation, completion);
+    else if (completion.type === 'ok') this.#checkRead(invocation, completion);
   }
 
   finish(): Judgement<RecordDetails> {
@@ -111,14 +115,14 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const details: RecordDetails = {
       appended: this.#appends.size,
       acknowledged: this.#acknowledgedAppends.length,
-      reads: this.#reads,
-      duplicates: this.#duplicates,
+      reads: this.#readCount,
+      duplicates: this.#duplicateCount,
       bad: toTruncatedList(badRecords, (one) => one),
     };
     const moreSuffix = badRecords.length > 1 ? `; and ${badRecords.length - 1} more` : '';
     if (badRecords[0]) {
       const anomalies = firstOfEachKind(
-        badRecords.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRecord(one) })),
+        badRecords.map((one) => ({ kind: ANOMALY_BY_REASON[one.why], summary: describeBadRecord(one) })),
       );
       return {
         verdict: 'invalid',
@@ -127,8 +131,8 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
         details,
       };
     }
-    if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${formatCount(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${formatCount(this.#reads, 'read')}`;
+    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    const summary = `${formatCount(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${formatCount(this.#readCount, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -159,10 +163,10 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     this.#acknowledgedAppends.push({ append, name, offset, time });
   }
 
-  #read(invocation: Op, completion: Op): void {
+  #checkRead(invocation: Op, completion: Op): void {
     const { index: read, time } = invocation;
-    const entries = entriesOf(completion);
-    this.#reads++;
+    const entries = parseReturnedRecords(completion);
+    this.#readCount++;
     const at = new Map<number, number | string>();
     let end = -1;
     for (const [offset, record] of entries) {
@@ -176,7 +180,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       end = offset;
       at.set(offset, name);
     }
-    this.#duplicates = entries.length - new Set(at.values()).size;
+    this.#duplicateCount = entries.length - new Set(at.values()).size;
     for (const { append, name, offset, time: acknowledged } of this.#acknowledgedAppends) {
       if (acknowledged > time - MAX_STALENESS_NS) break;
       if (at.get(offset) === name) continue;
@@ -186,7 +190,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   }
 }
 
-function entriesOf(completion: Op): readonly (readonly [number, Json])[] {
+function parseReturnedRecords(completion: Op): readonly (readonly [number, Json])[] {
   const { value } = completion;
   if (!isList(value)) throw new MalformedOpError(completion, 'expected a list of [offset, record]');
   return value.map((entry) => {

@@ -28,7 +28,7 @@ export interface InvariantState {
   readonly bug: string | undefined;
 }
 
-export class Breaches {
+export class InvariantViolationTracker {
   readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #statusCountByNode = new Map<string, number>();
 
@@ -100,20 +100,20 @@ function parseViolation(returned: unknown): Broken | undefined {
 
 /** Matches the first stack frame that has a file path. */
 const STACK_FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
-const THIS_FILE = fileOf(new Error('here'));
+const THIS_FILE = findErrorSourceFile(new Error('here'));
 
 /** Formats an error, with its source location if user code threw it. */
 function describeInvariantError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = `${error.name}: ${error.message}`;
   const [, , line] = STACK_FRAME.exec(error.stack ?? '') ?? [];
-  const file = fileOf(error);
+  const file = findErrorSourceFile(error);
   return file === undefined || file === THIS_FILE
     ? text
     : `${text} (${relative(process.cwd(), file)}:${line})`;
 }
 
-function fileOf({ stack }: Error): string | undefined {
+function findErrorSourceFile({ stack }: Error): string | undefined {
   const [, location] = STACK_FRAME.exec(stack ?? '') ?? [];
   return location?.startsWith('file:') ? fileURLToPath(location) : location;
 }

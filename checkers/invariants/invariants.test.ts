@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { Invariant } from '../../systems/contract.ts';
 import { invariants } from '../../systems/raft-kv/invariants.ts';
-import { judge } from '../testing/judge.ts';
-import { Breaches } from './breaches.ts';
-import { Invariants, type InvariantsDetails, type SystemInvariants } from './invariants.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { InvariantViolationTracker } from './breaches.ts';
+import { InvariantsChecker, type InvariantsDetails, type SystemInvariants } from './invariants.ts';
 
 const SECOND = 1e9;
 
@@ -19,7 +19,7 @@ const RAFT_INVARIANTS: SystemInvariants = { system: 'raft-kv', invariants };
 const AGREEING_FACTS = { led: [], committed: [[16, 1, 7]] };
 
 test('the invariants check is valid if there are enough status samples and no violation', () => {
-  const { verdict, summary, details } = judge(new Invariants(RAFT_INVARIANTS), [
+  const { verdict, summary, details } = runCheckerOnHistory(new InvariantsChecker(RAFT_INVARIANTS), [
     statusOp(0, 'n1', AGREEING_FACTS),
     statusOp(1, 'n2', AGREEING_FACTS),
     statusOp(2, 'n3', undefined, 'paused'),
@@ -62,13 +62,13 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
   ],
   ['no system', undefined, [statusOp(0, 'n1', AGREEING_FACTS)], /^the history does not name its system/],
 ])('the invariants check is unknown if there is too little to check: %s', (_, system, ops, summary) => {
-  const result = judge(new Invariants(system), ops);
+  const result = runCheckerOnHistory(new InvariantsChecker(system), ops);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toMatch(summary);
 });
 
 test('the invariants check reports the first violation and also later ones', () => {
-  const { verdict, summary, details } = judge(new Invariants(RAFT_INVARIANTS), [
+  const { verdict, summary, details } = runCheckerOnHistory(new InvariantsChecker(RAFT_INVARIANTS), [
     statusOp(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
     statusOp(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
     statusOp(2, 'n2', { led: [4], committed: [[16, 1, 8]] }),
@@ -97,14 +97,17 @@ test('the invariants check skips an invariant after its first violation, and kee
       return breaks ? { what: 'it', nodes: [], evidence: null } : undefined;
     },
   });
-  const breaches = new Breaches([constantInvariant('a', true), constantInvariant('b', false)]);
+  const breaches = new InvariantViolationTracker([
+    constantInvariant('a', true),
+    constantInvariant('b', false),
+  ]);
   const found = [0, 1, 2].map((index) => breaches.push(statusOp(index, 'n1', null)).map((b) => b.invariant));
   expect(found).toEqual([['a'], [], []]);
   expect(callCounts).toEqual({ a: 1, b: 3 });
 });
 
 test('the invariants check ignores ops other than status samples', () => {
-  const { verdict } = judge(new Invariants(RAFT_INVARIANTS), [
+  const { verdict } = runCheckerOnHistory(new InvariantsChecker(RAFT_INVARIANTS), [
     statusOp(0, 'n1', { led: [4] }),
     { ...statusOp(1, 'n2', { led: [4] }), process: 'runner' },
     { ...statusOp(2, 'n2', { led: [4] }), f: 'node.halted' },
@@ -136,7 +139,10 @@ describe('a buggy invariant', () => {
       /has a bug: TypeError: Cannot add property/,
     ],
   ])('an invariant that %s gives unknown, with the reason', (_, observe, summary) => {
-    const result = judge(new Invariants({ system: 'mine', invariants: [faulty(observe)] }), statuses);
+    const result = runCheckerOnHistory(
+      new InvariantsChecker({ system: 'mine', invariants: [faulty(observe)] }),
+      statuses,
+    );
     expect(result.verdict).toBe('unknown');
     expect(result.summary).toMatch(summary);
   });
@@ -146,7 +152,10 @@ describe('a buggy invariant', () => {
     const throwing = faulty(() => {
       throw new Error('oops');
     });
-    const result = judge(new Invariants({ system: 'mine', invariants: [throwing, broken] }), statuses);
+    const result = runCheckerOnHistory(
+      new InvariantsChecker({ system: 'mine', invariants: [throwing, broken] }),
+      statuses,
+    );
     expect(result).toMatchObject({ verdict: 'invalid', summary: 'mine was broken at 0.00 s: n2 is wrong' });
     const [first, second] = (result.details as InvariantsDetails).invariants;
     expect(first?.bug).toMatch(/^Error: oops/);

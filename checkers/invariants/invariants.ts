@@ -10,7 +10,7 @@
 import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { Breaches, type InvariantViolation, type MakeInvariant } from './breaches.ts';
+import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
 
 export interface SystemInvariants {
@@ -45,16 +45,16 @@ export type InvariantsDetails = {
   }[];
 };
 
-export class Invariants implements Checker {
+export class InvariantsChecker implements Checker {
   readonly #systemInvariants: SystemInvariants | undefined;
-  readonly #breaches: Breaches;
+  readonly #breaches: InvariantViolationTracker;
   readonly #pairing = new Pairing();
   #malformedReason: string | undefined;
 
   /** `systemInvariants` holds the system's name and invariants, and is undefined if the system is unknown. */
   constructor(systemInvariants: SystemInvariants | undefined) {
     this.#systemInvariants = systemInvariants;
-    this.#breaches = new Breaches(systemInvariants?.invariants ?? []);
+    this.#breaches = new InvariantViolationTracker(systemInvariants?.invariants ?? []);
   }
 
   push(op: Op): void {

@@ -14,7 +14,7 @@ export interface GuardResult {
   readonly refusedWriteCount: number;
 }
 
-export function replayResource(leases: readonly Lease[], guard: Guard): GuardResult {
+export function replayResourceAccesses(leases: readonly Lease[], guard: Guard): GuardResult {
   const accesses = leases.flatMap((lease) => {
     const { granted, release } = lease;
     const read = { lease, index: granted.index, isWrite: false };
@@ -33,13 +33,13 @@ export function replayResource(leases: readonly Lease[], guard: Guard): GuardRes
       continue;
     }
     if (writer !== undefined && writer.release!.index > lease.granted.index)
-      breaches.push(lostUpdate(writer, lease));
+      breaches.push(createLostUpdateViolation(writer, lease));
     writer = lease;
   }
   return { breaches, refusedWriteCount };
 }
 
-function lostUpdate(lost: Lease, { holder, acquire, release }: Lease): RuleViolation {
+function createLostUpdateViolation(lost: Lease, { holder, acquire, release }: Lease): RuleViolation {
   return {
     kind: 'lost update',
     what: `${holder} read the resource after op ${acquire.index} and wrote it back at op ${release!.index}, which undid the write of ${lost.holder} at op ${lost.release!.index}`,

@@ -9,9 +9,9 @@ import { formatCount } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { replayResource, type Guard } from './guard.ts';
+import { replayResourceAccesses, type Guard } from './guard.ts';
 import { LeaseLog } from './leases.ts';
-import { earlyGrants, hasToken, tokenBreaches } from './rules.ts';
+import { findPrematureGrants, hasToken, findTokenViolations } from './rules.ts';
 
 export interface LeaseOptions {
   /** If set, the holders also update a resource with this guard, which must lose no update. */
@@ -42,38 +42,44 @@ export class LeaseChecker implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
+    if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
     const locks = [...this.#log.locks.values()];
     const [guard, isTimed] = [this.#guard, !this.#hasClockFaults];
     const hasTokens = locks.flat().every(hasToken);
     const canReplay = guard === 'none' || (guard === 'token' && hasTokens);
-    const resources = canReplay ? locks.map((leases) => replayResource(leases, guard)) : [];
+    const resources = canReplay ? locks.map((leases) => replayResourceAccesses(leases, guard)) : [];
     const breaches = [
-      ...locks.flatMap((leases) => [...tokenBreaches(leases), ...(isTimed ? earlyGrants(leases) : [])]),
+      ...locks.flatMap((leases) => [
+        ...findTokenViolations(leases),
+        ...(isTimed ? findPrematureGrants(leases) : []),
+      ]),
       ...resources.flatMap((resource) => resource.breaches),
     ];
     if (breaches.length > 0) return resultForBreaches('lease', breaches);
     const handovers = locks.reduce((sum, leases) => sum + leases.length - 1, 0);
-    if (handovers === 0) return checkResult('unknown', 'no lock was acquired twice');
+    if (handovers === 0) return createCheckResult('unknown', 'no lock was acquired twice');
     if (guard === 'token' && !hasTokens)
-      return checkResult('unknown', '`guard: token` needs tokens, and acquire returned none');
+      return createCheckResult('unknown', '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refusedWriteCount, 0);
     const guarded = guard === 'token' ? `; the guard refused ${formatCount(refused, 'late write')}` : '';
     const count = formatCount(handovers, 'handover');
     if (isTimed)
-      return checkResult('valid', `${count}, none before the previous lease could have ended${guarded}`);
+      return createCheckResult(
+        'valid',
+        `${count}, none before the previous lease could have ended${guarded}`,
+      );
     if (!hasTokens)
-      return checkResult(
+      return createCheckResult(
         'unknown',
         'with clock faults only tokens can be checked, and acquire returned none',
       );
     return {
-      ...checkResult('valid', `${count} with rising tokens${guarded}`),
+      ...createCheckResult('valid', `${count} with rising tokens${guarded}`),
       warnings: ['the duration of leases was not checked, because the run had clock faults'],
     };
   }
 }
 
-function checkResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
+function createCheckResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
   return { checker: 'lease', verdict, summary, details: null };
 }

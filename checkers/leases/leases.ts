@@ -3,7 +3,7 @@
  * is invoked, or until `ttl` after the invocation of its last acknowledged `acquire` or `renew`. The server starts the lease
  * no earlier than that invocation, so a correct server cannot have expired it sooner.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 
@@ -48,7 +48,7 @@ export class LeaseLog {
   /** `op` is either `invocation` itself or its completion. Throws `MalformedOpError`. */
   recordOp(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
-    const [holder, ttl] = [memberOf(value, 'holder'), memberOf(value, 'ttl')];
+    const [holder, ttl] = [getOwnProperty(value, 'holder'), getOwnProperty(value, 'ttl')];
     if (!LEASE_FUNCTIONS.includes(f))
       throw new MalformedOpError(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))

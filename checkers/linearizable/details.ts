@@ -78,7 +78,7 @@ export type OperationDetails = {
   readonly node: string | null;
 };
 
-export function withoutVerdict(summary: string): CheckResult {
+export function createUnknownResult(summary: string): CheckResult {
   return { checker: 'linearizable', verdict: 'unknown', summary, details: null };
 }
 
@@ -93,7 +93,7 @@ export function buildCheckResult(
     ...found,
     keys: found.keys.every(({ verdict }) => verdict === 'valid')
       ? found.keys
-      : found.keys.toSorted(worstFirst),
+      : found.keys.toSorted(compareKeysWorstFirst),
   };
   const { verdict } = details.keys[0]!;
   // Optional members are omitted rather than undefined, so the details are JSON.
@@ -107,7 +107,7 @@ export function buildCheckResult(
 
 const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function worstFirst(a: KeyDetails, b: KeyDetails): number {
+function compareKeysWorstFirst(a: KeyDetails, b: KeyDetails): number {
   const first = (key: KeyDetails): number =>
     key.counterexample?.blocked ?? key.unexplained?.invoke ?? Infinity;
   return (

@@ -3,15 +3,18 @@ import { checkOperations, set, verifyWitness, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { caseCount } from '../../testing/same-draws.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { Linearizable, type LinearizableDetails } from './linearizable.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { LinearizabilityChecker, type LinearizableDetails } from './linearizable.ts';
 import { OperationPairing } from './operations.ts';
 
 const model = set() as Model;
 
 async function check(history: readonly Op[]): Promise<{ summary: string } & LinearizableDetails> {
-  const { summary, details } = await judge(new Linearizable(model, { witness: true }), history);
+  const { summary, details } = await runCheckerOnHistory(
+    new LinearizabilityChecker(model, { witness: true }),
+    history,
+  );
   return { summary, ...(details as unknown as LinearizableDetails) };
 }
 
@@ -24,7 +27,7 @@ test('the linearizability check of a set decides 200 concurrent operations on 10
   ];
   // The text notation parses a bare word as a key, so convert those keys to results afterwards.
   const answered = (text: string): Op[] =>
-    ops(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
+    parseOps(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
   expect((await check(answered(lines.join('\n')))).summary).toBe('300 operations on 1 key are linearizable');
   const wrongResult = await check(
     answered([...lines, '3 0 invoke contains 7', '3 0 ok contains true'].join('\n')),
@@ -54,7 +57,8 @@ test(
         open.delete(process);
         return { ...at, type: 'ok', f: doing, ...(doing === 'contains' && { value: answer }) };
       });
-      const operations = judge(new OperationPairing(model), history).recording.partitions[0]!.operations;
+      const operations = runCheckerOnHistory(new OperationPairing(model), history).recording.partitions[0]!
+        .operations;
       const { partition: _, ...unsplit } = model;
       const [unsplitResult] = checkOperations(unsplit, operations).partitions;
       const [key] = (await check(history)).keys;

@@ -6,7 +6,7 @@
 import { Recording, type CheckedHistory, type CheckedPartition, type Partition } from 'porcupine-ts';
 
 /** Models whose `partition` is finer than their keys. */
-const SPLIT_MODELS = ['set', 'unique-ids'];
+const PER_ELEMENT_MODEL_NAMES = ['set', 'unique-ids'];
 
 const VERDICT_RANK = { invalid: 0, unknown: 1, valid: 2 } as const;
 
@@ -16,7 +16,7 @@ export async function checkByElement<S, I, O>(
   check: (recording: Recording<S, I, O>) => Promise<CheckedHistory>,
 ): Promise<CheckedHistory> {
   const { model } = recording;
-  if (!SPLIT_MODELS.includes(model.name) || model.partition === undefined) return check(recording);
+  if (!PER_ELEMENT_MODEL_NAMES.includes(model.name) || model.partition === undefined) return check(recording);
   const elements = new Recording(model);
   let labels = 0;
   const keys = recording.partitions.map((key) => {

@@ -1,8 +1,8 @@
 import { kv, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
-import { Linearizable, type LinearizableDetails } from './linearizable.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { LinearizabilityChecker, type LinearizableDetails } from './linearizable.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 
 const STALE_READ = `
   0 0 invoke put x "a"
@@ -20,14 +20,17 @@ async function check(
   text: string,
   model: Model = kv() as Model,
 ): Promise<{ verdict: string; summary: string; details: LinearizableDetails }> {
-  const { verdict, summary, details } = await judge(new Linearizable(model, { witness: true }), ops(text));
+  const { verdict, summary, details } = await runCheckerOnHistory(
+    new LinearizabilityChecker(model, { witness: true }),
+    parseOps(text),
+  );
   return { verdict, summary, details: JSON.parse(JSON.stringify(details)) as LinearizableDetails };
 }
 
 test('an invalid linearizability result has no counterexample unless an explanation is requested', async () => {
-  const { verdict, summary, details } = await judge(
-    new Linearizable(kv() as Model, { explain: false }),
-    ops(STALE_READ),
+  const { verdict, summary, details } = await runCheckerOnHistory(
+    new LinearizabilityChecker(kv() as Model, { explain: false }),
+    parseOps(STALE_READ),
   );
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x"');
@@ -153,7 +156,10 @@ describe('an unknown verdict', () => {
   });
 
   test('the linearizability check gives unknown when its time limit expires', async () => {
-    const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE_READ));
+    const result = await runCheckerOnHistory(
+      new LinearizabilityChecker(kv() as Model, { timeout: -1 }),
+      parseOps(STALE_READ),
+    );
     expect(result).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining('no verdict within'),

@@ -8,7 +8,7 @@ import type { Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { keyDetails, buildCheckResult, withoutVerdict } from './details.ts';
+import { keyDetails, buildCheckResult, createUnknownResult } from './details.ts';
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
@@ -20,7 +20,7 @@ export interface LinearizableOptions extends Omit<ParallelOptions, 'counterexamp
   readonly explain?: boolean;
 }
 
-export class Linearizable implements Checker {
+export class LinearizabilityChecker implements Checker {
   readonly #model: Model;
   readonly #options: LinearizableOptions;
   readonly #pairing: OperationPairing;
@@ -46,9 +46,10 @@ export class Linearizable implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformedError) return withoutVerdict(`malformed history: ${this.#malformedError.message}`);
+    if (this.#malformedError)
+      return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
     const operations = this.#pairing.finish();
-    if (operations.length === 0) return withoutVerdict('no operation to check');
+    if (operations.length === 0) return createUnknownResult('no operation to check');
     const { explain = true, ...options } = this.#options;
     const checked = await checkByElement(operations.recording, (recording) =>
       checkInParallel(recording, { ...options, counterexample: explain }),

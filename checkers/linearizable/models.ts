@@ -4,7 +4,7 @@ import { ETCD_MODEL } from '../../history/etcd.ts';
 import { etcdModel } from './etcd/model.ts';
 
 /** Returns undefined if the name is unknown. */
-export function modelNamed(name: string, options: ModelOptions = {}): Model | undefined {
+export function createModelByName(name: string, options: ModelOptions = {}): Model | undefined {
   if (name === ETCD_MODEL) return etcdModel() as Model;
   if (!Object.hasOwn(models, name)) return undefined;
   const { initial = null } = options;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { OperationPairing, type Input, type Output } from './operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
-import { ops } from '../testing/ops.ts';
+import { parseOps } from '../testing/ops.ts';
 
 function pairOperations(history: readonly Op[]): ReadonlyMap<string, readonly Operation<Input, Output>[]> {
   const pairing = new OperationPairing(kv() as Model);
@@ -13,8 +13,8 @@ function pairOperations(history: readonly Op[]): ReadonlyMap<string, readonly Op
 }
 
 /** Formats each operation as one line: `key: f value → output [call, return]`. */
-function transcript(history: string): string[] {
-  return [...pairOperations(ops(history))].flatMap(([key, operations]) =>
+function formatPairedOperations(history: string): string[] {
+  return [...pairOperations(parseOps(history))].flatMap(([key, operations]) =>
     operations.map(({ id, input, output, call, return: end }) => {
       const value = input.value === undefined ? '' : ` ${JSON.stringify(input.value)}`;
       expect(call).toBe(id);
@@ -93,11 +93,11 @@ describe('pairing', () => {
       [],
     ],
   ])('invocations and completions are paired into operations: %s', (_, history, expected) =>
-    expect(transcript(history)).toEqual(expected),
+    expect(formatPairedOperations(history)).toEqual(expected),
   );
 
   test('an operation built from an invocation and its completion keeps their times and their node', () => {
-    const history = ops(`1 0 invoke put x 1
+    const history = parseOps(`1 0 invoke put x 1
                          3 0 ok     put x @n2
                          4 0 invoke put x 2`);
     const pairing = new OperationPairing(kv() as Model);
@@ -164,13 +164,13 @@ describe('a malformed history is rejected, naming the op', () => {
       'its time is before 5000000',
     ],
   ])('pairing invocations with completions rejects a history with %s', (_, text, index, problem) => {
-    const thrown = expect(() => pairOperations(ops(text)));
+    const thrown = expect(() => pairOperations(parseOps(text)));
     thrown.toThrow(MalformedHistoryError);
     thrown.toThrow(`op ${index} (line ${index + 1} of the history): ${problem}`);
   });
 
   test('a history is rejected for decreasing indices', () => {
-    const [op] = ops('0 0 invoke put x 1');
+    const [op] = parseOps('0 0 invoke put x 1');
     expect(() => pairOperations([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
   });
 });

@@ -13,7 +13,7 @@ import {
   type Partition,
   type Recording,
 } from 'porcupine-ts';
-import { modelNamed } from './models.ts';
+import { createModelByName } from './models.ts';
 import { timeLeft } from '../limits.ts';
 import { composeVerdicts } from '../types.ts';
 
@@ -27,7 +27,7 @@ const FIRST_TRY_MS_PER_KEY = 0.2;
 const DEFAULT_MEMORY_BYTES = 2 ** 30;
 const OPERATIONS_MEMORY_BYTES = 512 * 2 ** 20;
 /** The ratio of a search's real memory use, including garbage, to the amount that the search counts. */
-const MEMORY_FACTOR = 2.5;
+const MEMORY_OVERHEAD_FACTOR = 2.5;
 /** Under a limit for the whole process, each thread needs at least this much search memory to be worth its own heap. */
 const THREAD_MEMORY_BYTES = 512 * 2 ** 20;
 /** After a deadline, threads get this long to answer. Their keys then keep the result of the first attempt. */
@@ -74,12 +74,13 @@ export async function checkInParallel<S, I, O>(
   const start = performance.now();
   const { deadline, spareMemory, timeout: allowed = Infinity, ...options } = limits;
   const timeout = timeLeft(allowed, deadline);
-  const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_FACTOR;
+  const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_OVERHEAD_FACTOR;
   const memoryFor = (searches: number): number =>
     Math.min(options.memory ?? DEFAULT_MEMORY_BYTES, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
-  const threaded = startThreads && modelNamed(model.name) !== undefined && spare >= 2 * THREAD_MEMORY_BYTES;
+  const threaded =
+    startThreads && createModelByName(model.name) !== undefined && spare >= 2 * THREAD_MEMORY_BYTES;
   const firstTry = threaded
     ? (tryFor ?? FIRST_TRY_MS + FIRST_TRY_MS_PER_OPERATION * recording.length + FIRST_TRY_MS_PER_KEY * keys)
     : timeout;
@@ -143,7 +144,7 @@ export async function checkInParallel<S, I, O>(
   }
   return {
     verdict: composeVerdicts(results.map(({ verdict }) => verdict)),
-    partitions: results.map((result) => withOverallLimit(result, allowed, spare < Infinity)),
+    partitions: results.map((result) => reportOverallLimit(result, allowed, spare < Infinity)),
     annotations: first.annotations,
     elapsed: performance.now() - start,
   };
@@ -179,7 +180,7 @@ function groupKeys(keys: readonly number[], results: readonly CheckedPartition[]
 }
 
 /** Reports the user's overall limit instead of the key's share of that limit. */
-function withOverallLimit(
+function reportOverallLimit(
   result: CheckedPartition,
   timeout: number,
   isMemoryShared: boolean,

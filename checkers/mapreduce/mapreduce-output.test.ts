@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { mapreduceOutput } from './mapreduce-output.ts';
-import { judge } from '../testing/judge.ts';
+import { createMapReduceOutputChecker } from './mapreduce-output.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
 
 const SPEC: Json = { kind: 'word-count', reducers: 2, splits: 1, seed: 1, size: 9 };
 
@@ -13,13 +13,13 @@ const PART_1 = { partition: 1, length: 8, crc: 22, text: 'b\t2\nc\t1\n' };
 const COUNTERS = { lines: 2, pairs: 4, keys: 3, out: 3 };
 
 /** Returns the correct result of the job, unless other parts or counters are given. */
-function result(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
+function createJobResult(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
   return { parts, counters };
 }
 
 /** Returns the result without the output text, as `run` reports it. */
 function resultWithoutText(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
-  return result(
+  return createJobResult(
     parts.map((part) => Object.fromEntries(Object.entries(part).filter(([field]) => field !== 'text'))),
     counters,
   );
@@ -44,8 +44,8 @@ const FINAL_READS_MARK: Line = ['runner', 'info', 'final-reads'];
 /** Returns a history with one run, one read of its output, and the sequential reference run. */
 function validHistory({
   run = resultWithoutText(),
-  output = result(),
-  sequential = result(),
+  output = createJobResult(),
+  sequential = createJobResult(),
 }: { run?: Json; output?: Json; sequential?: Json } = {}): Op[] {
   return history(
     [0, 'invoke', 'run', SPEC],
@@ -58,8 +58,8 @@ function validHistory({
   );
 }
 
-const verdictOf = (ops: readonly Op[]) => judge(mapreduceOutput(), ops);
-const changedPart = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
+const verdictOf = (ops: readonly Op[]) => runCheckerOnHistory(createMapReduceOutputChecker(), ops);
+const overridePartitionFields = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
 
 test('a MapReduce history is valid if every result equals that of the sequential run', () => {
   expect(verdictOf(validHistory())).toMatchObject({ verdict: 'valid' });
@@ -69,43 +69,43 @@ describe('one change to a valid history is reported as a violation', () => {
   test.each<[string, Parameters<typeof validHistory>[0], string]>([
     [
       'an extra word in the output',
-      { output: result([PART_0, changedPart(PART_1, { text: 'b\t3\nc\t1\n' })]) },
+      { output: createJobResult([PART_0, overridePartitionFields(PART_1, { text: 'b\t3\nc\t1\n' })]) },
       'output: partition 1, line 1: "b\\t3" instead of "b\\t2"',
     ],
     [
       'an output that ends early',
-      { output: result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]) },
+      { output: createJobResult([PART_0, overridePartitionFields(PART_1, { text: 'b\t2\n' })]) },
       'output: partition 1, line 2: the end instead of "c\\t1"',
     ],
     [
       'an output with extra lines',
-      { output: result([changedPart(PART_0, { text: 'a\t1\nx\t1\n' }), PART_1]) },
+      { output: createJobResult([overridePartitionFields(PART_0, { text: 'a\t1\nx\t1\n' }), PART_1]) },
       'output: partition 0, line 2: "x\\t1" instead of the end',
     ],
     [
       'a missing final newline',
-      { output: result([changedPart(PART_0, { text: 'a\t1' }), PART_1]) },
+      { output: createJobResult([overridePartitionFields(PART_0, { text: 'a\t1' }), PART_1]) },
       'output: partition 0, line 2: an unfinished line instead of the end',
     ],
-    ['a missing partition', { output: result([PART_0]) }, 'output: lacks partition 1'],
+    ['a missing partition', { output: createJobResult([PART_0]) }, 'output: lacks partition 1'],
     [
       'a duplicate partition',
-      { output: result([PART_0, PART_1, PART_1]) },
+      { output: createJobResult([PART_0, PART_1, PART_1]) },
       'output: has partition 1 2 times',
     ],
     [
       'a partition number out of range',
-      { output: result([PART_0, PART_1, changedPart(PART_0, { partition: 2 })]) },
+      { output: createJobResult([PART_0, PART_1, overridePartitionFields(PART_0, { partition: 2 })]) },
       'output: has partition 2, but there are only 2 partitions',
     ],
     [
       "a wrong checksum in the run's result",
-      { run: resultWithoutText([PART_0, changedPart(PART_1, { crc: 23 })]) },
+      { run: resultWithoutText([PART_0, overridePartitionFields(PART_1, { crc: 23 })]) },
       'run: partition 1 has 8 bytes with checksum 23, the sequential run’s 8 bytes with checksum 22',
     ],
     [
       "a wrong length in the run's result",
-      { run: resultWithoutText([changedPart(PART_0, { length: 5 }), PART_1]) },
+      { run: resultWithoutText([overridePartitionFields(PART_0, { length: 5 }), PART_1]) },
       'run: partition 0 has 5 bytes with checksum 11, the sequential run’s 4 bytes with checksum 11',
     ],
     [
@@ -120,17 +120,17 @@ describe('one change to a valid history is reported as a violation', () => {
     ],
     [
       'pairs',
-      { output: result(undefined, { ...COUNTERS, pairs: 5 }) },
+      { output: createJobResult(undefined, { ...COUNTERS, pairs: 5 }) },
       'output: counted 5 pairs, the sequential run 4',
     ],
     [
       'keys',
-      { output: result(undefined, { ...COUNTERS, keys: 2 }) },
+      { output: createJobResult(undefined, { ...COUNTERS, keys: 2 }) },
       'output: counted 2 keys, the sequential run 3',
     ],
     [
       'a wrong count of output lines',
-      { output: result(undefined, { ...COUNTERS, out: 2 }) },
+      { output: createJobResult(undefined, { ...COUNTERS, out: 2 }) },
       'output: counted 2 out, the sequential run 3',
     ],
     ['failed', { run: { failed: 'boom' } }, 'run: failed, though the sequential run does not: boom'],
@@ -149,7 +149,7 @@ describe('one change to a valid history is reported as a violation', () => {
   });
 
   test("a wrong read of a MapReduce job's output is invalid, although later reads are correct", () => {
-    const wrongResult = result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]);
+    const wrongResult = createJobResult([PART_0, overridePartitionFields(PART_1, { text: 'b\t2\n' })]);
     const [run, answered, ...rest] = validHistory();
     const outputHistory = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrongResult]);
     const ops = [run!, answered!, ...outputHistory, ...rest].map((op, index) => ({
@@ -184,9 +184,9 @@ describe('allowed histories', () => {
         [0, 'info', 'run', SPEC],
         FINAL_READS_MARK,
         [1, 'invoke', 'sequential', SPEC],
-        [1, 'ok', 'sequential', result()],
+        [1, 'ok', 'sequential', createJobResult()],
         [1, 'invoke', 'output'],
-        [1, 'ok', 'output', result()],
+        [1, 'ok', 'output', createJobResult()],
       ),
     ],
     [
@@ -198,9 +198,9 @@ describe('allowed histories', () => {
         [1, 'ok', 'output', null],
         FINAL_READS_MARK,
         [2, 'invoke', 'sequential', SPEC],
-        [2, 'ok', 'sequential', result()],
+        [2, 'ok', 'sequential', createJobResult()],
         [2, 'invoke', 'output'],
-        [2, 'ok', 'output', result()],
+        [2, 'ok', 'output', createJobResult()],
       ),
     ],
     ['a large output that is reported only by checksums', validHistory({ output: resultWithoutText() })],
@@ -213,7 +213,7 @@ describe('impossible histories', () => {
   test('a MapReduce output that was read before its job was submitted is invalid', () => {
     const ops = history(
       [1, 'invoke', 'output'],
-      [1, 'ok', 'output', result()],
+      [1, 'ok', 'output', createJobResult()],
       [0, 'invoke', 'run', SPEC],
       [0, 'ok', 'run', resultWithoutText()],
     );
@@ -228,7 +228,7 @@ describe('impossible histories', () => {
       [0, 'invoke', 'run', SPEC],
       [0, 'fail', 'run', SPEC],
       [1, 'invoke', 'output'],
-      [1, 'ok', 'output', result()],
+      [1, 'ok', 'output', createJobResult()],
     );
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'invalid',

@@ -10,7 +10,7 @@
 import type { Json, Op } from '../../history/op.ts';
 import { formatCount } from '../listed.ts';
 import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
@@ -24,8 +24,8 @@ export type MapReduceDetails = {
   readonly violations: readonly { readonly what: string; readonly ops: readonly number[] }[];
 };
 
-export function mapreduceOutput(): Objects {
-  return new Objects({
+export function createMapReduceOutputChecker(): PerObjectChecker {
+  return new PerObjectChecker({
     name: 'mapreduce-output',
     functions: MAPREDUCE_FUNCTIONS,
     judge: () => new JobJudge(),
@@ -49,11 +49,11 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   /** The index of the first invocation of a run, followed by the counts of refused runs and of all runs. */
   #firstRun = Infinity;
   #refusedCount = 0;
-  #runs = 0;
+  #runCount = 0;
 
   onInvocation({ f, index, value }: Op): void {
     if (f === 'output' || f === 'sequential') return;
-    this.#runs++;
+    this.#runCount++;
     this.#firstRun = Math.min(this.#firstRun, index);
     this.#submittedJobs.set(JSON.stringify(value), value ?? null);
   }
@@ -118,7 +118,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
 
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #findUnsubmittedOutputs(): MapReduceDetails['violations'] {
-    const isRefused = this.#refusedCount === this.#runs;
+    const isRefused = this.#refusedCount === this.#runCount;
     return this.#responses.flatMap(({ answeredBy, result, completionIndex }) => {
       if (answeredBy === 'run' || result === null || (completionIndex > this.#firstRun && !isRefused))
         return [];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { bank } from './bank.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { createBankChecker } from './bank.ts';
 
 test.each([
   [
@@ -36,7 +36,7 @@ test.each([
 ])(
   'the bank check requires the account balances to have the same total in every read (%s)',
   async (_, history, verdict, summary) => {
-    expect(await judge(bank(), ops(history))).toMatchObject({
+    expect(await runCheckerOnHistory(createBankChecker(), parseOps(history))).toMatchObject({
       verdict,
       summary: expect.stringMatching(summary) as unknown,
     });

@@ -8,7 +8,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
 
@@ -30,13 +30,13 @@ export type BankRead = {
   readonly balances: Json;
 };
 
-export function bank(total?: number): Objects {
-  return new Objects({ name: 'bank', functions: BANK_FUNCTIONS, judge: () => new BankJudge(total) });
+export function createBankChecker(total?: number): PerObjectChecker {
+  return new PerObjectChecker({ name: 'bank', functions: BANK_FUNCTIONS, judge: () => new BankJudge(total) });
 }
 
 class BankJudge implements ObjectJudge<BankDetails> {
-  #transfers = 0;
-  #reads = 0;
+  #transferCount = 0;
+  #readCount = 0;
   #firstRead: BankRead | undefined;
   readonly #errors: BankRead[] = [];
   readonly #total: number | undefined;
@@ -53,14 +53,14 @@ class BankJudge implements ObjectJudge<BankDetails> {
   onCompletion(invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
     if (invocation.f === 'transfer') {
-      this.#transfers++;
+      this.#transferCount++;
       return;
     }
-    this.#reads++;
+    this.#readCount++;
     const read = {
       invoked: invocation.index,
       completed: completion.index,
-      total: totalOf(completion),
+      total: sumBalances(completion),
       balances: completion.value ?? null,
     };
     this.#firstRead ??= read;
@@ -71,8 +71,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
   finish(): Judgement<BankDetails> {
     const [first, worst] = [this.#firstRead, this.#errors[0]];
     const details: BankDetails = {
-      transfers: this.#transfers,
-      reads: this.#reads,
+      transfers: this.#transferCount,
+      reads: this.#readCount,
       first: first ?? null,
       errors: toTruncatedList(this.#errors, (read) => read),
     };
@@ -84,14 +84,14 @@ class BankJudge implements ObjectJudge<BankDetails> {
       const summary = `the total changed: ${before}, then ${worst.total} (op ${worst.completed})${others}`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#transfers === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
+    if (this.#transferCount === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
     const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
-    const summary = `a total of ${first.total} in all of ${formatCount(this.#reads, 'read')}${negative}`;
+    const summary = `a total of ${first.total} in all of ${formatCount(this.#readCount, 'read')}${negative}`;
     return { verdict: 'valid', summary, details };
   }
 }
 
-function totalOf(read: Op): number {
+function sumBalances(read: Op): number {
   const { value } = read;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new MalformedOpError(read, 'expected a map of accounts to balances');

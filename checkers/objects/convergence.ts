@@ -15,7 +15,7 @@ import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
-import { setFull, stabilitySummary, type SetFullDetails } from './set-full.ts';
+import { createSetFullChecker, stabilitySummary, type SetFullDetails } from './set-full.ts';
 
 export type LostElement = {
   readonly element: Json;
@@ -40,7 +40,7 @@ export type ConvergenceDetails = {
 };
 
 export class ConvergenceChecker implements Checker {
-  readonly #setChecker = setFull();
+  readonly #setChecker = createSetFullChecker();
   readonly #pendingAdds = new Map<ProcessId, Json>();
   readonly #knownElements = new Map<number | string, LostElement>();
   /** The elements in each node's final read. */
@@ -50,7 +50,7 @@ export class ConvergenceChecker implements Checker {
   push(op: Op): void {
     this.#setChecker.push(op);
     this.#finalReads.push(op);
-    if (isClientOp(op) && op.f === 'add') this.#add(op);
+    if (isClientOp(op) && op.f === 'add') this.#recordAdd(op);
   }
 
   finish(): CheckResult {
@@ -59,7 +59,7 @@ export class ConvergenceChecker implements Checker {
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
     const { reads, isSettled, isComplete, summarySuffix } = this.#finalReads.finish();
     for (const { reader, completion } of reads)
-      if (isList(completion.value)) this.#read(reader, completion.value);
+      if (isList(completion.value)) this.#recordFinalRead(reader, completion.value);
     const missing = this.#findLostElements();
     const lost = isSettled ? missing : [];
     const nodes = [...this.#finalElements.keys()].sort();
@@ -79,7 +79,12 @@ export class ConvergenceChecker implements Checker {
     const anomalyKinds = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
     const problems = [
       ...(lost.length > 0
-        ? [{ kind: 'lost element', summary: lostText(lost, this.#knownElements.size) + summarySuffix }]
+        ? [
+            {
+              kind: 'lost element',
+              summary: describeLostElements(lost, this.#knownElements.size) + summarySuffix,
+            },
+          ]
         : []),
       ...anomalyKinds.map((kind) => {
         const { count, first } = found[kind];
@@ -113,7 +118,7 @@ export class ConvergenceChecker implements Checker {
     );
   }
 
-  #add({ process, type, value, index, time, node }: Op): void {
+  #recordAdd({ process, type, value, index, time, node }: Op): void {
     if (type === 'invoke') this.#pendingAdds.set(process, value ?? null);
     const element = this.#pendingAdds.get(process);
     if (type !== 'ok' || element === undefined) return;
@@ -124,7 +129,7 @@ export class ConvergenceChecker implements Checker {
     });
   }
 
-  #read(node: string, elements: readonly Json[]): void {
+  #recordFinalRead(node: string, elements: readonly Json[]): void {
     const presentElements = new Set(elements.map(identityKey));
     this.#finalElements.set(node, presentElements);
     for (const element of elements) {
@@ -146,7 +151,7 @@ export class ConvergenceChecker implements Checker {
 
 const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: 'refused' } as const;
 
-function lostText(lost: readonly LostElement[], elementCount: number): string {
+function describeLostElements(lost: readonly LostElement[], elementCount: number): string {
   const { element, missing } = lost[0]!;
   return `${lost.length} of ${formatCount(elementCount, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }

@@ -1,12 +1,12 @@
 /** Tests the checkers of objects that are replicated on every node. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Answers } from '../run/answers.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { echo } from './echo.ts';
+import { AnswersChecker } from '../run/answers.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { createEchoChecker } from './echo.ts';
 import { ConvergenceChecker } from './convergence.ts';
-import { FinalSum } from './final-sum.ts';
+import { FinalSumChecker } from './final-sum.ts';
 import { PossibleSums } from './possible-sums.ts';
 
 const FINAL_READS_MARK = '50 runner info final-reads';
@@ -19,7 +19,7 @@ const ADDS = `
   5 0 fail   add 7 @n0
   ${FINAL_READS_MARK}`;
 const reads = (...values: string[]) =>
-  ops(
+  parseOps(
     ADDS +
       values
         .map((value, node) => `\n6${node} 2 invoke read @n${node}\n6${node} 2 ok read ${value} @n${node}`)
@@ -38,7 +38,7 @@ describe('a replicated set', () => {
   ])(
     'a replicated set with the final reads %s on its nodes gets the verdict %s',
     (values, verdict, summary) => {
-      const result = judge(new ConvergenceChecker(), reads(...values));
+      const result = runCheckerOnHistory(new ConvergenceChecker(), reads(...values));
       expect(result.summary).toContain(summary);
       expect(result.verdict).toBe(verdict);
     },
@@ -54,7 +54,7 @@ describe('a replicated counter', () => {
   ])(
     'a replicated counter with the final reads %s on its nodes gets the verdict %s',
     (values, verdict, summary) => {
-      const result = judge(new FinalSum(), reads(...values));
+      const result = runCheckerOnHistory(new FinalSumChecker(), reads(...values));
       expect(result.summary).toContain(summary);
       expect(result.verdict).toBe(verdict);
     },
@@ -80,9 +80,9 @@ describe('a replicated counter', () => {
 });
 
 test('the echo check requires each response to equal its request', () => {
-  const echoHistory = (answer: string) => ops(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
-  expect(judge(echo(), echoHistory('"a"')).verdict).toBe('valid');
-  expect(judge(echo(), echoHistory('"b"'))).toMatchObject({
+  const echoHistory = (answer: string) => parseOps(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
+  expect(runCheckerOnHistory(createEchoChecker(), echoHistory('"a"')).verdict).toBe('valid');
+  expect(runCheckerOnHistory(createEchoChecker(), echoHistory('"b"'))).toMatchObject({
     verdict: 'invalid',
     summary: '1 of 1 answer did not match the request: n1 answered "a" with "b" (op 1)',
   });
@@ -90,9 +90,11 @@ test('the echo check requires each response to equal its request', () => {
 
 describe('the echo check', () => {
   const ended = (type: string, error = '') =>
-    judge(
-      new Answers(),
-      ops(`0 0 invoke read\n1 0 ${type} read`).map((op) => (op.type === 'invoke' ? op : { ...op, error })),
+    runCheckerOnHistory(
+      new AnswersChecker(),
+      parseOps(`0 0 invoke read\n1 0 ${type} read`).map((op) =>
+        op.type === 'invoke' ? op : { ...op, error },
+      ),
     );
   test('the echo check shows a malformed response with its request', () => {
     expect(ended('fail', 'wrong answer: answered this with that')).toMatchObject({

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { counterBounds, type CounterDetails } from './counter-bounds.ts';
+import { createCounterBoundsChecker, type CounterDetails } from './counter-bounds.ts';
 import type { ObjectsDetails } from './objects.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
+import { hasLegalOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
 
 const DECREMENT_DURING_READ = `0 0 invoke add 5
                          1 1 invoke read
@@ -150,20 +150,23 @@ describe('counter', () => {
   test.each(cases)(
     'the counter check requires each read to lie within the range that earlier and concurrent additions allow (%s)',
     (_, history, verdict, summary) => {
-      const result = judge(counterBounds(), ops(history));
+      const result = runCheckerOnHistory(createCounterBoundsChecker(), parseOps(history));
       expect(result, history).toMatchObject({ checker: 'counter', verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('the counter check starts from the given initial value', () => {
-    const history = ops(`0 0 invoke read
+    const history = parseOps(`0 0 invoke read
                          1 0 ok     read 7`);
-    expect(judge(counterBounds({ initial: 7 }), history).verdict).toBe('valid');
+    expect(runCheckerOnHistory(createCounterBoundsChecker({ initial: 7 }), history).verdict).toBe('valid');
   });
 
   test('the counter check lists each read outside its possible range, with that range', () => {
-    const { details } = judge(counterBounds(), ops(`${DECREMENT_DURING_READ} 6`));
+    const { details } = runCheckerOnHistory(
+      createCounterBoundsChecker(),
+      parseOps(`${DECREMENT_DURING_READ} 6`),
+    );
     expect((details as ObjectsDetails<CounterDetails>).objects[0]!.details).toEqual({
       adds: 2,
       reads: 1,
@@ -193,7 +196,7 @@ function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]
 
 function isLinearizableCounter(history: readonly Op[]): boolean {
   const areEqual = (a: Json, b: Json): boolean => a === b;
-  return hasOrder(
+  return hasLegalOrder(
     0,
     toStepFunction(applyToCounter, areEqual),
     operationsOf(history, ['read']),
@@ -202,7 +205,7 @@ function isLinearizableCounter(history: readonly Op[]): boolean {
 }
 
 /** Removes all reads but one, so that this read is checked on its own. */
-function withOneRead(history: readonly Op[], process: Op['process'], invoked: number): Op[] {
+function removeOtherReads(history: readonly Op[], process: Op['process'], invoked: number): Op[] {
   const [at, end] = [invoked, history.findIndex((op) => op.index > invoked && op.process === process)];
   return history.filter(({ f, index }) => f !== 'read' || index === at || index === end);
 }
@@ -213,7 +216,10 @@ describe('properties of counter', () => {
   test('the history of a correct counter is never invalid', () => {
     fc.assert(
       fc.property(histories(fc.constant(undefined)), (history) => {
-        expect(judge(counterBounds(), history).verdict, formatHistory(history)).not.toBe('invalid');
+        expect(
+          runCheckerOnHistory(createCounterBoundsChecker(), history).verdict,
+          formatHistory(history),
+        ).not.toBe('invalid');
       }),
       runs,
     );
@@ -224,7 +230,7 @@ describe('properties of counter', () => {
     let invalid = 0;
     fc.assert(
       fc.property(histories(answers), (history) => {
-        if (judge(counterBounds(), history).verdict !== 'invalid') return;
+        if (runCheckerOnHistory(createCounterBoundsChecker(), history).verdict !== 'invalid') return;
         invalid++;
         expect(isLinearizableCounter(history), formatHistory(history)).toBe(false);
       }),
@@ -240,7 +246,7 @@ describe('properties of counter', () => {
         fc.pre(reads.length > 0);
         const { index, process } = reads[pick % reads.length]!;
         const invoked = history.findLast((op) => op.process === process && op.index < index)!.index;
-        const singleReadHistory = withOneRead(history, process, invoked);
+        const singleReadHistory = removeOtherReads(history, process, invoked);
         const answering = (value: number): Op[] =>
           singleReadHistory.map((op) => (op.index === index ? { ...op, value } : op));
         const explained: number[] = [];
@@ -253,7 +259,7 @@ describe('properties of counter', () => {
           [Math.min(...explained) - 1, false],
           [Math.max(...explained) + 1, false],
         ] as const) {
-          const { verdict } = judge(counterBounds(), answering(value));
+          const { verdict } = runCheckerOnHistory(createCounterBoundsChecker(), answering(value));
           expect(verdict, formatHistory(answering(value))).toBe(valid ? 'valid' : 'invalid');
         }
       }),

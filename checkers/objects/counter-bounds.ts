@@ -18,7 +18,7 @@
  */
 import type { Op, ProcessId } from '../../history/op.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
 
@@ -45,8 +45,8 @@ export type ReadBounds = {
   readonly upper: number;
 };
 
-export function counterBounds(options: CounterOptions = {}): Objects {
-  return new Objects({
+export function createCounterBoundsChecker(options: CounterOptions = {}): PerObjectChecker {
+  return new PerObjectChecker({
     name: 'counter',
     functions: COUNTER_FUNCTIONS,
     judge: () => new CounterJudge(options),

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { Draws } from './draws.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { TokenDrawChecker } from './draws.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { simulate, formatHistory, type PlannedCall } from '../testing/simulate.ts';
 
 describe('draws', () => {
@@ -122,7 +122,7 @@ describe('draws', () => {
   ])(
     'the check of randomly drawn tokens requires distinct tokens, and reads that return the latest one (%s)',
     async (_, text, verdict, summary) => {
-      const result = await judge(new Draws(), ops(text));
+      const result = await runCheckerOnHistory(new TokenDrawChecker(), parseOps(text));
       expect(result, text).toMatchObject({ checker: 'draws', verdict });
       expect(result.summary).toMatch(summary);
     },
@@ -143,7 +143,10 @@ describe('draws', () => {
       fc.asyncProperty(calls, schedules, async (drawnCalls, schedule) => {
         const history = simulateHistory(drawnCalls, schedule);
         const expected = history.some(({ type }) => type === 'ok') ? 'valid' : 'unknown';
-        expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
+        expect(
+          (await runCheckerOnHistory(new TokenDrawChecker(), history)).verdict,
+          formatHistory(history),
+        ).toBe(expected);
       }),
       { numRuns: 200 },
     );
@@ -169,7 +172,10 @@ describe('draws', () => {
           if (!history.some(({ type }) => type === 'ok')) return;
           const expected = isExplained(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
-          expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
+          expect(
+            (await runCheckerOnHistory(new TokenDrawChecker(), history)).verdict,
+            formatHistory(history),
+          ).toBe(expected);
         },
       ),
       { numRuns: 1500, seed: 7 },

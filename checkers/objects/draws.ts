@@ -19,7 +19,7 @@ import { register } from 'porcupine-ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
-import { Linearizable, type LinearizableOptions } from '../linearizable/linearizable.ts';
+import { LinearizabilityChecker, type LinearizableOptions } from '../linearizable/linearizable.ts';
 import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
@@ -33,7 +33,7 @@ interface KeyState {
   readonly firstReadByToken: Map<string | number, Op>;
 }
 
-export class Draws implements Checker {
+export class TokenDrawChecker implements Checker {
   readonly #options: LinearizableOptions;
   readonly #pairing = new Pairing();
   readonly #history: Op[] = [];
@@ -69,13 +69,13 @@ export class Draws implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformedReason !== undefined) return checkResult('unknown', this.#malformedReason);
-    if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
+    if (this.#malformedReason !== undefined) return createCheckResult('unknown', this.#malformedReason);
+    if (this.#history.length === 0) return createCheckResult('unknown', 'no operation to check');
     for (const open of this.#pairing.pendingInvocations())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);
-    if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
-    const registers = new Linearizable(register(), this.#options);
+    if (this.#violation !== undefined) return createCheckResult('invalid', this.#violation);
+    const registers = new LinearizabilityChecker(register(), this.#options);
     for (const op of this.#history) {
       const written = this.#toRegisterOp(op);
       if (written !== undefined) registers.push(written);
@@ -146,6 +146,6 @@ export class Draws implements Checker {
   }
 }
 
-function checkResult(verdict: Verdict, summary: string): CheckResult {
+function createCheckResult(verdict: Verdict, summary: string): CheckResult {
   return { checker: 'draws', verdict, summary, details: null };
 }

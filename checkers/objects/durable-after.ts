@@ -28,13 +28,13 @@ export interface DurableAfterOptions {
   readonly durableAfter?: number | undefined;
 }
 
-export function withDurableAfter<Options extends SetOptions>(
+export function addDurableAfterOption<Options extends SetOptions>(
   create: (options: Options) => Checker,
 ): (options: Options & DurableAfterOptions) => Checker {
   return (options) =>
     options.durableAfter === undefined
       ? create(options)
-      : new DurableAfter(options.durableAfter, (mayBeLost) => create({ ...options, mayBeLost }));
+      : new DelayedDurabilityChecker(options.durableAfter, (mayBeLost) => create({ ...options, mayBeLost }));
 }
 
 /** A crashed node that explains a loss, if it held the element. */
@@ -43,7 +43,7 @@ interface CrashedReplica {
   readonly isHolder: boolean;
 }
 
-class DurableAfter implements Checker {
+class DelayedDurabilityChecker implements Checker {
   /** In ns. */
   readonly #durableAfterNs: number;
   readonly #checker: Checker;
@@ -83,7 +83,7 @@ class DurableAfter implements Checker {
     );
     const explanations = this.#observations
       .acknowledgementsOf(loss)
-      .map((add) => crashes.flatMap((crash) => this.#crashedHolders(crash, add)));
+      .map((add) => crashes.flatMap((crash) => this.#findCrashedReplicas(crash, add)));
     if (explanations.some((suspects) => suspects.length === 0)) return false;
     const doubtful = explanations.find((suspects) => !suspects.some(({ isHolder }) => isHolder));
     if (doubtful !== undefined) this.#possibleReplicaByAdd.set(loss.added, doubtful[0]!.node);
@@ -91,11 +91,13 @@ class DurableAfter implements Checker {
   }
 
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
-  #crashedHolders(crash: Fault, add: Acknowledgement): readonly CrashedReplica[] {
+  #findCrashedReplicas(crash: Fault, add: Acknowledgement): readonly CrashedReplica[] {
     const killed = crash.started?.index ?? Infinity;
     if (add.invocationIndex > killed) return [];
-    const nodes = nodesOf(crash);
-    const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#durableAfterNs);
+    const nodes = listTargetNodes(crash);
+    const young = nodes.filter(
+      (node) => this.#availableSyncTimeNs(node, add.time, crash.from) < this.#durableAfterNs,
+    );
     if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
     if (nodes.some((node) => add.wasReturnedAfter(killed, node))) return [];
     const undone = parseLosses(crash.evidence).filter(hasLostData);
@@ -106,11 +108,13 @@ class DurableAfter implements Checker {
   }
 
   /** Returns for how long in the period, in ns, no fault kept the node from syncing. */
-  #timeToSync(node: NodeName, start: number, end: number): number {
+  #availableSyncTimeNs(node: NodeName, start: number, end: number): number {
     let [hindered, countedUntil] = [0, start];
     for (const fault of this.#faultLog.faults) {
       if (fault.from >= end) break;
-      const isHit = nodesOf(fault).some((one) => one === node || one === undefined || node === undefined);
+      const isHit = listTargetNodes(fault).some(
+        (one) => one === node || one === undefined || node === undefined,
+      );
       if (
         !isHit ||
         !SYNC_BLOCKING_FAULTS.includes(fault.name) ||
@@ -127,7 +131,7 @@ class DurableAfter implements Checker {
 }
 
 /** A target can also be one process, as in `n1.redis`. */
-function nodesOf({ targets }: Fault): readonly NodeName[] {
+function listTargetNodes({ targets }: Fault): readonly NodeName[] {
   return isList(targets) && targets.length > 0
     ? targets.map((one) => String(one).split('.')[0])
     : [undefined];

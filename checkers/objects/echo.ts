@@ -3,7 +3,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
 
@@ -18,8 +18,8 @@ export type EchoDetails = {
   }>;
 };
 
-export function echo(): Objects {
-  return new Objects({ name: 'echo', functions: ECHO_FUNCTIONS, judge: () => new EchoJudge() });
+export function createEchoChecker(): PerObjectChecker {
+  return new PerObjectChecker({ name: 'echo', functions: ECHO_FUNCTIONS, judge: () => new EchoJudge() });
 }
 
 class EchoJudge implements ObjectJudge<EchoDetails> {

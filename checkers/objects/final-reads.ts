@@ -54,7 +54,7 @@ export class FinalReads {
     }
     if (op.type === 'info') this.#liveProcesses.delete(op.process);
     else this.#liveProcesses.add(op.process);
-    if (op.f === 'read') this.#read(op);
+    if (op.f === 'read') this.#recordRead(op);
     else if (op.type === 'invoke' || op.type === 'ok') {
       this.#lastReadByProcess.clear();
       this.#lastActivityTime = op.time;
@@ -83,7 +83,7 @@ export class FinalReads {
     };
   }
 
-  #read(op: Op): void {
+  #recordRead(op: Op): void {
     this.#hasFinalFlags ||= op.final === true;
     if (op.type === 'invoke') this.#lastReadByProcess.set(op.process, { invocation: op });
     if (op.type !== 'ok') return;

@@ -20,7 +20,7 @@ export type FinalSumDetails = {
   readonly wrong: readonly string[];
 };
 
-export class FinalSum implements Checker {
+export class FinalSumChecker implements Checker {
   readonly #pendingAdds = new Map<ProcessId, number>();
   readonly #possibleSums = new PossibleSums();
   readonly #finalReads = new FinalReads();

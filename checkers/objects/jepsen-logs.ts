@@ -7,7 +7,7 @@
  *
  * Each step becomes an op of its own with the index of the original. Ops in Faultline's format pass through unchanged.
  */
-import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import { ednMapEntries, formatAsName } from '../../history/edn-json.ts';
 import { isList, unwrapTag } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
@@ -27,7 +27,7 @@ interface ConsumerState {
   lastPoll?: Op;
 }
 
-export class JepsenLogs implements Checker {
+export class JepsenLogsChecker implements Checker {
   readonly #logsChecker: Checker;
   readonly #consumers = new Map<ProcessId, ConsumerState>();
   readonly #invocations = new Map<ProcessId, Op>();
@@ -57,7 +57,7 @@ export class JepsenLogs implements Checker {
     // Jepsen's final polls continue until every acknowledged message has appeared, so the logs were read to the end.
     for (const { finalAssign, lastPoll } of this.#consumers.values()) {
       if (finalAssign === undefined || lastPoll === undefined || finalAssign.index < this.#lastSend) continue;
-      this.#logsChecker.push({ ...finalAssign, f: 'poll-all', value: keysIn(finalAssign.value) });
+      this.#logsChecker.push({ ...finalAssign, f: 'poll-all', value: parseKeyNames(finalAssign.value) });
       this.#logsChecker.push({ ...lastPoll, f: 'poll-all', value: {} });
     }
     return this.#logsChecker.finish();
@@ -65,7 +65,7 @@ export class JepsenLogs implements Checker {
 
   #recordAssign(op: Op, invocation: Op): void {
     // Faultline's own clients return a map of positions; Jepsen's repeat the list of keys.
-    if (op.type === 'invoke' || entriesOf(op.value) !== undefined)
+    if (op.type === 'invoke' || ednMapEntries(op.value) !== undefined)
       return this.#logsChecker.push({ ...op, f: 'assign' });
     if (op.type === 'fail') return;
     // `history.txt` omits `:seek-to-beginning?`. The final phase there is recognized by the crash that starts it.
@@ -82,7 +82,13 @@ export class JepsenLogs implements Checker {
       const senders = sends.map(() => this.#nextSender--);
       this.#senders.set(op.process, senders);
       for (const [at, [, key, value = null]] of sends.entries())
-        this.#logsChecker.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
+        this.#logsChecker.push({
+          ...op,
+          process: senders[at]!,
+          f: 'send',
+          key: formatAsName(key ?? null),
+          value,
+        });
       return;
     }
     const completed = op.type === 'ok' ? parseMicroOps(op.value) : invokedOps;
@@ -91,10 +97,10 @@ export class JepsenLogs implements Checker {
       throw malformedError(op, 'the steps of its invocation, with their results');
     for (const [at, process] of (this.#senders.get(op.process) ?? []).entries())
       this.#logsChecker.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
-    for (const step of completed) if (!isSend(step)) this.#poll(op, step);
+    for (const step of completed) if (!isSend(step)) this.#recordPoll(op, step);
   }
 
-  #poll(op: Op, [, messages = null]: MicroOp): void {
+  #recordPoll(op: Op, [, messages = null]: MicroOp): void {
     // A poll that did not succeed may still have advanced the consumer.
     if (op.type !== 'ok') return this.#forgetPositions(op);
     if (messages === null) {
@@ -103,9 +109,9 @@ export class JepsenLogs implements Checker {
       this.#consumers.set(op.process, { isSubscribed });
       return this.#forgetPositions(op);
     }
-    const entries = entriesOf(messages);
+    const entries = ednMapEntries(messages);
     if (entries === undefined) throw malformedError(op, '[:poll {key [[offset value] …]}]');
-    const value = Object.fromEntries(entries.map(([key, pairs]) => [nameOf(key), pairs]));
+    const value = Object.fromEntries(entries.map(([key, pairs]) => [formatAsName(key), pairs]));
     this.#logsChecker.push({ ...op, f: 'poll', value });
     const consumer = this.#consumers.get(op.process);
     if (consumer !== undefined) consumer.lastPoll = op;
@@ -120,17 +126,17 @@ export class JepsenLogs implements Checker {
 /** Returns undefined unless `value` is a list of send and poll steps. */
 function parseMicroOps(value: Json | undefined): readonly MicroOp[] | undefined {
   const isStep = (step: Json): step is MicroOp =>
-    isList(step) && ['send', 'poll'].includes(nameOf(step[0] ?? null));
+    isList(step) && ['send', 'poll'].includes(formatAsName(step[0] ?? null));
   return isList(value) && value.length > 0 && value.every(isStep) ? value : undefined;
 }
 
 function isSend([f]: MicroOp): boolean {
-  return nameOf(f!) === 'send';
+  return formatAsName(f!) === 'send';
 }
 
-function keysIn(value: Json | undefined): readonly string[] {
+function parseKeyNames(value: Json | undefined): readonly string[] {
   const keys = unwrapTag(value, '#set') ?? value;
-  return isList(keys) ? keys.map(nameOf) : [];
+  return isList(keys) ? keys.map(formatAsName) : [];
 }
 
 function malformedError(op: Op, expected: string): MalformedHistoryError {

@@ -28,7 +28,7 @@ export class KnownLog {
   }
 
   /** Returns the message with this value, adding it if it is new. */
-  message(value: Json): LogMessage {
+  getOrCreateMessage(value: Json): LogMessage {
     const id = identityKey(value);
     let message = this.#messages.get(id);
     if (message === undefined) this.#messages.set(id, (message = { value, isPolled: false }));
@@ -36,7 +36,7 @@ export class KnownLog {
   }
 
   /** Records that `message` was seen at `offset`, and returns the first message that was seen there. */
-  recordAt(message: LogMessage, offset: bigint): LogMessage {
+  recordMessageAtOffset(message: LogMessage, offset: bigint): LogMessage {
     message.offset ??= offset;
     const existing = this.#byOffset.get(offset);
     if (existing !== undefined) return existing;
@@ -46,7 +46,7 @@ export class KnownLog {
   }
 
   /** Records that the poll `index` skipped the offsets in [`from`, `until`), and returns the first that has a message. */
-  skip(from: bigint, until: bigint, index: number): bigint | undefined {
+  recordSkippedOffsets(from: bigint, until: bigint, index: number): bigint | undefined {
     if (from >= until) return undefined;
     const sorted = (this.#sortedOffsets ??= [...this.#byOffset.keys()].sort((a, b) => (a < b ? -1 : 1)));
     const skipped = sorted.slice(lowerBound(sorted, from), lowerBound(sorted, until));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { Logs } from './logs.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { MessageLogChecker } from './logs.ts';
 
 /** Each step is `function argument result`, and all steps run in order on one client. */
 function check(...steps: string[]): string {
@@ -13,8 +13,8 @@ function check(...steps: string[]): string {
       `${2 * at + 1} 0 ${type} ${f} ${type === 'ok' ? result : argument}`,
     ];
   });
-  const history = ops(lines.join('\n')).map((op) => (op.f === 'send' ? { ...op, key: 'k1' } : op));
-  const { verdict, summary } = judge(new Logs(), history);
+  const history = parseOps(lines.join('\n')).map((op) => (op.f === 'send' ? { ...op, key: 'k1' } : op));
+  const { verdict, summary } = runCheckerOnHistory(new MessageLogChecker(), history);
   return `${verdict}: ${summary}`;
 }
 

@@ -23,10 +23,10 @@ import { KnownLog, type LogMessage } from './known-log.ts';
 
 export const LOGS_FUNCTIONS = ['send', 'poll', 'poll-all', 'assign', 'commit'] as const;
 
-const KINDS = ['moved', 'lost', 'refused', 'phantom', 'disorder'] as const;
-type Kind = (typeof KINDS)[number];
+const LOG_ANOMALY_KINDS = ['moved', 'lost', 'refused', 'phantom', 'disorder'] as const;
+type LogAnomalyKind = (typeof LOG_ANOMALY_KINDS)[number];
 
-const ANOMALIES: { readonly [kind in Kind]: string } = {
+const ANOMALY_NAME_BY_KIND: { readonly [kind in LogAnomalyKind]: string } = {
   moved: 'moved message',
   lost: 'lost message',
   refused: 'dirty read',
@@ -37,7 +37,7 @@ const ANOMALIES: { readonly [kind in Kind]: string } = {
 export type LogsDetails = {
   readonly sent: number;
   readonly polled: number;
-} & { readonly [kind in Kind]: TruncatedList<string> };
+} & { readonly [kind in LogAnomalyKind]: TruncatedList<string> };
 
 /** A client's position in one log. */
 interface ConsumerPosition {
@@ -54,12 +54,12 @@ interface PolledKey extends ConsumerPosition {
   readonly offsets: readonly bigint[];
 }
 
-export class Logs implements Checker {
+export class MessageLogChecker implements Checker {
   readonly #logs = new Map<string, KnownLog>();
   readonly #polls: PolledKey[] = [];
   readonly #positions = new Map<ProcessId, Map<string, ConsumerPosition>>();
   readonly #invocations = new Map<ProcessId, Op>();
-  readonly #anomalies: { readonly [kind in Kind]: string[] } = {
+  readonly #anomalies: { readonly [kind in LogAnomalyKind]: string[] } = {
     moved: [],
     lost: [],
     refused: [],
@@ -71,11 +71,12 @@ export class Logs implements Checker {
 
   push(op: Op): void {
     if (!isClientOp(op) || this.#malformedReason !== undefined) return;
-    if (!LOGS_FUNCTIONS.some((f) => f === op.f)) return this.#reject(op, LOGS_FUNCTIONS.join(', '));
+    if (!LOGS_FUNCTIONS.some((f) => f === op.f))
+      return this.#recordMalformedOp(op, LOGS_FUNCTIONS.join(', '));
     if (op.type === 'invoke') this.#invocations.set(op.process, op);
-    if (op.f === 'send') this.#send(op);
+    if (op.f === 'send') this.#recordSend(op);
     else if (op.type === 'ok' && op.f === 'assign') this.#recordAssign(op);
-    else if (op.type === 'ok' && op.f !== 'commit') this.#poll(op);
+    else if (op.type === 'ok' && op.f !== 'commit') this.#recordPoll(op);
   }
 
   finish(): CheckResult {
@@ -89,9 +90,13 @@ export class Logs implements Checker {
       }
     }
     const lists = Object.fromEntries(
-      KINDS.map((kind) => [kind, toTruncatedList(this.#anomalies[kind], (text) => text)]),
+      LOG_ANOMALY_KINDS.map((kind) => [kind, toTruncatedList(this.#anomalies[kind], (text) => text)]),
     );
-    const details: LogsDetails = { sent, polled, ...(lists as { [kind in Kind]: TruncatedList<string> }) };
+    const details: LogsDetails = {
+      sent,
+      polled,
+      ...(lists as { [kind in LogAnomalyKind]: TruncatedList<string> }),
+    };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'logs',
       verdict,
@@ -99,11 +104,11 @@ export class Logs implements Checker {
       details,
     });
     if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
-    const problems = KINDS.flatMap((kind) => {
+    const problems = LOG_ANOMALY_KINDS.flatMap((kind) => {
       const found = this.#anomalies[kind];
       return found.length === 0
         ? []
-        : [{ kind: ANOMALIES[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
+        : [{ kind: ANOMALY_NAME_BY_KIND[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
     });
     if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
     if (polled === 0) return result('unknown', 'no message was polled');
@@ -113,21 +118,21 @@ export class Logs implements Checker {
     );
   }
 
-  #reject({ index, f }: Op, expected: string): void {
+  #recordMalformedOp({ index, f }: Op, expected: string): void {
     this.#malformedReason ??= `op ${index}, ${f}: expected ${expected}`;
   }
 
-  #log(key: string): KnownLog {
+  #getOrCreateLog(key: string): KnownLog {
     let log = this.#logs.get(key);
     if (log === undefined) this.#logs.set(key, (log = new KnownLog()));
     return log;
   }
 
-  #send(op: Op): void {
+  #recordSend(op: Op): void {
     const invocation = this.#invocations.get(op.process);
     if (invocation === undefined) return;
     const { key = '', value = null } = invocation;
-    const message = this.#log(key).message(value);
+    const message = this.#getOrCreateLog(key).getOrCreateMessage(value);
     message.send = op;
     const offset = op.type === 'ok' && isList(op.value) ? parseInteger(op.value[0]) : undefined;
     if (offset !== undefined) this.#recordOffset(key, message, offset, op);
@@ -142,19 +147,19 @@ export class Logs implements Checker {
     );
   }
 
-  #poll(op: Op): void {
+  #recordPoll(op: Op): void {
     const positions =
       (op.f === 'poll' && this.#positions.get(op.process)) || new Map<string, ConsumerPosition>();
     if (op.f === 'poll') this.#positions.set(op.process, positions);
     else this.#readToEnd(op);
     const response = op.value ?? {};
-    if (!isObject(response)) return this.#reject(op, POLL_SHAPE);
+    if (!isObject(response)) return this.#recordMalformedOp(op, EXPECTED_POLL_FORMAT_TEXT);
     for (const [key, value] of Object.entries(response)) {
       const pairs = parsePolledPairs(value);
-      if (pairs === undefined) return this.#reject(op, POLL_SHAPE);
+      if (pairs === undefined) return this.#recordMalformedOp(op, EXPECTED_POLL_FORMAT_TEXT);
       if (pairs.length === 0) continue;
       for (const [offset, content] of pairs) {
-        const message = this.#log(key).message(content);
+        const message = this.#getOrCreateLog(key).getOrCreateMessage(content);
         message.isPolled = true;
         this.#recordOffset(key, message, offset, op);
       }
@@ -176,7 +181,7 @@ export class Logs implements Checker {
   }
 
   #recordOffset(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
-    const existing = this.#log(key).recordAt(message, offset);
+    const existing = this.#getOrCreateLog(key).recordMessageAtOffset(message, offset);
     const messageText = (): string => jsonText(message.value);
     if (existing !== message)
       this.#anomalies.moved.push(
@@ -190,11 +195,11 @@ export class Logs implements Checker {
 
   /** Runs at the end, when all offsets that a poll could have skipped are known. */
   #checkOrder({ key, op, from, lastOffset: before, offsets }: PolledKey): void {
-    const log = this.#log(key);
+    const log = this.#getOrCreateLog(key);
     const subject = `${op.node ?? 'a node'} answered a poll of ${key}`;
     let last = before;
     for (const offset of offsets) {
-      const skipped = log.skip(last === undefined ? from : last + 1n, offset, op.index);
+      const skipped = log.recordSkippedOffsets(last === undefined ? from : last + 1n, offset, op.index);
       if (last !== undefined && (offset <= last || skipped !== undefined)) {
         const skippedSuffix = skipped === undefined ? '' : `, without ${skipped}`;
         this.#anomalies.disorder.push(
@@ -222,7 +227,7 @@ export class Logs implements Checker {
   }
 }
 
-const POLL_SHAPE = '{ "KEY": [[OFFSET, MESSAGE], …] }';
+const EXPECTED_POLL_FORMAT_TEXT = '{ "KEY": [[OFFSET, MESSAGE], …] }';
 
 /** Returns undefined if `value` is not a list of `[offset, message]` pairs. `null` is an empty list. */
 export function parsePolledPairs(

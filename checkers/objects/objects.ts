@@ -60,7 +60,7 @@ interface ObjectCheck {
   malformedError: MalformedOpError | undefined;
 }
 
-export class Objects implements Checker {
+export class PerObjectChecker implements Checker {
   readonly #kind: ObjectKind;
   readonly #functions: ReadonlySet<string>;
   readonly #pairing = new Pairing();
@@ -94,7 +94,8 @@ export class Objects implements Checker {
       const { anomalies = [], ...result } = malformedError
         ? malformedJudgement(malformedError)
         : judge.finish(this.#finalReads);
-      for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
+      for (const { kind, summary } of anomalies)
+        found.push({ kind, summary: prefixSummaryWithKey(key, summary) });
       return { key, ...result };
     });
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
@@ -112,7 +113,7 @@ export class Objects implements Checker {
     if (!this.#functions.has(invocation.f)) {
       throw new MalformedOpError(invocation, `expected ${this.#kind.functions.join(', ')}`);
     }
-    const object = this.#checkForKey(invocation.key ?? '');
+    const object = this.#getOrCreateObjectCheck(invocation.key ?? '');
     if (object.malformedError) return;
     try {
       if (paired.kind === 'invoked') object.judge.onInvocation(invocation);
@@ -123,7 +124,7 @@ export class Objects implements Checker {
     }
   }
 
-  #checkForKey(key: string): ObjectCheck {
+  #getOrCreateObjectCheck(key: string): ObjectCheck {
     let object = this.#objects.get(key);
     if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformedError: undefined }));
     return object;
@@ -143,13 +144,13 @@ function malformedJudgement(malformedOpError: MalformedOpError): Judgement<null>
 /** Returns the summary of the worst object, with the number of other objects that share its verdict. */
 function summaryOf(objects: ObjectsDetails['objects']): string {
   const { key, verdict, summary } = objects[0]!;
-  const keyedSummary = withKey(key, summary);
+  const keyedSummary = prefixSummaryWithKey(key, summary);
   const others = objects.filter((object) => object.verdict === verdict).length - 1;
   return others === 0
     ? keyedSummary
     : `${keyedSummary}; and ${others} more ${verdict} ${others === 1 ? 'key' : 'keys'}`;
 }
 
-function withKey(key: string, summary: string): string {
+function prefixSummaryWithKey(key: string, summary: string): string {
   return key === '' ? summary : `${JSON.stringify(key)}: ${summary}`;
 }

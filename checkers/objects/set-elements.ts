@@ -29,11 +29,11 @@ export class TrackedElement {
     this.value = value;
   }
 
-  invoke(index: number): void {
+  recordAddInvocation(index: number): void {
     this.#adds.push({ invocationIndex: index, completionIndex: Infinity, hasFailed: false });
   }
 
-  complete(invoked: number, { type, index }: Op): void {
+  recordAddCompletion(invoked: number, { type, index }: Op): void {
     const add = this.#adds.findLast((one) => one.invocationIndex === invoked);
     if (!add || type === 'info') return;
     add.completionIndex = index;
@@ -61,7 +61,7 @@ export class TrackedElement {
   }
 
   /** The invocation indices of the adds. */
-  get adds(): readonly number[] {
+  get invocationIndices(): readonly number[] {
     return this.#adds.map(({ invocationIndex }) => invocationIndex);
   }
 

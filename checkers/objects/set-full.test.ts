@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
-import { setFull, type SetFullDetails, type SetFullOptions } from './set-full.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { createSetFullChecker, type SetFullDetails, type SetFullOptions } from './set-full.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
+import { hasLegalOrder, precedesInRealTime, operationsOf, toStepFunction } from '../testing/some-order.ts';
 
 function checkHistory(history: readonly Op[], options: SetFullOptions = {}) {
-  const { verdict, summary, details } = judge(setFull(options), history);
+  const { verdict, summary, details } = runCheckerOnHistory(createSetFullChecker(options), history);
   return { verdict, summary, details: (details as ObjectsDetails<SetFullDetails>).objects[0]!.details! };
 }
 
@@ -205,7 +205,7 @@ describe('set-full', () => {
   test.each(cases)(
     'the set-full check requires added elements to appear in reads and stay there, and allows no others (%s; case %#)',
     (_, history, linearizable, verdict, summary) => {
-      const result = checkHistory(ops(history), { linearizable });
+      const result = checkHistory(parseOps(history), { linearizable });
       expect(result, history).toMatchObject({ verdict });
       expect(result.summary).toMatch(summary);
     },
@@ -213,7 +213,7 @@ describe('set-full', () => {
 
   test('the set-full check describes each stale and each lost element', () => {
     const { details } = checkHistory(
-      ops(`0  0 invoke add 1
+      parseOps(`0  0 invoke add 1
            1  0 ok     add
            2  0 invoke add 2
            3  0 ok     add
@@ -249,7 +249,7 @@ const sameContent = (a: Json, b: Json): boolean =>
   JSON.stringify([...(a as number[])].sort()) === JSON.stringify([...(b as number[])].sort());
 
 function isLinearizableSet(history: readonly Op[]): boolean {
-  return hasOrder(
+  return hasLegalOrder(
     [],
     toStepFunction(growingSet, sameContent),
     operationsOf(history, ['read']),
@@ -322,5 +322,5 @@ describe('properties of set-full', () => {
 });
 
 function verdictOf(history: readonly Op[], linearizable: boolean): string {
-  return judge(setFull({ linearizable }), history).verdict;
+  return runCheckerOnHistory(createSetFullChecker({ linearizable }), history).verdict;
 }

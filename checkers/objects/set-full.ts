@@ -25,13 +25,13 @@
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
 import { elementsReadBy, TrackedElement, ElementTable, type Provenance } from './set-elements.ts';
 import {
   describeOrder,
   SetOrder,
-  type OrderInterval,
+  type OperationInterval,
   type ElementWithLevel,
   type OrderViolation,
 } from './set-order.ts';
@@ -87,8 +87,8 @@ export type SetFullDetails = {
   readonly order: OrderViolation | null;
 };
 
-export function setFull(options: SetFullOptions = {}): Objects {
-  return new Objects({
+export function createSetFullChecker(options: SetFullOptions = {}): PerObjectChecker {
+  return new PerObjectChecker({
     name: 'set-full',
     functions: SET_FUNCTIONS,
     judge: () => new SetFullJudge(options),
@@ -110,7 +110,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   readonly #order: SetOrder | undefined;
   /** Maps an element to its highest number of occurrences in one read. */
   readonly #duplicates = new Map<SeenElement, number>();
-  #reads = 0;
+  #readCount = 0;
 
   constructor(options: SetFullOptions) {
     this.#options = options;
@@ -119,16 +119,16 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
 
   onInvocation(invocation: Op): void {
     if (invocation.f !== 'add') return;
-    this.#elements.elementAddedBy(invocation).invoke(invocation.index);
+    this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation.index);
   }
 
   onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'read') {
-      if (completion.type === 'ok') this.#read(invocation, completion);
+      if (completion.type === 'ok') this.#recordRead(invocation, completion);
       return;
     }
     const element = this.#elements.elementAddedBy(invocation);
-    element.complete(invocation.index, completion);
+    element.recordAddCompletion(invocation.index, completion);
     if (completion.type === 'ok') element.line.known ??= positionOf(completion);
   }
 
@@ -140,15 +140,15 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
   }
 
-  #read(invocation: Op, completion: Op): void {
-    this.#reads++;
+  #recordRead(invocation: Op, completion: Op): void {
+    this.#readCount++;
     const read = positionOf(invocation);
     const presentElements: SeenElement[] = [];
     for (const value of elementsReadBy(completion)) {
       const element = this.#elements.getOrCreate(value);
-      if (element.read === this.#reads) this.#recordDuplicate(element);
+      if (element.read === this.#readCount) this.#recordDuplicate(element);
       else {
-        element.read = this.#reads;
+        element.read = this.#readCount;
         element.occurrenceCount = 1;
         presentElements.push(element);
         recordPresent(element.line, read, completion);
@@ -156,10 +156,10 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     }
     if (presentElements.length < this.#elements.size) {
       for (const { read: last, line } of this.#elements.elements()) {
-        if (last !== this.#reads) recordAbsent(line, read);
+        if (last !== this.#readCount) recordAbsent(line, read);
       }
     }
-    this.#order?.read(invocation, completion, presentElements);
+    this.#order?.addRead(invocation, completion, presentElements);
   }
 
   #recordDuplicate(element: SeenElement): void {
@@ -197,11 +197,11 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       attempted: attemptedElements.length,
       acknowledged: attemptedElements.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity)
         .length,
-      reads: this.#reads,
+      reads: this.#readCount,
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
       unproven: neverRead.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity).length,
-      stale: toTruncatedList(stale.sort(slowestFirst), elementDetails),
+      stale: toTruncatedList(stale.sort(compareByLatencyDescending), elementDetails),
       lost: toTruncatedList(lost, elementDetails),
       recovered: toTruncatedList(from('recovered'), elementDetails),
       refused: toTruncatedList(from('refused'), elementDetails),
@@ -253,7 +253,7 @@ function elementDetails({ element, outcome }: ElementOutcome): ElementDetails {
   const { line } = element;
   return {
     element: element.value,
-    adds: element.adds,
+    adds: element.invocationIndices,
     known: line.known ?? null,
     lastPresent: line.lastPresent ?? null,
     lastAbsent: line.lastAbsent ?? null,
@@ -273,7 +273,7 @@ function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
  */
 function* possibleAddIntervals(
   elementOutcomes: readonly ElementOutcome[],
-): Generator<readonly [ElementWithLevel, OrderInterval]> {
+): Generator<readonly [ElementWithLevel, OperationInterval]> {
   for (const { element } of elementOutcomes) {
     const [invocationIndex, completionIndex] = [
       element.firstPossibleAddIndex,
@@ -292,7 +292,7 @@ function latencyOf({ outcome }: ElementOutcome): number {
   return outcome.kind === 'never-read' ? 0 : outcome.latency;
 }
 
-function slowestFirst(a: ElementOutcome, b: ElementOutcome): number {
+function compareByLatencyDescending(a: ElementOutcome, b: ElementOutcome): number {
   return latencyOf(b) - latencyOf(a);
 }
 

@@ -53,7 +53,8 @@ export class SetObservations {
     this.#pendingInvocations.delete(op.process);
     if (op.type === 'invoke') {
       this.#pendingInvocations.set(op.process, op);
-      if (op.f === 'add') this.#elements.set(op.index, elementOf(this.#setAt(op.key), op.value ?? null));
+      if (op.f === 'add')
+        this.#elements.set(op.index, elementOf(this.#getOrCreateSet(op.key), op.value ?? null));
     }
     if (op.type !== 'ok' || invocation === undefined) return;
     const success = {
@@ -64,7 +65,7 @@ export class SetObservations {
     };
     this.#successes.set(invocation.index, success).set(op.index, success);
     this.#elements.get(invocation.index)?.adds.push(success);
-    const set = this.#setAt(invocation.key);
+    const set = this.#getOrCreateSet(invocation.key);
     set.servers.add(op.node);
     if (op.f !== 'read' || !isList(op.value)) return;
     set.reads.push(success);
@@ -110,7 +111,7 @@ export class SetObservations {
     );
   }
 
-  #setAt(key: string | undefined): ObservedSet {
+  #getOrCreateSet(key: string | undefined): ObservedSet {
     if (!this.#sets.has(key)) this.#sets.set(key, { elements: new Map(), reads: [], servers: new Set() });
     return this.#sets.get(key)!;
   }

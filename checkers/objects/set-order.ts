@@ -17,12 +17,12 @@
 import type { Op } from '../../history/op.ts';
 
 /** An operation: indices of its invocation and completion (Infinity: it may take effect later). */
-export interface OrderInterval {
+export interface OperationInterval {
   readonly invocationIndex: number;
   readonly completionIndex: number;
 }
 
-interface OrderedInterval extends OrderInterval {
+interface OrderedInterval extends OperationInterval {
   readonly place: number;
 }
 
@@ -49,7 +49,7 @@ export class SetOrder {
   #violation: OrderViolation | undefined;
 
   /** Adds a read. `elements` must have no duplicates. */
-  read(invocation: Op, completion: Op, elements: readonly ElementWithLevel[]): void {
+  addRead(invocation: Op, completion: Op, elements: readonly ElementWithLevel[]): void {
     if (this.#violation) return;
     const size = elements.length;
     this.#reads.push({
@@ -82,7 +82,7 @@ export class SetOrder {
   }
 
   /** `adds` has the interval in which each element may have been added, excluding failed adds. */
-  violation(adds: Iterable<readonly [ElementWithLevel, OrderInterval]>): OrderViolation | undefined {
+  violation(adds: Iterable<readonly [ElementWithLevel, OperationInterval]>): OrderViolation | undefined {
     if (this.#violation) return this.#violation;
     const placed = [...this.#reads];
     for (const [{ level }, interval] of adds) {

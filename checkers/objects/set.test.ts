@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
-import { set, type SetDetails } from './set.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { createSetChecker, type SetDetails } from './set.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 function detailsOf(details: Json): SetDetails {
@@ -201,39 +201,39 @@ describe('set', () => {
   test.each(cases)(
     'the set check requires the final read to contain each acknowledged element once, and none that was not added (%s)',
     (_, history, verdict, summary) => {
-      const result = judge(set(), ops(history));
+      const result = runCheckerOnHistory(createSetChecker(), parseOps(history));
       expect(result, history).toMatchObject({ checker: 'set', verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('with `refused: report`, a present element whose add failed is counted but is not a violation', () => {
-    const history = ops(`0 0 invoke add 1
+    const history = parseOps(`0 0 invoke add 1
                          1 0 ok     add
                          2 0 invoke add 2
                          3 0 fail   add
                          4 0 invoke read
                          5 0 ok     read [1,2]`);
-    const { verdict, details } = judge(set({ refused: 'report' }), history);
+    const { verdict, details } = runCheckerOnHistory(createSetChecker({ refused: 'report' }), history);
     expect(verdict).toBe('valid');
     expect(detailsOf(details).refused).toEqual({ count: 1, first: [2] });
   });
 
   test('the set check accepts negative timestamps, because only their order matters', () => {
-    const early = ops(`${ACKNOWLEDGED_ADD}
+    const early = parseOps(`${ACKNOWLEDGED_ADD}
                        2 0 invoke read
                        3 0 ok     read [1]`).map((op) => ({ ...op, time: op.time - 1e9 }));
-    expect(judge(set(), early).verdict).toBe('valid');
+    expect(runCheckerOnHistory(createSetChecker(), early).verdict).toBe('valid');
   });
 
   test('the set check compares elements by content, and a number differs from its string', () => {
-    const history = ops(`0 0 invoke add {"a":1,"b":2}
+    const history = parseOps(`0 0 invoke add {"a":1,"b":2}
                          1 0 ok     add
                          2 0 invoke add "1"
                          3 0 ok     add
                          4 0 invoke read
                          5 0 ok     read [{"b":2,"a":1},1]`);
-    const { details } = judge(set(), history);
+    const { details } = runCheckerOnHistory(createSetChecker(), history);
     expect(detailsOf(details)).toMatchObject({ ok: 1, lost: { first: ['1'] }, unexpected: { first: [1] } });
   });
 });
@@ -251,7 +251,7 @@ const validHistories = arbitraryCalls({ add: fc.nat(5), read: fc.constant(undefi
   },
 );
 
-function withFinalRead(history: readonly Op[], value: Json): Op[] {
+function appendFinalRead(history: readonly Op[], value: Json): Op[] {
   const read = { process: 1000, f: 'read' };
   const [index, time] = [history.length, history.length * 1e6];
   return [
@@ -282,7 +282,7 @@ describe('properties of set', () => {
         const seen = [
           ...new Set([...acknowledgedElements, ...possibleElements.filter((_, at) => (mask >> at) & 1)]),
         ];
-        const { verdict } = judge(set(), withFinalRead(history, seen));
+        const { verdict } = runCheckerOnHistory(createSetChecker(), appendFinalRead(history, seen));
         expect(verdict, formatHistory(history)).toBe(acknowledgedElements.length > 0 ? 'valid' : 'unknown');
       }),
     );
@@ -297,7 +297,10 @@ describe('properties of set', () => {
         const remainingElements = [...new Set(acknowledgedElements)].filter((value) => value !== dropped);
         const invalid = [remainingElements, [...new Set(acknowledgedElements), 99]];
         for (const value of invalid) {
-          expect(judge(set(), withFinalRead(history, value)).verdict, formatHistory(history)).toBe('invalid');
+          expect(
+            runCheckerOnHistory(createSetChecker(), appendFinalRead(history, value)).verdict,
+            formatHistory(history),
+          ).toBe('invalid');
         }
       }),
     );

@@ -20,7 +20,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { elementsReadBy, TrackedElement, ElementTable } from './set-elements.ts';
 
 export const SET_FUNCTIONS = ['add', 'read'] as const;
@@ -56,8 +56,8 @@ export type SetDetails = {
   readonly excused?: number;
 };
 
-export function set(options: SetOptions = {}): Objects {
-  return new Objects({ name: 'set', functions: SET_FUNCTIONS, judge: () => new SetJudge(options) });
+export function createSetChecker(options: SetOptions = {}): PerObjectChecker {
+  return new PerObjectChecker({ name: 'set', functions: SET_FUNCTIONS, judge: () => new SetJudge(options) });
 }
 
 interface SetRead {
@@ -76,12 +76,13 @@ class SetJudge implements ObjectJudge<SetDetails> {
   }
 
   onInvocation(invocation: Op): void {
-    if (invocation.f === 'add') this.#elements.elementAddedBy(invocation).invoke(invocation.index);
+    if (invocation.f === 'add')
+      this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation.index);
   }
 
   onCompletion(invocation: Op, completion: Op): void {
     if (invocation.f === 'add') {
-      this.#elements.elementAddedBy(invocation).complete(invocation.index, completion);
+      this.#elements.elementAddedBy(invocation).recordAddCompletion(invocation.index, completion);
     } else if (completion.type === 'ok') {
       const content = elementsReadBy(completion);
       if (invocation.index < (this.#lastRead?.invocationIndex ?? 0)) return;

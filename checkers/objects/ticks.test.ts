@@ -2,10 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { formatHistory } from '../testing/simulate.ts';
-import { ticks } from './ticks.ts';
+import { createTicksChecker } from './ticks.ts';
 
 describe('ticks', () => {
   test.each<[name: string, history: string, verdict: string, summary: RegExp]>([
@@ -72,7 +72,7 @@ describe('ticks', () => {
   ])(
     'the check for a monotonic clock requires that a later request never gets an earlier time (%s)',
     (_, text, verdict, summary) => {
-      const result = judge(ticks(), ops(text));
+      const result = runCheckerOnHistory(createTicksChecker(), parseOps(text));
       expect(result, text).toMatchObject({ checker: 'ticks', verdict });
       expect(result.summary).toMatch(summary);
     },
@@ -88,7 +88,7 @@ describe('ticks', () => {
         }),
         (requests) => {
           const history = historyOf(requests);
-          const { verdict } = judge(ticks(), history);
+          const { verdict } = runCheckerOnHistory(createTicksChecker(), history);
           const expected = hasOrder(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
           expect(verdict, formatHistory(history)).toBe(expected);

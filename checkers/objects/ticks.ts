@@ -10,7 +10,7 @@
  */
 import type { Op } from '../../history/op.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
 
@@ -34,8 +34,8 @@ interface TickResponse {
   readonly time: number;
 }
 
-export function ticks(): Objects {
-  return new Objects({ name: 'ticks', functions: TICKS_FUNCTIONS, judge: () => new TicksJudge() });
+export function createTicksChecker(): PerObjectChecker {
+  return new PerObjectChecker({ name: 'ticks', functions: TICKS_FUNCTIONS, judge: () => new TicksJudge() });
 }
 
 class TicksJudge implements ObjectJudge<TicksDetails> {

@@ -3,11 +3,11 @@ import { ILLEGAL } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, precedesInRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
-import { totalQueue, type TotalQueueDetails } from './total-queue.ts';
+import { hasLegalOrder, precedesInRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
+import { createTotalQueueChecker, type TotalQueueDetails } from './total-queue.ts';
 
 const ACKNOWLEDGED_ENQUEUE = `0 0 invoke enqueue 1
              1 0 ok     enqueue`;
@@ -203,35 +203,38 @@ describe('total-queue', () => {
   test.each(cases)(
     'the total-queue check requires every enqueued element to be dequeued, and allows no others (%s)',
     (_, history, verdict, summary) => {
-      const result = judge(totalQueue(), ops(history));
+      const result = runCheckerOnHistory(createTotalQueueChecker(), parseOps(history));
       expect(result, history).toMatchObject({ checker: 'total-queue', verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('the total-queue check treats a duplicate dequeue as a violation only if the option asks for it', () => {
-    const history = ops(`${ACKNOWLEDGED_ENQUEUE}
+    const history = parseOps(`${ACKNOWLEDGED_ENQUEUE}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
-    const { verdict, summary, details } = judge(totalQueue({ duplicates: 'violation' }), history);
+    const { verdict, summary, details } = runCheckerOnHistory(
+      createTotalQueueChecker({ duplicates: 'violation' }),
+      history,
+    );
     expect({ verdict, summary }).toEqual({ verdict: 'invalid', summary: '1 duplicated element (1)' });
     expect(detailsOf(details).duplicated).toEqual({ count: 1, first: [{ element: 1, times: 2 }] });
   });
 
   test('with `refused: report`, a dequeued element whose enqueue failed is counted but is not a violation', () => {
-    const history = ops(`${ACKNOWLEDGED_ENQUEUE}
+    const history = parseOps(`${ACKNOWLEDGED_ENQUEUE}
                          2 0 invoke enqueue 2
                          3 0 fail   enqueue
                          4 0 invoke drain
                          5 0 ok     drain [1,2]`);
-    const { verdict, details } = judge(totalQueue({ refused: 'report' }), history);
+    const { verdict, details } = runCheckerOnHistory(createTotalQueueChecker({ refused: 'report' }), history);
     expect(verdict).toBe('valid');
     expect(detailsOf(details).refused).toEqual({ count: 1, first: [{ element: 2, times: 1 }] });
   });
 });
 
 /** An unordered queue that always removes the newest element. */
-const bag: ApplyOperation<readonly Json[]> = (content, f, value) => {
+const applyToBag: ApplyOperation<readonly Json[]> = (content, f, value) => {
   if (f === 'enqueue') return [[...content, value!], undefined];
   if (f === 'drain') return [[], content];
   return [content.slice(0, -1), content.at(-1) ?? null];
@@ -267,7 +270,7 @@ const randomCalls = arbitraryCalls(ARGUMENTS_BY_FUNCTION, 10);
 /** Simulates the calls, followed by a final drain. */
 function historyOf(
   { calls, schedule }: { calls: Parameters<typeof simulate>[2]; schedule: readonly number[] },
-  apply = bag,
+  apply = applyToBag,
 ): Op[] {
   let left: readonly Json[] = [];
   const history = simulate<readonly Json[]>(
@@ -297,7 +300,7 @@ describe('properties of total-queue', () => {
     fc.assert(
       fc.property(randomCalls, (calls) => {
         const history = historyOf(calls);
-        const { verdict, details } = judge(totalQueue(strict), history);
+        const { verdict, details } = runCheckerOnHistory(createTotalQueueChecker(strict), history);
         expect(verdict, formatHistory(history)).not.toBe('invalid');
         const { acknowledged, excused } = detailsOf(details);
         if (acknowledged > 0 && excused === 0) expect(verdict, formatHistory(history)).toBe('valid');
@@ -313,14 +316,19 @@ describe('properties of total-queue', () => {
       fc.assert(
         fc.property(randomCalls, fc.nat(), (calls, pick) => {
           const history = historyOf(calls);
-          const { excused, recovered } = detailsOf(judge(totalQueue(), history).details);
+          const { excused, recovered } = detailsOf(
+            runCheckerOnHistory(createTotalQueueChecker(), history).details,
+          );
           const drained = history.at(-1)!;
           const content = drained.value as readonly Json[];
           // Skip histories with recovered or excused elements, where a missing element is not certainly lost.
           fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
           const remainingContent = content.filter((_, at) => at !== pick % content.length);
           const forgetful = [...history.slice(0, -1), { ...drained, value: remainingContent }];
-          expect(judge(totalQueue(), forgetful).verdict, formatHistory(forgetful)).toBe('invalid');
+          expect(
+            runCheckerOnHistory(createTotalQueueChecker(), forgetful).verdict,
+            formatHistory(forgetful),
+          ).toBe('invalid');
         }),
         runs,
       );
@@ -334,7 +342,7 @@ describe('properties of total-queue', () => {
       at: fc.nat(),
     });
     const explained = (history: readonly Op[]): boolean =>
-      hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), precedesInRealTime);
+      hasLegalOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), precedesInRealTime);
     let invalid = 0;
     fc.assert(
       fc.property(mutated, ({ calls, value, at }) => {
@@ -342,7 +350,7 @@ describe('properties of total-queue', () => {
         const answers = history.filter(({ f, type }) => f === 'dequeue' && type === 'ok');
         const changed = answers[at % Math.max(1, answers.length)];
         const answering = history.map((op) => (op === changed ? { ...op, value } : op));
-        if (judge(totalQueue(strict), answering).verdict !== 'invalid') return;
+        if (runCheckerOnHistory(createTotalQueueChecker(strict), answering).verdict !== 'invalid') return;
         invalid++;
         expect(explained(answering), formatHistory(answering)).toBe(false);
       }),

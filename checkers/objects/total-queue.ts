@@ -23,7 +23,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
 
@@ -52,8 +52,8 @@ export type TotalQueueDetails = {
   readonly drained: number | null;
 };
 
-export function totalQueue(options: TotalQueueOptions = {}): Objects {
-  return new Objects({
+export function createTotalQueueChecker(options: TotalQueueOptions = {}): PerObjectChecker {
+  return new PerObjectChecker({
     name: 'total-queue',
     functions: QUEUE_FUNCTIONS,
     judge: () => new TotalQueueJudge(options),
@@ -61,7 +61,7 @@ export function totalQueue(options: TotalQueueOptions = {}): Objects {
 }
 
 /** The counts for one value. */
-interface Tally {
+interface ElementTally {
   readonly element: Json;
   /** The numbers of enqueues invoked and failed so far. */
   attemptedCount: number;
@@ -77,7 +77,7 @@ interface Tally {
 
 class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   readonly #options: TotalQueueOptions;
-  readonly #tallies = new Map<number | string, Tally>();
+  readonly #tallies = new Map<number | string, ElementTally>();
   /** The numbers of removals that are pending or of unknown outcome. */
   #dequeues = 0;
   #drains = 0;
@@ -147,7 +147,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return judgement('valid', summaryOf(details));
   }
 
-  #tallyForEnqueue(invocation: Op): Tally {
+  #tallyForEnqueue(invocation: Op): ElementTally {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
     return this.#tallyFor(invocation.value);
   }
@@ -159,7 +159,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeuedCount - tally.attemptedCount);
   }
 
-  #tallyFor(element: Json): Tally {
+  #tallyFor(element: Json): ElementTally {
     const id = identityKey(element);
     let tally = this.#tallies.get(id);
     if (!tally) {
@@ -178,16 +178,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lostCopies({ acknowledgementIndices, dequeuedCount }: Tally): number {
+  #lostCopies({ acknowledgementIndices, dequeuedCount }: ElementTally): number {
     const drained = this.#drainedAt ?? -1;
     return Math.max(0, acknowledgementIndices.filter((index) => index < drained).length - dequeuedCount);
   }
 
-  #remainingCopies(tally: Tally): number {
+  #remainingCopies(tally: ElementTally): number {
     return Math.max(0, tally.acknowledgementIndices.length - tally.dequeuedCount) - this.#lostCopies(tally);
   }
 
-  #sumOverTallies(count: (tally: Tally) => number): number {
+  #sumOverTallies(count: (tally: ElementTally) => number): number {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
@@ -205,7 +205,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #buildDetails(): TotalQueueDetails {
     const tallies = [...this.#tallies.values()];
-    const elementCounts = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
+    const elementCounts = (count: (tally: ElementTally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
       return toTruncatedList(found, (tally) => ({ element: tally.element, times: count(tally) }));
     };
@@ -230,7 +230,7 @@ function rejectedDequeueCount({
   failedCount,
   dequeuedCount,
   unexpectedCount,
-}: Tally): number {
+}: ElementTally): number {
   return attemptedCount === failedCount ? dequeuedCount - unexpectedCount : 0;
 }
 
@@ -240,7 +240,7 @@ function duplicateDequeueCount({
   dequeuedCount,
   unexpectedCount,
   maxExcessDequeues,
-}: Tally): number {
+}: ElementTally): number {
   if (attemptedCount === failedCount) return 0;
   return Math.max(
     0,
@@ -253,7 +253,7 @@ function recoveredDequeueCount({
   failedCount,
   acknowledgementIndices,
   dequeuedCount,
-}: Tally): number {
+}: ElementTally): number {
   return Math.max(0, Math.min(dequeuedCount, attemptedCount - failedCount) - acknowledgementIndices.length);
 }
 

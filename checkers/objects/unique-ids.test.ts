@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { uniqueIds, type UniqueIdsDetails } from './unique-ids.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { createUniqueIdsChecker, type UniqueIdsDetails } from './unique-ids.ts';
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
@@ -61,14 +61,14 @@ describe('unique-ids', () => {
   test.each(cases)(
     'the unique-ids check requires all successfully generated IDs to be distinct (%s)',
     (_, text, verdict, summary) => {
-      const result = judge(uniqueIds(), ops(text));
+      const result = runCheckerOnHistory(createUniqueIdsChecker(), parseOps(text));
       expect(result, text).toMatchObject({ checker: 'unique-ids', verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('the unique-ids check lists duplicate IDs, most frequent first', () => {
-    const { details } = judge(uniqueIds(), history([5, 'x', 5, 7, 7, 7]));
+    const { details } = runCheckerOnHistory(createUniqueIdsChecker(), history([5, 'x', 5, 7, 7, 7]));
     expect(detailsOf(details)).toMatchObject({
       attempted: 6,
       acknowledged: 6,
@@ -95,13 +95,15 @@ describe('unique-ids', () => {
     [['b', 1], null],
     [[1, { a: 1 }], null],
   ])('the unique-ids check reports the range of the IDs %j as %j', (ids, range) => {
-    expect(detailsOf(judge(uniqueIds(), history(ids)).details).range).toEqual(range);
+    expect(detailsOf(runCheckerOnHistory(createUniqueIdsChecker(), history(ids)).details).range).toEqual(
+      range,
+    );
   });
 
   test('the unique-ids check gives invalid exactly when an ID is repeated', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(20), fc.string({ maxLength: 1 })), { minLength: 1 }), (ids) => {
-        const { verdict } = judge(uniqueIds(), history(ids));
+        const { verdict } = runCheckerOnHistory(createUniqueIdsChecker(), history(ids));
         expect(verdict).toBe(new Set(ids).size === ids.length ? 'valid' : 'invalid');
       }),
     );

@@ -8,7 +8,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
-import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 
@@ -35,8 +35,8 @@ export type IdResponse = {
 
 const MAX_RESPONSES = 8;
 
-export function uniqueIds(): Objects {
-  return new Objects({
+export function createUniqueIdsChecker(): PerObjectChecker {
+  return new PerObjectChecker({
     name: 'unique-ids',
     functions: UNIQUE_IDS_FUNCTIONS,
     judge: () => new UniqueIdsJudge(),

@@ -20,7 +20,7 @@ export type AnswersDetails = {
   readonly never: { readonly [f: string]: string };
 };
 
-export class Answers implements Checker {
+export class AnswersChecker implements Checker {
   readonly #wrongAnswers: Op[] = [];
   readonly #neverSucceeded = new Map<string, string | undefined>();
   readonly #succeededFunctions = new Set<string>();

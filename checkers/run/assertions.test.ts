@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Assertions } from './assertions.ts';
+import { AssertionsChecker } from './assertions.ts';
 
 const assertionLine = (type: string, message: string, condition: boolean, hit = true): string =>
   JSON.stringify({
@@ -11,7 +11,8 @@ const assertionLine = (type: string, message: string, condition: boolean, hit = 
       location: { file: 'a.go', begin_line: 7 },
     },
   });
-const check = (...lines: string[]) => new Assertions([{ node: 'n2', file: '0.jsonl', lines }]).finish();
+const check = (...lines: string[]) =>
+  new AssertionsChecker([{ node: 'n2', file: '0.jsonl', lines }]).finish();
 
 test.each(['always', 'reachability'])(
   'an assertion of type %s with a false condition is a violation',

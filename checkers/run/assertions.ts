@@ -7,7 +7,7 @@
  *
  * `details`: `AssertionsDetails`.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -33,11 +33,11 @@ export type AssertionsDetails = {
 const MAX_FAILED_ASSERTIONS = 32;
 const MAX_REACHED_ASSERTIONS = 1000;
 
-export class Assertions implements Checker {
-  readonly #outputs: readonly LogLines[];
+export class AssertionsChecker implements Checker {
+  readonly #outputLogs: readonly LogLines[];
 
   constructor(outputs: readonly LogLines[]) {
-    this.#outputs = outputs;
+    this.#outputLogs = outputs;
   }
 
   push(): void {}
@@ -46,13 +46,16 @@ export class Assertions implements Checker {
     const failed = new Map<string, FailedAssertion>();
     const marks = new Map<string, number>();
     const evaluated = new Set<string>();
-    for (const { node, lines } of this.#outputs)
+    for (const { node, lines } of this.#outputLogs)
       for (const line of lines) {
         const assertion = parseAssertion(line);
         // The SDKs list every assertion at startup, with `hit: false`.
-        if (memberOf(assertion, 'hit') !== true) continue;
-        const message = String(memberOf(assertion, 'message'));
-        const [type, holds] = [memberOf(assertion, 'assert_type'), memberOf(assertion, 'condition') === true];
+        if (getOwnProperty(assertion, 'hit') !== true) continue;
+        const message = String(getOwnProperty(assertion, 'message'));
+        const [type, holds] = [
+          getOwnProperty(assertion, 'assert_type'),
+          getOwnProperty(assertion, 'condition') === true,
+        ];
         evaluated.add(message);
         if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_REACHED_ASSERTIONS))
           marks.set(message, (marks.get(message) ?? 0) + 1);
@@ -61,7 +64,7 @@ export class Assertions implements Checker {
             node,
             message,
             location: locationOf(assertion),
-            details: memberOf(assertion, 'details') ?? null,
+            details: getOwnProperty(assertion, 'details') ?? null,
           });
       }
     const details: AssertionsDetails = { failed: [...failed.values()], marks: Object.fromEntries(marks) };
@@ -96,14 +99,14 @@ function failureText({ node, message, location }: FailedAssertion): string {
 
 function parseAssertion(line: string): Json | undefined {
   try {
-    return memberOf(JSON.parse(line) as Json, 'antithesis_assert');
+    return getOwnProperty(JSON.parse(line) as Json, 'antithesis_assert');
   } catch {
     return undefined; // a crash can cut off the last line
   }
 }
 
 function locationOf(assertion: Json | undefined): string | null {
-  const location = memberOf(assertion, 'location');
-  const [file, line] = [memberOf(location, 'file'), memberOf(location, 'begin_line')];
+  const location = getOwnProperty(assertion, 'location');
+  const [file, line] = [getOwnProperty(location, 'file'), getOwnProperty(location, 'begin_line')];
   return typeof file === 'string' && file !== '' ? `${file}:${String(line ?? 0)}` : null;
 }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { Availability, type AvailabilityDetails } from './availability.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { AvailabilityChecker, type AvailabilityDetails } from './availability.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 
 function measure(text: string): AvailabilityDetails & { summary: string } {
-  const { verdict, summary, details } = judge(new Availability(), ops(text));
+  const { verdict, summary, details } = runCheckerOnHistory(new AvailabilityChecker(), parseOps(text));
   expect(verdict).toBe('valid');
   return { ...(details as AvailabilityDetails), summary };
 }

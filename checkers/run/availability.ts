@@ -6,7 +6,7 @@
  *
  * `details`: `AvailabilityDetails`.
  */
-import { ByProcess } from '../../history/by-process.ts';
+import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
 import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
@@ -54,16 +54,16 @@ interface Segment {
 
 type Counts = { ok: number; fail: number; info: number };
 
-const noCounts = (): Counts => ({ ok: 0, fail: 0, info: 0 });
+const createZeroCounts = (): Counts => ({ ok: 0, fail: 0, info: 0 });
 
-export class Availability implements Checker {
+export class AvailabilityChecker implements Checker {
   readonly #faultLog = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #activeFaults = new Set<Fault>();
   readonly #segments: Segment[] = [];
   #currentSegment: Segment | undefined;
   /** Indices of open invocations. */
-  readonly #pendingInvocations = new ByProcess<number>();
+  readonly #pendingInvocations = new ProcessMap<number>();
   readonly #firstOk = new Map<Fault, number>();
   /** Faults since whose start no operation has succeeded. */
   readonly #faultsAwaitingSuccess = new Set<Fault>();
@@ -79,7 +79,7 @@ export class Availability implements Checker {
   finish(): CheckResult {
     const faults = this.#faultLog.faults.filter(wasActive);
     const outcomesWhere = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
-      sum(this.#segments.filter(filter), this.#pauses);
+      sumSegmentOutcomes(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
       windows: faults.map((fault) =>
         this.#windowDetails(
@@ -139,7 +139,7 @@ export class Availability implements Checker {
       faults: new Set(this.#activeFaults),
       from: time,
       endTime: time,
-      functions: new FunctionNameMap(noCounts),
+      functions: new FunctionNameMap(createZeroCounts),
     };
     this.#segments.push(segment);
     return (this.#currentSegment = segment);
@@ -162,14 +162,14 @@ export class Availability implements Checker {
   }
 }
 
-function sum(segments: readonly Segment[], pauses: WorkloadPauses): PeriodOutcomes {
+function sumSegmentOutcomes(segments: readonly Segment[], pauses: WorkloadPauses): PeriodOutcomes {
   const total = { ok: 0, fail: 0, info: 0, seconds: 0 };
   const functions = new Map<string, Counts>();
   for (const segment of segments) {
     const { from, endTime, functions: ended } = segment;
     total.seconds += (endTime - from - pauses.pausedBetween(from, endTime)) / 1e9;
     for (const [f, outcomes] of ended.entries) {
-      const sums = functions.get(f) ?? noCounts();
+      const sums = functions.get(f) ?? createZeroCounts();
       functions.set(f, sums);
       for (const outcome of ['ok', 'fail', 'info'] as const) {
         sums[outcome] += outcomes[outcome];

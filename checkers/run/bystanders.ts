@@ -4,7 +4,7 @@ import type { Fault } from './faults.ts';
 
 /** Returns whether a fault may have affected one of the `needed` nodes. A fault on all links has no targets. */
 export function mayAffect({ targets }: Fault, needed: readonly string[]): boolean {
-  const hit = nodesOf(targets);
+  const hit = listTargetNodes(targets);
   return hit.length === 0 || hit.some((node) => needed.includes(node));
 }
 
@@ -13,12 +13,12 @@ export function bystanderWarnings(faults: readonly Fault[], needed: readonly str
   return [...new Set(faults.map(({ name }) => name))].flatMap((name) => {
     const sameNamedFaults = faults.filter((fault) => fault.name === name);
     if (sameNamedFaults.some((fault) => mayAffect(fault, needed))) return [];
-    const hit = [...new Set(sameNamedFaults.flatMap(({ targets }) => nodesOf(targets)))].join(', ');
+    const hit = [...new Set(sameNamedFaults.flatMap(({ targets }) => listTargetNodes(targets)))].join(', ');
     return `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}; set the fault's \`target\``;
   });
 }
 
 /** A target is a node, or one of its processes as `NODE.PROCESS`. */
-function nodesOf(targets: Fault['targets']): readonly string[] {
+function listTargetNodes(targets: Fault['targets']): readonly string[] {
   return isList(targets) ? targets.map((target) => String(target).split('.', 1)[0]!) : [];
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { crashReportsIn } from './crash-reports.ts';
+import { findCrashReports } from './crash-reports.ts';
 
 const causesIn = (output: string): readonly string[] =>
-  crashReportsIn(output.split('\n')).map(({ text }) => text);
+  findCrashReports(output.split('\n')).map(({ text }) => text);
 
 const TRACEBACK = `Traceback (most recent call last):
   File "/usr/lib/python3.11/threading.py", line 1045, in _bootstrap_inner
@@ -91,7 +91,7 @@ test.each([
 });
 
 test('crashes that differ only in numbers and paths share one report, and other crashes have their own', () => {
-  const reports = crashReportsIn([
+  const reports = findCrashReports([
     'panic: open /tmp/a/00af12.snap',
     'panic: open /var/b/00c123.snap',
     'panic: tocommit(7)',

@@ -33,7 +33,7 @@ const MAX_HEADING_LENGTH = 1000;
 const DISCONNECT_PATTERN =
   /BrokenPipe|Broken pipe|ConnectionReset|Connection reset|ConnectionAborted|\bECONNRESET\b|\bEPIPE\b/;
 
-const FORMATS: readonly CrashFormat[] = [
+const CRASH_FORMATS: readonly CrashFormat[] = [
   // Go
   { heading: /^panic: /, cause: (line, following) => (isRecovered(line, following) ? undefined : line) },
   {
@@ -86,15 +86,18 @@ const FORMATS: readonly CrashFormat[] = [
   },
 ];
 
-const ANY_HEADING = new RegExp(FORMATS.map(({ heading }) => heading.source).join('|'));
+const CRASH_HEADING_PATTERN = new RegExp(CRASH_FORMATS.map(({ heading }) => heading.source).join('|'));
 
 /** Returns the first report of each template in a program's output. Reads the lines once, in constant memory. */
-export function crashReportsIn(output: Iterable<string>): readonly CrashReport[] {
+export function findCrashReports(output: Iterable<string>): readonly CrashReport[] {
   const reports = new Map<string, CrashReport>();
   const open: { readonly heading: string; readonly line: number; readonly followingLines: string[] }[] = [];
   const closeFirst = (): void => {
     const { heading, line, followingLines } = open.shift()!;
-    const cause = FORMATS.find((format) => format.heading.test(heading))!.cause(heading, followingLines);
+    const cause = CRASH_FORMATS.find((format) => format.heading.test(heading))!.cause(
+      heading,
+      followingLines,
+    );
     if (cause === undefined) return;
     const text = formatLogLine(cause.trim());
     const template = anomalyKindFromOutput(text);
@@ -108,7 +111,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
     for (const { followingLines } of open) followingLines.push(text);
     if (open[0]?.followingLines.length === CONTEXT_LINES) closeFirst();
     const heading = text.slice(0, MAX_HEADING_LENGTH).trimEnd();
-    if (reports.size < MAX_REPORTS && ANY_HEADING.test(heading))
+    if (reports.size < MAX_REPORTS && CRASH_HEADING_PATTERN.test(heading))
       open.push({ heading, line, followingLines: [] });
   }
   while (open.length > 0) closeFirst();

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { Nodes, type NodesOptions } from './nodes.ts';
+import { NodeCrashChecker, type NodesOptions } from './nodes.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;
 
 function check(lines: readonly Line[], options: NodesOptions = {}) {
-  const nodes = new Nodes(options);
+  const nodes = new NodeCrashChecker(options);
   [...lines, { process: 'runner', type: 'info', f: 'final-reads' } as const].forEach((line, index) =>
     nodes.push({ ...line, index, time: index * 1e9 }),
   );
@@ -25,7 +25,7 @@ const fault = (name: string, mayHalt: string[] = []): Line[] => [
   { process: 'nemesis-0', type: 'invoke', f: `${name}.start` },
   { process: 'nemesis-0', type: 'ok', f: `${name}.start`, value: { targets: ['n1'], mayHalt } },
 ];
-const withOutputLog = (...lines: string[]): NodesOptions => ({
+const createOptionsWithLog = (...lines: string[]): NodesOptions => ({
   logs: () => [{ node: 'n1', file: 'output.log', lines }],
 });
 
@@ -70,7 +70,7 @@ test('each kind of crash is reported once, whichever node it hits', () => {
 test('a crashed thread is a finding although its node keeps running', () => {
   const { verdict, summary } = check(
     [successfulGet],
-    withOutputLog('ready', 'Exception in thread "raft" java.lang.Error: gap'),
+    createOptionsWithLog('ready', 'Exception in thread "raft" java.lang.Error: gap'),
   );
   expect([verdict, summary]).toEqual([
     'invalid',
@@ -79,10 +79,12 @@ test('a crashed thread is a finding although its node keeps running', () => {
 });
 
 test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
-  expect(check([exit('it exited with code 2: panic: a')], withOutputLog('panic: a')).kinds).toHaveLength(1);
-  expect(check([successfulGet], { ...withOutputLog('panic: a'), reportedPattern: /^panic/ }).verdict).toBe(
-    'valid',
-  );
+  expect(
+    check([exit('it exited with code 2: panic: a')], createOptionsWithLog('panic: a')).kinds,
+  ).toHaveLength(1);
+  expect(
+    check([successfulGet], { ...createOptionsWithLog('panic: a'), reportedPattern: /^panic/ }).verdict,
+  ).toBe('valid');
 });
 
 test.each<[string, readonly Line[], string]>([
@@ -93,7 +95,7 @@ test.each<[string, readonly Line[], string]>([
     'Exception in thread "c" java.net.SocketException: Connection reset',
   ],
 ])('a node crash %s is only a warning', (_, lines, logged) => {
-  expect(check([successfulGet, ...lines], withOutputLog(logged))).toMatchObject({
+  expect(check([successfulGet, ...lines], createOptionsWithLog(logged))).toMatchObject({
     verdict: 'valid',
     warnings: [expect.stringMatching(/^not counted/)],
   });

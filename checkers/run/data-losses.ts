@@ -1,7 +1,7 @@
 /**
  * Reads what the crashes and power losses of a run undid. Hosts that run programs record this in each fault's evidence.
  */
-import { isObject, memberOf } from '../../history/json.ts';
+import { isObject, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
@@ -27,28 +27,28 @@ const MAX_LISTED_FILES = 3;
 
 /** Reads the `lost` member of a fault's evidence. */
 export function parseLosses(evidence: Json): readonly NodeLoss[] {
-  const lost = memberOf(evidence, 'lost');
+  const lost = getOwnProperty(evidence, 'lost');
   if (lost === undefined || !isObject(lost)) return [];
   return Object.entries(lost).map(([node, loss]) => {
-    const list = (name: string): readonly Json[] => [memberOf(loss, name) ?? []].flat();
-    const number = (name: string): number => Number(memberOf(loss, name) ?? 0);
+    const list = (name: string): readonly Json[] => [getOwnProperty(loss, name) ?? []].flat();
+    const number = (name: string): number => Number(getOwnProperty(loss, name) ?? 0);
     return {
       node,
-      loses: String(memberOf(loss, 'loses')),
+      loses: String(getOwnProperty(loss, 'loses')),
       bytes: number('bytes'),
       files: list('files').map((file) => ({
-        file: String(memberOf(file, 'file')),
-        bytes: Number(memberOf(file, 'bytes')),
+        file: String(getOwnProperty(file, 'file')),
+        bytes: Number(getOwnProperty(file, 'bytes')),
       })),
       moreFiles: number('moreFiles'),
       names: list('names').map(String),
       moreNames: number('moreNames'),
-      missesSyncfs: memberOf(loss, 'missesSyncfs') === true,
+      missesSyncfs: getOwnProperty(loss, 'missesSyncfs') === true,
     };
   });
 }
 
-export function lossesOf(faults: readonly Fault[]): readonly TimedLoss[] {
+export function collectDataLosses(faults: readonly Fault[]): readonly TimedLoss[] {
   return faults.flatMap(({ evidence, from }) =>
     parseLosses(evidence).map((loss) => ({ ...loss, time: from })),
   );
@@ -66,10 +66,10 @@ export function describeLostWrites(loss: NodeLoss): string {
   const parts = [
     ...files
       .slice(0, MAX_LISTED_FILES)
-      .map(({ file, bytes }) => `${countWithNoun(bytes, 'byte')} of ${file}`),
-    ...(moreFiles > 0 ? [`data of ${countWithNoun(moreFiles, 'more file')}`] : []),
+      .map(({ file, bytes }) => `${pluralizeCount(bytes, 'byte')} of ${file}`),
+    ...(moreFiles > 0 ? [`data of ${pluralizeCount(moreFiles, 'more file')}`] : []),
     ...names.slice(0, MAX_LISTED_FILES).map((change) => `“${change}”`),
-    ...(moreNames > 0 ? [countWithNoun(moreNames, 'more name change')] : []),
+    ...(moreNames > 0 ? [pluralizeCount(moreNames, 'more name change')] : []),
   ];
   return parts.join(', ') || 'nothing';
 }
@@ -80,13 +80,13 @@ export function summarizeLosses(losses: readonly NodeLoss[]): readonly string[] 
   const kills = losses.length - power.length;
   const bytes = power.reduce((sum, loss) => sum + loss.bytes, 0);
   const names = power.reduce((sum, loss) => sum + loss.names.length + loss.moreNames, 0);
-  const undone = `${countWithNoun(bytes, 'unsynced byte')}${names > 0 ? ` and ${countWithNoun(names, 'name change')}` : ''}`;
+  const undone = `${pluralizeCount(bytes, 'unsynced byte')}${names > 0 ? ` and ${pluralizeCount(names, 'name change')}` : ''}`;
   return [
-    ...(kills > 0 ? [`${countWithNoun(kills, 'process kill')} kept unsynced data`] : []),
-    ...(power.length > 0 ? [`${countWithNoun(power.length, 'power loss', 'es')} undid ${undone}`] : []),
+    ...(kills > 0 ? [`${pluralizeCount(kills, 'process kill')} kept unsynced data`] : []),
+    ...(power.length > 0 ? [`${pluralizeCount(power.length, 'power loss', 'es')} undid ${undone}`] : []),
   ];
 }
 
-function countWithNoun(count: number, noun: string, suffix = 's'): string {
+function pluralizeCount(count: number, noun: string, suffix = 's'): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : suffix}`;
 }

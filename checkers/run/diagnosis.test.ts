@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { judge } from '../testing/judge.ts';
-import { NonVacuity } from './non-vacuity.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { NonVacuityChecker } from './non-vacuity.ts';
 
 const status = (node: string, value: Json) => ({
   process: 'host',
@@ -17,7 +17,7 @@ function warningsOf(outcome: string, statuses: readonly object[], lines: readonl
   const entries = [{ ...put, type: 'invoke' }, { ...put, type: outcome }, ...statuses];
   const ops = entries.map((entry, index) => ({ ...entry, index, time: index }) as Op);
   const logs = () => [{ node: 'n1', file: 'output.log', lines }];
-  return judge(new NonVacuity({ okOps: 1, faults: 0 }, logs), ops).warnings;
+  return runCheckerOnHistory(new NonVacuityChecker({ okOps: 1, faults: 0 }, logs), ops).warnings;
 }
 
 test("if no operation succeeds, warnings show the nodes' last statuses and the most frequent problem in their logs", () => {

@@ -45,8 +45,8 @@ export class Diagnosis {
     this.#hasLeader ||= leader !== null;
   }
 
-  sentences(logs: Iterable<LogLines>): readonly string[] {
-    return [...this.#statusSentence(), ...logSentence(logs)];
+  describeFindings(logs: Iterable<LogLines>): readonly string[] {
+    return [...this.#statusSentence(), ...quoteCommonLogLine(logs)];
   }
 
   #statusSentence(): readonly string[] {
@@ -68,7 +68,7 @@ export class Diagnosis {
 }
 
 /** Quotes the most frequent kind of line that names a problem, or else of any line. */
-function logSentence(logs: Iterable<LogLines>): readonly string[] {
+function quoteCommonLogLine(logs: Iterable<LogLines>): readonly string[] {
   const kinds = new Map<string, { readonly node: string; readonly line: string; count: number }>();
   let hasOutputFile = false;
   for (const { node, file, lines } of logs) {

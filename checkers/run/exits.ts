@@ -1,5 +1,5 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
-import { crashReportsIn } from './crash-reports.ts';
+import { findCrashReports } from './crash-reports.ts';
 import { wasActive, type Fault } from './faults.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 
@@ -65,5 +65,5 @@ export function kindOfCrash(reason: string): string {
 }
 
 function isCrashReport(line: string): boolean {
-  return crashReportsIn([line]).length > 0;
+  return findCrashReports([line]).length > 0;
 }

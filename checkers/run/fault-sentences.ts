@@ -4,9 +4,9 @@
  * A fault is certainly active only from the completion of its start to the invocation of its stop, so the sentences use
  * those two times. They report what coincided with the violation and do not claim that it was the cause.
  */
-import { isList, memberOf } from '../../history/json.ts';
+import { isList, getOwnProperty } from '../../history/json.ts';
 import { formatCount } from '../listed.ts';
-import { joinWithAnd, seconds } from '../wording.ts';
+import { joinWithAnd, formatNsAsSeconds } from '../wording.ts';
 import { parseLosses } from './data-losses.ts';
 import { wasActive, type Fault, type OpPosition } from './faults.ts';
 
@@ -159,8 +159,8 @@ function describeRestart(
   const { stopInvocation } = fault;
   if (stopInvocation === undefined || (fault.outcome === 'stopped' && !fault.isUndone)) return '';
   const targets = targetsOf(fault);
-  const after = memberOf(fault.evidence, 'after');
-  const stayedDown = targets.some((node) => memberOf(after, node) === 'down');
+  const after = getOwnProperty(fault.evidence, 'after');
+  const stayedDown = targets.some((node) => getOwnProperty(after, node) === 'down');
   const isHeld = startedFaults.some(
     (other) =>
       other !== fault &&
@@ -185,7 +185,7 @@ function formatPeriod({ started, stopInvocation }: StartedFault): string {
 
 /** Formats the time of an op, or its index if the history has no timestamps. */
 function formatTime({ index, time }: OpPosition): string {
-  return time === 0 ? `op ${index}` : seconds(time);
+  return time === 0 ? `op ${index}` : formatNsAsSeconds(time);
 }
 
 function targetsOf({ targets }: Fault): readonly string[] {

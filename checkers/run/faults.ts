@@ -66,7 +66,7 @@ export class FaultLog {
   /** Returns the fault that the op belongs to, if any. */
   push(op: Op): Fault | undefined {
     if (typeof op.process !== 'string') return undefined;
-    const foreign = this.#jepsenNemesis.read(op);
+    const foreign = this.#jepsenNemesis.convertOp(op);
     if (foreign !== undefined) return this.#recordOp(foreign, foreign.process as string);
     return LANE_PATTERN.test(op.process) ? this.#recordOp(op, op.process) : undefined;
   }

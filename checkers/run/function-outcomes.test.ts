@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { judge } from '../testing/judge.ts';
-import { NonVacuity, type PlannedWorkload } from './non-vacuity.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { NonVacuityChecker, type PlannedWorkload } from './non-vacuity.ts';
 
 type Call = Pick<Op, 'f' | 'type' | 'error' | 'node'> & { readonly value?: Json };
 
@@ -37,7 +37,7 @@ function check(calls: readonly Call[], workload: Partial<PlannedWorkload> = {}, 
     BUSY_MACHINE_OP,
   ].map((op, index) => ({ ...op, index, time: index * 1e9 }));
   const planned = { isScripted: false, operations: Infinity, ...workload };
-  return judge(new NonVacuity({ okOps, faults: 0, workload: planned }), history);
+  return runCheckerOnHistory(new NonVacuityChecker({ okOps, faults: 0, workload: planned }), history);
 }
 
 describe('a function that never succeeded', () => {

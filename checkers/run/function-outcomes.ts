@@ -51,7 +51,7 @@ export class ErrorCounts {
   }
 }
 
-class Tally {
+class OutcomeTally {
   invokedCount = 0;
   hasSucceeded = false;
   firstFailure: number | undefined;
@@ -69,23 +69,23 @@ class Tally {
 }
 
 export class FunctionOutcomes {
-  readonly #functions = new Map<string, Tally>();
+  readonly #functions = new Map<string, OutcomeTally>();
   /**
    * Outcome counts by kind of transaction step. Read-only transactions may commit while every writing transaction
    * fails.
    */
-  readonly #talliesByStepKind = new Map<string, Tally>();
+  readonly #talliesByStepKind = new Map<string, OutcomeTally>();
   /** The steps of each open transaction, because a failure need not repeat them. */
   readonly #pendingTransactions = new Map<Op['process'], Json | undefined>();
 
   /** Counts a client op. Must not be called with other ops. */
   push(op: Op): void {
-    tallyOf(this.#functions, op.f).add(op);
+    getOrCreateTally(this.#functions, op.f).add(op);
     if (!TRANSACTION_FUNCTIONS.has(op.f)) return;
     const steps = op.type === 'invoke' ? op.value : this.#pendingTransactions.get(op.process);
     if (op.type === 'invoke') this.#pendingTransactions.set(op.process, steps);
     else this.#pendingTransactions.delete(op.process);
-    for (const kind of kindsOf(steps)) tallyOf(this.#talliesByStepKind, kind).add(op);
+    for (const kind of listStepKinds(steps)) getOrCreateTally(this.#talliesByStepKind, kind).add(op);
   }
 
   /** The functions that were invoked and never succeeded, the most often invoked first. */
@@ -106,13 +106,13 @@ export class FunctionOutcomes {
   }
 }
 
-function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
+function getOrCreateTally(tallies: Map<string, OutcomeTally>, name: string): OutcomeTally {
   let tally = tallies.get(name);
-  if (tally === undefined) tallies.set(name, (tally = new Tally()));
+  if (tally === undefined) tallies.set(name, (tally = new OutcomeTally()));
   return tally;
 }
 
-function kindsOf(steps: Json | undefined): readonly string[] {
+function listStepKinds(steps: Json | undefined): readonly string[] {
   const kinds: string[] = [];
   for (const step of Array.isArray(steps) ? (steps as Json[]) : []) {
     const kind = Array.isArray(step) ? (step[0] as Json) : undefined;

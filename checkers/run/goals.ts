@@ -65,10 +65,10 @@ export class GoalsChecker implements Checker {
     };
     const { messagesPerOp, stable, availability } = this.#goals;
     const lines = [
-      atMost('messages per operation', found.messagesPerOp, messagesPerOp, ''),
-      atMost('median propagation time', found.stable?.p50, stable?.p50, ' ms'),
-      atMost('maximum propagation time', found.stable?.max, stable?.max, ' ms'),
-      atLeast(found.availability, availability),
+      checkUpperBoundGoal('messages per operation', found.messagesPerOp, messagesPerOp, ''),
+      checkUpperBoundGoal('median propagation time', found.stable?.p50, stable?.p50, ' ms'),
+      checkUpperBoundGoal('maximum propagation time', found.stable?.max, stable?.max, ' ms'),
+      checkAvailabilityGoal(found.availability, availability),
     ].flatMap((line) => line ?? []);
     const missed = lines.filter(({ isMet }) => !isMet);
     const isOpen = missed.length > 0 && missed.every(({ isKnown }) => !isKnown);
@@ -96,7 +96,7 @@ interface GoalResult {
 }
 
 /** Returns undefined if there is neither a measurement nor a goal. */
-function atMost(
+function checkUpperBoundGoal(
   metric: string,
   found: number | null | undefined,
   goal: number | undefined,
@@ -117,7 +117,7 @@ function atMost(
   return { goal: metric, text, isMet, isKnown };
 }
 
-function atLeast(found: number | null, goal: number | undefined): GoalResult | undefined {
+function checkAvailabilityGoal(found: number | null, goal: number | undefined): GoalResult | undefined {
   if (goal === undefined) return undefined;
   const percent = (share: number): string => `${Math.round(share * 1000) / 10}%`;
   const isKnown = found !== null;

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
-import { Availability, type AvailabilityDetails } from './availability.ts';
-import { NonVacuity } from './non-vacuity.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
+import { AvailabilityChecker, type AvailabilityDetails } from './availability.ts';
+import { NonVacuityChecker } from './non-vacuity.ts';
 
 const windowsOf = (text: string): readonly (readonly unknown[])[] => {
-  const { windows } = judge(new Availability(), ops(text)).details as AvailabilityDetails;
+  const { windows } = runCheckerOnHistory(new AvailabilityChecker(), parseOps(text))
+    .details as AvailabilityDetails;
   return windows.map(({ fault, targets, from, until }) => [
     fault,
     targets,
@@ -46,9 +47,9 @@ test('the unnamed start and stop ops of an old Jepsen test become a fault window
 });
 
 test('a fault in a Jepsen history counts towards a conclusive run even without an observed effect', () => {
-  const { verdict, summary } = judge(
-    new NonVacuity({ okOps: 1, faults: 0 }),
-    ops(`
+  const { verdict, summary } = runCheckerOnHistory(
+    new NonVacuityChecker({ okOps: 1, faults: 0 }),
+    parseOps(`
       0  0       invoke write 1
       10 0       ok     write 1
       20 nemesis info   start-partition
@@ -65,12 +66,14 @@ test('a Jepsen membership fault lasts until every node that left has joined agai
 });
 
 test('a Jepsen kill that threw an exception is not counted as a fault, and the summary lists an unknown action as not counted', () => {
-  const history = ops(
+  const history = parseOps(
     ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip']
       .map((f, at) => `${at} nemesis info ${f}`)
       .join('\n'),
   ).map((op, at) => (at === 1 ? { ...op, error: 'indeterminate: No implementation of method' } : op));
-  expect(judge(new Availability(), history).summary).toMatch(/^0 ok[^:]*; not counted as faults: bitflip$/);
+  expect(runCheckerOnHistory(new AvailabilityChecker(), history).summary).toMatch(
+    /^0 ok[^:]*; not counted as faults: bitflip$/,
+  );
 });
 
 const nemesisHistory = (...names: string[]): string =>
@@ -94,7 +97,7 @@ test.each([
 });
 
 test('the availability check lists a Jepsen restart that follows no crash as not counted among the faults', () => {
-  expect(judge(new Availability(), ops(nemesisHistory('restart'))).summary).toContain(
-    'not counted as faults: restart',
-  );
+  expect(
+    runCheckerOnHistory(new AvailabilityChecker(), parseOps(nemesisHistory('restart'))).summary,
+  ).toContain('not counted as faults: restart');
 });

@@ -37,7 +37,7 @@ const ACTION_NAMES: readonly (readonly [fault: string, start: RegExp, stop: RegE
 ];
 
 /** Names that end whichever fault is active. */
-const STOP_ANY = /^(?:stop|recover|restore|heal)$/;
+const GENERIC_STOP_PATTERN = /^(?:stop|recover|restore|heal)$/;
 
 /** Nemesis actions that only inspect the system and inject no fault. */
 const NON_FAULT_ACTIONS = /^(?:check|log|sleep|status|wait)\b/;
@@ -56,7 +56,7 @@ export class JepsenNemesis {
    * Converts an op of Jepsen's nemesis to Faultline's format, with one nemesis process per kind of fault. Returns
    * undefined for any other op.
    */
-  read(op: Op): Op | undefined {
+  convertOp(op: Op): Op | undefined {
     if (op.process !== NEMESIS_PROCESS) return undefined;
     if (this.#currentAction?.f === op.f && op.type !== 'invoke') {
       const { step, isRecorded } = this.#currentAction;
@@ -67,7 +67,7 @@ export class JepsenNemesis {
       if (!isRecorded || (hasFailed && step[1] === 'stop')) return undefined;
       return toFaultOp(op, step, hasFailed ? 'info' : 'ok');
     }
-    const step = this.#stepOf(op.f);
+    const step = this.#parseFaultPhase(op.f);
     if (step === undefined) {
       if (!NON_FAULT_ACTIONS.test(op.f)) this.unrecognizedActions.add(op.f);
       return undefined;
@@ -82,7 +82,7 @@ export class JepsenNemesis {
     this.#activeCounts.set(fault, phase === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
-  #stepOf(name: string): FaultPhase | undefined {
+  #parseFaultPhase(name: string): FaultPhase | undefined {
     const f = name
       .replaceAll(/(?<=[a-z])(?=[A-Z])|[_\s.]+/g, '-')
       .replace(/!$/, '')
@@ -90,7 +90,7 @@ export class JepsenNemesis {
     // `start` restarts killed nodes or, in older tests, starts an unnamed fault.
     if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED_FAULT, 'start'];
     const active = [...this.#activeCounts].filter(([, count]) => count > 0);
-    if (STOP_ANY.test(f) && active.length === 1) return [active[0]![0], 'stop'];
+    if (GENERIC_STOP_PATTERN.test(f) && active.length === 1) return [active[0]![0], 'stop'];
     if (f === 'stop') return [UNNAMED_FAULT, 'stop'];
     const isNode = /^(?:start|stop)-(?:node|server|process|db)(?:e?s)?$/.test(f);
     const paired = isNode
@@ -123,13 +123,13 @@ function targetsOf(fault: string, value: Json): readonly string[] {
     typeof entry[0] === 'string' && !entry[0].startsWith('#') ? [[entry[0], entry[1] ?? null]] : [],
   );
   if (fault !== 'partition') return namedEntries.map(([node]) => node);
-  const unheard = namedEntries.map(([node, others]) => [node, membersOf(others)] as const);
+  const unheard = namedEntries.map(([node, others]) => [node, parseSetMembers(others)] as const);
   const all = new Set(unheard.flatMap(([node, others]) => [node, ...others]));
   // Report the smaller side of the partition as the isolated nodes.
   return unheard.filter(([, others]) => others.length > (all.size - 1) / 2).map(([node]) => node);
 }
 
-function membersOf(set: Json): readonly Json[] {
+function parseSetMembers(set: Json): readonly Json[] {
   if (Array.isArray(set)) return set as readonly Json[];
   const members = (set as { readonly '#set'?: Json } | null)?.['#set'];
   return Array.isArray(members) ? (members as readonly Json[]) : [];

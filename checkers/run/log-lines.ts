@@ -49,7 +49,7 @@ export function isRemovalNotice(line: string): boolean {
 }
 
 /** Finds the nodes of which some output is in none of their logs, because it exceeded the size limit. */
-export class LostOutput {
+export class LostOutputTracker {
   readonly #hasCapturedOutputByNode = new Map<string, boolean>();
   readonly #nodesWithRemovedOutput = new Set<string>();
 

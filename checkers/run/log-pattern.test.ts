@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LogLines } from './log-lines.ts';
-import { LogPattern } from './log-pattern.ts';
+import { LogPatternChecker } from './log-pattern.ts';
 
 function log(node: string, ...lines: readonly string[]): LogLines {
   return { node, file: 'node.log', lines };
@@ -75,14 +75,14 @@ describe('log-pattern', () => {
   test.each(cases)(
     'the log-pattern check passes only if the node logs are readable and no line matches the pattern (%s)',
     (_, pattern, logs, verdict, summary) => {
-      const result = new LogPattern(pattern, () => logs).finish();
+      const result = new LogPatternChecker(pattern, () => logs).finish();
       expect(result).toMatchObject({ checker: 'log-pattern', verdict, summary });
     },
   );
 
   test('the log-pattern check counts all matching lines, and keeps only the first ones', () => {
     const lines = Array.from({ length: 100 }, (_, n) => `panic ${n} ${'x'.repeat(1000)}`);
-    const { details } = new LogPattern(/panic/, () => [log('n1', ...lines)]).finish();
+    const { details } = new LogPatternChecker(/panic/, () => [log('n1', ...lines)]).finish();
     expect(details).toMatchObject({ logs: 1, lines: 100, matches: { count: 100 } });
     const { first } = (details as { matches: { first: { line: number; text: string }[] } }).matches;
     expect(first).toHaveLength(32);
@@ -92,7 +92,7 @@ describe('log-pattern', () => {
 
 test('an anchored log pattern matches the event field of a JSON line', () => {
   const verdictOf = (event: string) =>
-    new LogPattern(/^panic: /, () => [log('n1', JSON.stringify({ time: 1, event }))]).finish().verdict;
+    new LogPatternChecker(/^panic: /, () => [log('n1', JSON.stringify({ time: 1, event }))]).finish().verdict;
   expect(verdictOf('panic: write dropped')).toBe('invalid');
   expect(verdictOf('no panic: all is well')).toBe('valid');
 });
@@ -100,7 +100,7 @@ test('an anchored log pattern matches the event field of a JSON line', () => {
 describe('the output of a program', () => {
   const copy = (text: string): string => JSON.stringify({ time: 1, incarnation: 0, event: text });
   const search = (copied: readonly string[], printed: readonly string[]) =>
-    new LogPattern(/ERROR/, () => [
+    new LogPatternChecker(/ERROR/, () => [
       { node: 'n1', file: 'node.log', lines: copied.map(copy) },
       { node: 'n1', file: 'output.log', lines: printed },
     ]).finish();

@@ -10,7 +10,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
 import {
-  LostOutput,
+  LostOutputTracker,
   NODE_LOG,
   extractOutputLine,
   formatLogLine,
@@ -51,9 +51,9 @@ export const PANIC_PATTERN =
 const MAX_LISTED_MATCHES = 32;
 /** Limit on templates, for lines that vary in a way that a template does not remove. */
 const MAX_TEMPLATES = 100;
-const TOO_MANY_TEMPLATES = `more than ${MAX_TEMPLATES} different lines`;
+const TEMPLATE_OVERFLOW_TEXT = `more than ${MAX_TEMPLATES} different lines`;
 
-export class LogPattern implements Checker {
+export class LogPatternChecker implements Checker {
   readonly #pattern: RegExp;
   readonly #readLogs: () => Iterable<LogLines>;
   readonly #matches = { count: 0, first: [] as LogMatch[] };
@@ -73,7 +73,7 @@ export class LogPattern implements Checker {
 
   finish(): CheckResult {
     const problems: LogPatternDetails['problems'][number][] = [];
-    const lost = new LostOutput();
+    const lost = new LostOutputTracker();
     let [logs, lines] = [0, 0];
     let previous: string | undefined;
     for (const log of this.#readLogs()) {
@@ -130,18 +130,18 @@ export class LogPattern implements Checker {
     if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
     const template = anomalyKindFromOutput(plainLine);
     if (this.#anomalies.has(template)) return;
-    const summary = matchText(match);
+    const summary = describeLogMatch(match);
     if (this.#anomalies.size < MAX_TEMPLATES)
       // Name `node.log` in the kind, so that it does not depend on whether the line was copied there.
       this.#anomalies.set(template, {
-        kind: anomalyKindFromOutput(matchText({ ...place, file: NODE_LOG, text: plainLine })),
+        kind: anomalyKindFromOutput(describeLogMatch({ ...place, file: NODE_LOG, text: plainLine })),
         summary,
       });
-    else this.#anomalies.set(TOO_MANY_TEMPLATES, { kind: TOO_MANY_TEMPLATES, summary });
+    else this.#anomalies.set(TEMPLATE_OVERFLOW_TEXT, { kind: TEMPLATE_OVERFLOW_TEXT, summary });
   }
 }
 
-function matchText({ node, line, file, text }: LogMatch): string {
+function describeLogMatch({ node, line, file, text }: LogMatch): string {
   return `${node} logged, on line ${line} of ${file}: ${text}`;
 }
 
@@ -152,7 +152,7 @@ function verdictOf({ matches, problems, logs }: LogPatternDetails): Verdict {
 
 function summaryOf({ pattern, matches, problems, logs, lines }: LogPatternDetails): string {
   const match = matches.first[0];
-  if (match) return `${matchText(match)}${matches.count > 1 ? `, and ${matches.count - 1} more` : ''}`;
+  if (match) return `${describeLogMatch(match)}${matches.count > 1 ? `, and ${matches.count - 1} more` : ''}`;
   const problem = problems[0];
   if (problem) return `${problem.file} of ${problem.node} could not be read: ${problem.error}`;
   if (logs === 0) return 'there are no logs';

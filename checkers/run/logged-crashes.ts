@@ -1,5 +1,5 @@
 /** Finds the crashes that only a node's output shows: those of a thread or a child process, which the node survives. */
-import { crashReportsIn, type CrashReport } from './crash-reports.ts';
+import { findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
 
 export interface LoggedCrash extends CrashReport {
@@ -29,7 +29,7 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
         incomplete.add(node);
       }
     }
-    for (const report of crashReportsIn(output())) crashes.push({ ...report, node, file });
+    for (const report of findCrashReports(output())) crashes.push({ ...report, node, file });
   };
   for (const log of logs())
     if (log.file !== NODE_LOG) {

@@ -8,17 +8,17 @@
  *   corrupted. The fault lists such nodes in `mayHalt`.
  * - After any other exit the run had fewer nodes than planned, so it is `unknown`.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
+import { collectDataLosses, summarizeLosses, type TimedLoss } from './data-losses.ts';
 import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from './faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
-import { Restarts, type FailedRestart } from './restarts.ts';
+import { RestartTracker, type FailedRestart } from './restarts.ts';
 
 export type NodeEnd = {
   readonly node: string;
@@ -54,10 +54,10 @@ export interface NodesOptions {
 /** Faults whose effect is never undone. */
 const PERMANENT_FAULTS = ['flip'];
 
-export class Nodes implements Checker {
+export class NodeCrashChecker implements Checker {
   readonly #options: NodesOptions;
   readonly #faults = new FaultLog();
-  readonly #restarts = new Restarts();
+  readonly #restarts = new RestartTracker();
   readonly #nodeExits: NodeEnd[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
@@ -76,7 +76,7 @@ export class Nodes implements Checker {
     this.#restarts.push(op, this.#faults.push(op));
     // A run that ends before its first fault has no other op of the harness than the final `heal`.
     this.#isFaultlineRun ||=
-      isFaultlineFault(op) || (op.f === 'heal' && memberOf(op.value, 'settled') === true);
+      isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
@@ -100,7 +100,7 @@ export class Nodes implements Checker {
 
   finish(): CheckResult {
     const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
-    const losses = lossesOf(this.#faults.faults);
+    const losses = collectDataLosses(this.#faults.faults);
     const { crashes, warnings } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
@@ -121,7 +121,10 @@ export class Nodes implements Checker {
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
       ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
-      ...crashes.map((crash) => ({ kind: CRASH_PREFIX + crash.template, summary: loggedText(crash) })),
+      ...crashes.map((crash) => ({
+        kind: CRASH_PREFIX + crash.template,
+        summary: describeLoggedCrash(crash),
+      })),
     ]);
     if (anomalies[0] !== undefined)
       return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
@@ -153,7 +156,7 @@ export class Nodes implements Checker {
       const allowed = this.#whyCrashIsAllowed(crash);
       if (allowed === undefined) crashes.push(crash);
       else if (!warnings.has(allowed))
-        warnings.set(allowed, `not counted, because ${allowed}: ${loggedText(crash)}`);
+        warnings.set(allowed, `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`);
     }
     const unread = found.nodesWithIncompleteOutput.map(
       (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
@@ -180,7 +183,7 @@ function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anoma
   };
 }
 
-function loggedText({ node, file, line, text }: LoggedCrash): string {
+function describeLoggedCrash({ node, file, line, text }: LoggedCrash): string {
   return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
 }
 

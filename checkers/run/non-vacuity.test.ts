@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { NonVacuity, type NonVacuityDetails, type Requirements } from './non-vacuity.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { NonVacuityChecker, type NonVacuityDetails, type Requirements } from './non-vacuity.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 
 const SUCCESSFUL_PUT = `
   0 0 invoke put x 1
@@ -34,7 +34,7 @@ function insertLines(text: string, lines: number, insertedLines: string): string
 }
 
 function check(require: Requirements, text: string): { verdict: string; lacks: readonly string[] } {
-  const { verdict, details } = judge(new NonVacuity(require), ops(text));
+  const { verdict, details } = runCheckerOnHistory(new NonVacuityChecker(require), parseOps(text));
   return { verdict, lacks: (details as NonVacuityDetails).lacks };
 }
 
@@ -194,7 +194,10 @@ test('the check that a run tested enough (non-vacuity) reports manual interventi
   1700 0      ok     put x
   2000 runner info   ended-early
   2100 runner info   final-reads`;
-  const { verdict, summary } = judge(new NonVacuity({ okOps: 1, faults: 0 }), ops(text));
+  const { verdict, summary } = runCheckerOnHistory(
+    new NonVacuityChecker({ okOps: 1, faults: 0 }),
+    parseOps(text),
+  );
   expect(verdict).toBe('valid');
   expect(summary).toBe('1 ok ops; the workload was paused for 1.5 s; ended early, at 2.0 s');
 });
@@ -263,9 +266,9 @@ describe('a fault without effect', () => {
   const requirements = { okOps: 1, faults: 2, lanes: 'some' } as const;
 
   test('a randomly generated shutdown fault that ended with a kill causes only a warning', () => {
-    const { verdict, warnings } = judge(
-      new NonVacuity(requirements),
-      ops(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED),
+    const { verdict, warnings } = runCheckerOnHistory(
+      new NonVacuityChecker(requirements),
+      parseOps(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED),
     );
     expect(verdict).toBe('valid');
     expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);

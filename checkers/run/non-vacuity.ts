@@ -21,10 +21,10 @@ import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-o
 import type { LogLines } from './log-lines.ts';
 import { UnobservedNodeTracker } from './node-use.ts';
 import {
-  killedByShutdown,
+  listShutdownKills,
   whyNeverActive,
   describeObservedTriggers,
-  withoutEffectText,
+  explainIneffectiveFault,
 } from './vacuity-advice.ts';
 import { parseMachineLoad, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -75,15 +75,15 @@ export type NonVacuityDetails = {
   readonly diagnosis?: readonly string[];
 };
 
-export class NonVacuity implements Checker {
+export class NonVacuityChecker implements Checker {
   readonly #requirements: Requirements;
   readonly #readLogs: () => Iterable<LogLines>;
   readonly #diagnosis = new Diagnosis();
   readonly #faultLog = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #reachedMarks = new Set<string>();
-  readonly #functions = new FunctionOutcomes();
-  readonly #nodes = new UnobservedNodeTracker();
+  readonly #functionOutcomes = new FunctionOutcomes();
+  readonly #unobservedNodeTracker = new UnobservedNodeTracker();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
   /** The nodes that clients depend on, if the run has others. */
@@ -117,8 +117,8 @@ export class NonVacuity implements Checker {
         if (this.#isInFinalReads) this.#okFinalReads++;
       } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR)
         this.#errors.add(op.error);
-      if (this.#requirements.workload) this.#functions.push(op);
-      if (this.#requirements.workload?.nodes) this.#nodes.push(op);
+      if (this.#requirements.workload) this.#functionOutcomes.push(op);
+      if (this.#requirements.workload?.nodes) this.#unobservedNodeTracker.push(op);
       this.#firstOpTime ??= op.time;
       if (!this.#isInFinalReads) this.#endTime = op.time;
     } else {
@@ -149,7 +149,7 @@ export class NonVacuity implements Checker {
     );
     const observed = on.filter((fault) => fault.tookEffect === true);
     const needed = this.#neededNodes;
-    const failed = this.#functions.neverSucceeded();
+    const failed = this.#functionOutcomes.neverSucceeded();
     const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
     const lacks = [
       ...(this.#controlLossReason === undefined ? [] : [this.#controlLossReason]),
@@ -162,7 +162,7 @@ export class NonVacuity implements Checker {
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
       (this.#isInFinalReads && untested.some(({ error }) => error?.error !== CAS_MISMATCH_ERROR));
-    const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#readLogs()) : [];
+    const diagnosis = hasFailedAlways ? this.#diagnosis.describeFindings(this.#readLogs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
       faults: {
@@ -190,7 +190,7 @@ export class NonVacuity implements Checker {
       ...(lacks.length > 0 ? faults.flatMap(describeObservedTriggers) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
       ...(this.#isInFinalReads && this.#okOps > 0
-        ? this.#nodes.warnings(this.#requirements.workload?.nodes ?? [])
+        ? this.#unobservedNodeTracker.warnings(this.#requirements.workload?.nodes ?? [])
         : []),
     ];
     const verdict = lacks.length > 0 ? 'unknown' : 'valid';
@@ -205,7 +205,7 @@ export class NonVacuity implements Checker {
   #isIneffectiveFaultAllowed(fault: Fault): boolean {
     if (this.#requirements.lanes !== 'some' || fault.tookEffect !== false) return false;
     if (fault.name === 'delay') return true;
-    if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
+    if (fault.name !== 'do') return listShutdownKills(fault).length > 0;
     if (this.#faultLog.faults.some(({ lane, tookEffect }) => lane === fault.lane && tookEffect === true))
       return true;
     const overlaps = ({ from, endTime = Infinity }: Fault): boolean =>
@@ -313,5 +313,5 @@ function missingEffectProblems(fault: Fault): string[] {
   if (outcome === 'starting') return [`${faultText} never became active`];
   if (outcome === 'skipped' || isIdle || tookEffect === true) return [];
   if (outcome === 'on') return [`${faultText} was not observed to take effect before the history ended`];
-  return [`${faultText} was not observed to take effect${withoutEffectText(fault)}`];
+  return [`${faultText} was not observed to take effect${explainIneffectiveFault(fault)}`];
 }

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { Nodes } from './nodes.ts';
-import { Recovery } from './recovery.ts';
+import { NodeCrashChecker } from './nodes.ts';
+import { RecoveryChecker } from './recovery.ts';
 import type { CheckResult } from '../types.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;
 
-function runChecker(checker: Recovery | Nodes, lines: readonly Line[]): CheckResult {
+function runChecker(checker: RecoveryChecker | NodeCrashChecker, lines: readonly Line[]): CheckResult {
   lines.forEach((line, index) => checker.push({ index, time: index * 1e9, ...line }));
   return checker.finish();
 }
@@ -53,7 +53,7 @@ const recoveryCases: [name: string, lines: readonly Line[], verdict: string, sum
 test.each(recoveryCases)(
   'the recovery check passes only if every final read is answered after the faults are healed: %s',
   (_, lines, verdict, summary) => {
-    const result = runChecker(new Recovery(), lines);
+    const result = runChecker(new RecoveryChecker(), lines);
     expect(result.verdict).toBe(verdict);
     expect(result.summary).toMatch(summary);
   },
@@ -69,7 +69,13 @@ test("recovery: a system that is stuck in virtual time is a violation, reported 
     value: { state: 'up', role },
   });
   const nodes = [status('n1', 'candidate'), status('n2', 'follower')];
-  const result = runChecker(new Recovery(), [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), ...nodes, stuck]);
+  const result = runChecker(new RecoveryChecker(), [
+    finalReadsMark,
+    invoke(0, 'a'),
+    fail(0, 'a'),
+    ...nodes,
+    stuck,
+  ]);
   expect(result).toMatchObject({
     verdict: 'invalid',
     summary:
@@ -83,15 +89,19 @@ test('a plan that expects a violation gets unknown from the recovery check if th
   const neverAnswered = [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), stuck];
   const answeredOnce = [invoke(0, 'a'), ok(0, 'a'), ...neverAnswered];
   const verdictOf = (lines: readonly Line[], isViolationExpected: boolean): string =>
-    runChecker(new Recovery({ isViolationExpected }), lines).verdict;
+    runChecker(new RecoveryChecker({ isViolationExpected }), lines).verdict;
   expect(verdictOf(neverAnswered, true)).toBe('unknown');
-  expect(runChecker(new Recovery({ isViolationExpected: true }), neverAnswered).summary).toMatch(/node\.log/);
+  expect(runChecker(new RecoveryChecker({ isViolationExpected: true }), neverAnswered).summary).toMatch(
+    /node\.log/,
+  );
   expect(verdictOf(neverAnswered, false)).toBe('invalid');
   expect(verdictOf(answeredOnce, true)).toBe('invalid');
 });
 
 test('the nodes check is valid if no node exited unexpectedly', () => {
-  expect(runChecker(new Nodes(), [finalReadsMark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
+  expect(runChecker(new NodeCrashChecker(), [finalReadsMark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe(
+    'valid',
+  );
 });
 
 const nodeHalted = (node: string, exitKind = 'halted'): Line => ({
@@ -168,13 +178,14 @@ test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
 ])(
   'the nodes check accepts a halted node only if a disk fault explains the halt: %s',
   (_, lines, verdict) => {
-    expect(runChecker(new Nodes(), lines).verdict).toBe(verdict);
+    expect(runChecker(new NodeCrashChecker(), lines).verdict).toBe(verdict);
   },
 );
 
 test('the nodes check lists the halts that a fault caused', () => {
   expect(
-    runChecker(new Nodes(), [...faultStart('disk'), nodeHalted('n1'), ...faultStop('disk')]).summary,
+    runChecker(new NodeCrashChecker(), [...faultStart('disk'), nodeHalted('n1'), ...faultStop('disk')])
+      .summary,
   ).toBe('no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)');
 });
 
@@ -186,11 +197,11 @@ test('a node that halted without a fault makes the run unknown, with its reason'
     node: 'n2',
     error: 'log is corrupt at byte 7\nstack',
   };
-  const result = runChecker(new Nodes(), [finalReadsMark, endedLine]);
+  const result = runChecker(new NodeCrashChecker(), [finalReadsMark, endedLine]);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toBe('n2 halted unexpectedly at 1.0 s: log is corrupt at byte 7');
 
-  const thrown = runChecker(new Nodes(), [
+  const thrown = runChecker(new NodeCrashChecker(), [
     finalReadsMark,
     { ...endedLine, f: 'node.exited', error: 'Error: oh no' },
   ]);

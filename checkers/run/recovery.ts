@@ -37,7 +37,7 @@ interface RecoveryOptions {
   readonly unreadableKeysChecker?: Pick<UnreadableKeysChecker, 'keys'>;
 }
 
-export class Recovery implements Checker {
+export class RecoveryChecker implements Checker {
   readonly #isViolationExpected: boolean;
   readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
   #isServing = false;
@@ -67,7 +67,7 @@ export class Recovery implements Checker {
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
     if (this.#startTime === undefined || typeof op.process !== 'number') return;
     if (op.type === 'invoke') {
-      const key = op.key ?? keysOf(op);
+      const key = op.key ?? formatTransactionKeys(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
       this.#pendingReads.set(op.process, name);
       if (!this.#reads.has(name)) this.#reads.set(name, { key, isAnswered: false });
@@ -89,7 +89,7 @@ export class Recovery implements Checker {
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
         : (this.#lastOk - this.#startTime) / 1e9;
-    const timeLimit = fieldOf(this.#recoveryTimeoutOp?.value, 'within');
+    const timeLimit = getJsonField(this.#recoveryTimeoutOp?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
       unanswered,
@@ -104,7 +104,7 @@ export class Recovery implements Checker {
       details,
     });
     if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
-    const writeFailure = this.#writeFailure();
+    const writeFailure = this.#describeFailedFinalWrite();
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
@@ -145,20 +145,20 @@ export class Recovery implements Checker {
   }
 
   /** Describes the last attempt of a final write that never succeeded. */
-  #writeFailure(): string | undefined {
+  #describeFailedFinalWrite(): string | undefined {
     const { value, node, error = 'no answer' } = this.#finalWrite ?? {};
-    if (value === undefined || fieldOf(value, 'outcome') === 'ok') return undefined;
-    return `the last ${String(fieldOf(value, 'f'))}${node === undefined ? '' : ` on ${node}`} ended with: ${error}`;
+    if (value === undefined || getJsonField(value, 'outcome') === 'ok') return undefined;
+    return `the last ${String(getJsonField(value, 'f'))}${node === undefined ? '' : ` on ${node}`} ended with: ${error}`;
   }
 }
 
 /** Returns the keys in a transaction's steps, separated by spaces. */
-function keysOf({ f, value }: Op): string {
+function formatTransactionKeys({ f, value }: Op): string {
   if (f !== 'txn' || !Array.isArray(value)) return '';
   return value.map((step: Json) => (Array.isArray(step) ? String(step[1]) : '')).join(' ');
 }
 
-function fieldOf(value: Json | undefined, name: string): Json {
+function getJsonField(value: Json | undefined, name: string): Json {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
   return (value as { readonly [name: string]: Json })[name] ?? null;
 }

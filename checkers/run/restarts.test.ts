@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { explainFailedRestart } from '../../harness/explain/failed-restart.ts';
-import { Nodes } from './nodes.ts';
+import { NodeCrashChecker } from './nodes.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;
 
-function check(lines: readonly Line[]): ReturnType<Nodes['finish']> {
-  const nodes = new Nodes();
+function check(lines: readonly Line[]): ReturnType<NodeCrashChecker['finish']> {
+  const nodes = new NodeCrashChecker();
   lines.forEach((line, index) => nodes.push({ ...line, index, time: index * 1e9 }));
   return nodes.finish();
 }

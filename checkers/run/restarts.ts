@@ -2,7 +2,7 @@
  * Decides whether a node that exited on its own failed to restart on its own data. That is a violation only if nothing
  * else can explain it: the disk was healthy, no bit was flipped, and no other fault made the node's peers unreachable.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { EXTERNAL_CAUSE } from './exits.ts';
 import { wasActive, type Fault } from './faults.ts';
@@ -25,7 +25,7 @@ interface Restart {
 
 const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
 
-export class Restarts {
+export class RestartTracker {
   /** The latest restart of each node that has not answered a client since. */
   readonly #latestRestarts = new Map<string, Restart>();
   /** The restart that preceded each node's latest exit. */
@@ -70,7 +70,8 @@ export class Restarts {
     if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
     const { fault, time, isSecond } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
-    const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
+    const isRestarting =
+      getOwnProperty(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
     if (isRestarting !== true) return undefined;
     if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
     return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };

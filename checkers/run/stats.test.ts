@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { Stats, type StatsDetails } from './stats.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { StatsChecker, type StatsDetails } from './stats.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 
 test('the statistics give counts, latencies and throughput, in total and by function', () => {
-  const { verdict, summary, details } = judge(
-    new Stats(),
-    ops(`
+  const { verdict, summary, details } = runCheckerOnHistory(
+    new StatsChecker(),
+    parseOps(`
          0 0         invoke put x 1
         10 0         ok     put x
        100 0         invoke put x 2
@@ -37,14 +37,17 @@ test('the statistics give counts, latencies and throughput, in total and by func
 });
 
 test('statistics can be computed for a history without client operations', () => {
-  const { verdict, summary } = judge(new Stats(), ops('0 nemesis-0 invoke pause.start'));
+  const { verdict, summary } = runCheckerOnHistory(
+    new StatsChecker(),
+    parseOps('0 nemesis-0 invoke pause.start'),
+  );
   expect({ verdict, summary }).toEqual({ verdict: 'valid', summary: '0 ok, 0 fail, 0 unknown' });
 });
 
 test('the throughput statistics exclude the time during which the workload was paused', () => {
-  const { summary } = judge(
-    new Stats(),
-    ops(`
+  const { summary } = runCheckerOnHistory(
+    new StatsChecker(),
+    parseOps(`
          0 0      invoke put x 1
        100 0      ok     put x
        200 runner info   workload.paused
@@ -56,9 +59,9 @@ test('the throughput statistics exclude the time during which the workload was p
 });
 
 test('client throughput excludes the final reads', () => {
-  const { details } = judge(
-    new Stats(),
-    ops(`
+  const { details } = runCheckerOnHistory(
+    new StatsChecker(),
+    parseOps(`
          0 0      invoke put x 1
        100 0      ok     put x
        400 0      invoke put x 2

@@ -3,7 +3,7 @@
  *
  * `details`: `StatsDetails`.
  */
-import { ByProcess } from '../../history/by-process.ts';
+import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Op, type OpType } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -44,9 +44,9 @@ export type LatencyPercentiles = {
 const NS_PER_MS = 1e6;
 const NS_PER_SECOND = 1e9;
 
-export class Stats implements Checker {
-  readonly #functions = new FunctionNameMap(() => new Tally());
-  readonly #pendingInvocations = new ByProcess<Op>();
+export class StatsChecker implements Checker {
+  readonly #functions = new FunctionNameMap(() => new OperationTally());
+  readonly #pendingInvocations = new ProcessMap<Op>();
   readonly #pauses = new WorkloadPauses();
   #firstOpTime: number | undefined;
   #lastOpTime = 0;
@@ -76,7 +76,7 @@ export class Stats implements Checker {
 
   finish(): CheckResult {
     const seconds = this.#secondsUntil(this.#lastOpTime);
-    const all = new Tally();
+    const all = new OperationTally();
     for (const tally of this.#functions.entries.values()) all.merge(tally);
     const total = all.stats(seconds);
     const functions: { [f: string]: FunctionStats } = {};
@@ -91,7 +91,7 @@ export class Stats implements Checker {
   }
 }
 
-class Tally {
+class OperationTally {
   invokedCount = 0;
   readonly #outcomeCounts = { ok: 0, fail: 0, info: 0 };
   readonly #latencies = new Latencies();
@@ -104,7 +104,7 @@ class Tally {
     else this.#outcomeCounts.info++;
   }
 
-  merge(other: Tally): void {
+  merge(other: OperationTally): void {
     this.invokedCount += other.invokedCount;
     for (const type of ['ok', 'fail', 'info'] as const)
       this.#outcomeCounts[type] += other.#outcomeCounts[type];

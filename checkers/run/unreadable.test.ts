@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { errorKind } from './error-kind.ts';
-import { Recovery } from './recovery.ts';
+import { RecoveryChecker } from './recovery.ts';
 import { UnreadableKeysChecker } from './unreadable.ts';
 
 type Entry = Omit<Op, 'index' | 'time'>;
@@ -222,7 +222,7 @@ test.each([
   'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
   (_, extraEntries, verdict) => {
     const unreadableKeysChecker = new UnreadableKeysChecker();
-    const recovery = new Recovery({ unreadableKeysChecker });
+    const recovery = new RecoveryChecker({ unreadableKeysChecker });
     const entries = [
       completedOperation(PUT),
       FINAL_READS_MARK,

@@ -13,7 +13,7 @@
  *
  * `details`: `UnreadableDetails`.
  */
-import { isList, memberOf } from '../../history/json.ts';
+import { isList, getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -24,7 +24,7 @@ import { FaultLog } from './faults.ts';
 const RECENT_ATTEMPT_COUNT = 10;
 const MIN_ATTEMPTS = 3;
 const NON_WRITE_FUNCTIONS = ['get', 'read', 'open', 'poll', 'close'];
-const READ_STEPS = ['r', 'read', 'select'];
+const READ_STEP_NAMES = ['r', 'read', 'select'];
 
 export type UnreadableKey = {
   readonly key: string;
@@ -69,7 +69,7 @@ export class UnreadableKeysChecker implements Checker {
     if (invocation === undefined) return;
     if (op.type === 'ok') this.#workingFunctions.add(op.f);
     if (this.#isHealed) this.#recordAfterHeal(invocation, op);
-    else if (op.type !== 'fail') this.#write(invocation, op);
+    else if (op.type !== 'fail') this.#recordWrite(invocation, op);
   }
 
   /** Returns the keys that are unreadable. Call after the last op. */
@@ -108,14 +108,14 @@ export class UnreadableKeysChecker implements Checker {
   #recordRunnerOp(op: Op): void {
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
-    if (op.process === 'runner' && op.f === 'final-write' && memberOf(op.value, 'outcome') === 'ok')
+    if (op.process === 'runner' && op.f === 'final-write' && getOwnProperty(op.value, 'outcome') === 'ok')
       this.#answeringNodes.add(op.node);
     if (op.process === 'runner' && op.f === 'interrupted') this.#isInconclusive = true;
     if (op.process === 'host' && ['node.exited', 'node.halted', 'lost'].includes(op.f))
       this.#isInconclusive = true;
   }
 
-  #write(invocation: Op, { type, index }: Op): void {
+  #recordWrite(invocation: Op, { type, index }: Op): void {
     const { f, key = '', value = null } = invocation;
     if (NON_WRITE_FUNCTIONS.includes(f)) return;
     if (f === 'delete' || (f === 'put' && value === null))
@@ -124,7 +124,7 @@ export class UnreadableKeysChecker implements Checker {
         Math.max(type === 'ok' ? index : Infinity, this.#maybeDeletedUntil.get(key) ?? 0),
       );
     else if (type === 'ok')
-      for (const written of keysOf(invocation, true))
+      for (const written of listAccessedKeys(invocation, true))
         this.#lastWriteByKey.set(written, { invocationIndex: invocation.index, completionIndex: index });
   }
 
@@ -132,7 +132,7 @@ export class UnreadableKeysChecker implements Checker {
     const { f, node = '' } = invocation;
     if (completion.type === 'ok') this.#answeringNodes.add(completion.node);
     if (!isFinalRead(invocation)) return;
-    const keys = keysOf(invocation, false);
+    const keys = listAccessedKeys(invocation, false);
     const name = JSON.stringify([f, keys, node]);
     if (!this.#reads.has(name)) this.#reads.set(name, { f, keys, failures: [] });
     const read = this.#reads.get(name)!;
@@ -167,13 +167,15 @@ export class UnreadableKeysChecker implements Checker {
 
 /** A final operation can also be a write, such as the `acquire` of a lock, whose failure says nothing about stored data. */
 function isFinalRead(invocation: Op): boolean {
-  if (invocation.f === 'txn') return keysOf(invocation, true).length === 0;
+  if (invocation.f === 'txn') return listAccessedKeys(invocation, true).length === 0;
   return ['get', 'read', 'dequeue', 'drain'].includes(invocation.f);
 }
 
 /** Returns the key of an operation, or the keys of a transaction's steps. */
-function keysOf({ f, key = '', value }: Op, onlyWritten: boolean): readonly string[] {
+function listAccessedKeys({ f, key = '', value }: Op, onlyWritten: boolean): readonly string[] {
   if (f !== 'txn' || !isList(value)) return [key];
-  const steps = value.filter(isList).filter(([name]) => !onlyWritten || !READ_STEPS.includes(String(name)));
+  const steps = value
+    .filter(isList)
+    .filter(([name]) => !onlyWritten || !READ_STEP_NAMES.includes(String(name)));
   return steps.map(([, target]) => String(target));
 }

@@ -42,13 +42,13 @@ function idleFaultDetail(name: string): string {
 }
 
 /** Explains why an active fault was not observed to take effect. */
-export function withoutEffectText(fault: Fault): string {
+export function explainIneffectiveFault(fault: Fault): string {
   const { name, evidence, problem } = fault;
-  const killed = killedByShutdown(fault);
+  const killed = listShutdownKills(fault);
   if (killed.length > 0) return `: ${killed.join(', ')} did not exit in time and had to be killed`;
-  const { error, errors = null, carried, delivered, asked, answered, leaks } = membersOf(evidence);
+  const { error, errors = null, carried, delivered, asked, answered, leaks } = coerceToJsonObject(evidence);
   if (typeof error === 'string') return `: ${error}`;
-  const [failure] = Object.entries(membersOf(errors));
+  const [failure] = Object.entries(coerceToJsonObject(errors));
   if (typeof failure?.[1] === 'string') return `: ${failure[0]}: ${failure[1]}`;
   if (Array.isArray(leaks)) return `: ${leaks.join(', ')} still carried messages; please report it`;
   if (name === 'delay' && (delivered === 0 || delivered === null)) {
@@ -61,12 +61,12 @@ export function withoutEffectText(fault: Fault): string {
   return '; raise `for`, and check the logs of the targeted nodes';
 }
 
-export function killedByShutdown({ name, evidence }: Fault): readonly string[] {
-  const { killed } = membersOf(evidence);
+export function listShutdownKills({ name, evidence }: Fault): readonly string[] {
+  const { killed } = coerceToJsonObject(evidence);
   return name === 'shutdown' && Array.isArray(killed) ? killed.map(String) : [];
 }
 
-function membersOf(value: Json): { readonly [name: string]: Json | undefined } {
+function coerceToJsonObject(value: Json): { readonly [name: string]: Json | undefined } {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as { readonly [name: string]: Json })
     : {};

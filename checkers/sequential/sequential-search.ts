@@ -104,7 +104,7 @@ class Search {
     this.#model = model;
     this.#limits = limits;
     this.#states = new StateInterner(model);
-    this.#initialState = this.#states.number(model.init());
+    this.#initialState = this.#states.intern(model.init());
     this.#processes = processes.map((operations, process) =>
       operations.map((operation) => this.#toSearchOperation(operation, process)),
     );
@@ -221,8 +221,8 @@ class Search {
   }
 
   #stateAfter(state: number, { operation }: SearchOperation): number {
-    const after = this.#model.step(this.#states.state(state), operation.input, operation.output);
-    return after === ILLEGAL ? NO_INDEX : this.#states.number(after);
+    const after = this.#model.step(this.#states.getState(state), operation.input, operation.output);
+    return after === ILLEGAL ? NO_INDEX : this.#states.intern(after);
   }
 
   #toSearchOperation(operation: ObjectOperation, process: number): SearchOperation {
@@ -241,13 +241,13 @@ class Search {
   }
 
   #requiredState(effect: Effect<unknown> | undefined): number {
-    if (effect?.kind === 'read') return this.#states.number(effect.state);
-    return effect?.kind === 'cas' ? this.#states.number(effect.from) : NO_INDEX;
+    if (effect?.kind === 'read') return this.#states.intern(effect.state);
+    return effect?.kind === 'cas' ? this.#states.intern(effect.from) : NO_INDEX;
   }
 
   #producedState(effect: Effect<unknown> | undefined): number {
-    if (effect?.kind === 'write') return this.#states.number(effect.state);
-    return effect?.kind === 'cas' || effect?.kind === 'attempt' ? this.#states.number(effect.to) : ANY_STATE;
+    if (effect?.kind === 'write') return this.#states.intern(effect.state);
+    return effect?.kind === 'cas' || effect?.kind === 'attempt' ? this.#states.intern(effect.to) : ANY_STATE;
   }
 
   #exceededLimit(steps: number): string | undefined {
@@ -267,7 +267,7 @@ class Search {
       kind,
       longestOrder: this.#longestOrder.map(({ operation }) => operation),
       blockedOperations: heads.filter((step) => step?.isKnown).map((step) => step!.operation),
-      states: states.map((state) => this.#states.state(state)),
+      states: states.map((state) => this.#states.getState(state)),
       configurations: this.#visitedConfigurations.size,
     };
   }

@@ -10,7 +10,7 @@ export class StateInterner {
     this.#model = model;
   }
 
-  number(state: unknown): number {
+  intern(state: unknown): number {
     const { hash, equal } = this.#model;
     const areEqual = equal ?? Object.is;
     // A model with `equal` but no `hash` uses a single bucket.
@@ -24,7 +24,7 @@ export class StateInterner {
     return number;
   }
 
-  state(number: number): unknown {
+  getState(number: number): unknown {
     return this.#states[number];
   }
 }

@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { ILLEGAL, kv, register } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { type Json, type Op } from '../../history/op.ts';
-import { Sequential, type SequentialDetails } from './sequential.ts';
-import { judge } from '../testing/judge.ts';
-import { ops } from '../testing/ops.ts';
+import { SequentialConsistencyChecker, type SequentialDetails } from './sequential.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
-import { hasOrder, precedesInProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
+import { hasLegalOrder, precedesInProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 const STALE_READ = `0 0 invoke write x 1
@@ -136,14 +136,17 @@ describe('sequential', () => {
   test.each(cases)(
     "the sequential-consistency check requires one legal order of all operations that keeps each process's order (%s)",
     (_, history, verdict, summary) => {
-      const result = judge(new Sequential(register()), ops(history));
+      const result = runCheckerOnHistory(new SequentialConsistencyChecker(register()), parseOps(history));
       expect(result, history).toMatchObject({ checker: 'sequential', verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('the sequential-consistency check gives unknown if the search is too large', () => {
-    const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(REORDERED_APPENDS));
+    const { verdict, summary } = runCheckerOnHistory(
+      new SequentialConsistencyChecker(kv(), { configurations: 0 }),
+      parseOps(REORDERED_APPENDS),
+    );
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
       summary:
@@ -152,12 +155,18 @@ describe('sequential', () => {
   });
 
   test('the sequential-consistency check orders a stale read before the write that it missed', () => {
-    const { details } = judge(new Sequential(register()), ops(STALE_READ));
+    const { details } = runCheckerOnHistory(
+      new SequentialConsistencyChecker(register()),
+      parseOps(STALE_READ),
+    );
     expect(details).toMatchObject({ by: 'search', order: [2, 0], operations: 2, keys: 1, processes: 2 });
   });
 
   test('the sequential-consistency check orders appends by their results', () => {
-    const { verdict, details } = judge(new Sequential(kv()), ops(REORDERED_APPENDS));
+    const { verdict, details } = runCheckerOnHistory(
+      new SequentialConsistencyChecker(kv()),
+      parseOps(REORDERED_APPENDS),
+    );
     expect({ verdict, details }).toMatchObject({
       verdict: 'valid',
       details: { by: 'search', order: [2, 0, 4] },
@@ -244,7 +253,7 @@ const serialHistories = fc.array(processProgram, { minLength: 2, maxLength: 3 })
 );
 
 function isSequential(history: readonly Op[]): boolean {
-  return hasOrder<Registers>({}, step, operationsOf(history, ['read']), precedesInProcess);
+  return hasLegalOrder<Registers>({}, step, operationsOf(history, ['read']), precedesInProcess);
 }
 
 describe('properties of sequential', () => {
@@ -253,7 +262,7 @@ describe('properties of sequential', () => {
   /** Asserts that the verdict agrees with brute force, and counts which method decided it. */
   function agrees(history: readonly Op[], count: Map<string, number>): void {
     fc.pre(operationsOf(history, ['read']).length > 0);
-    const { verdict, details } = judge(new Sequential(register()), history);
+    const { verdict, details } = runCheckerOnHistory(new SequentialConsistencyChecker(register()), history);
     expect(verdict, formatHistory(history)).toBe(isSequential(history) ? 'valid' : 'invalid');
     const { by } = details as SequentialDetails;
     const decided = `${verdict} by ${typeof by === 'string' ? by : 'one key'}`;
@@ -285,7 +294,10 @@ describe('properties of sequential', () => {
   test('the order that the sequential-consistency check reports for a valid history is legal', () => {
     fc.assert(
       fc.property(serialHistories, (history) => {
-        const { verdict, details } = judge(new Sequential(register()), history);
+        const { verdict, details } = runCheckerOnHistory(
+          new SequentialConsistencyChecker(register()),
+          history,
+        );
         const { order } = (details ?? { order: null }) as SequentialDetails;
         fc.pre(verdict === 'valid' && order !== null);
         const operations = operationsOf(history, ['read']);
@@ -293,7 +305,7 @@ describe('properties of sequential', () => {
         const missing = operations.filter(({ id }) => !order!.includes(id));
         expect(missing.every((operation) => operation.return === Infinity)).toBe(true);
         expect(
-          hasOrder<Registers>({}, step, inOrder, (a, b) => order!.indexOf(a.id) < order!.indexOf(b.id)),
+          hasLegalOrder<Registers>({}, step, inOrder, (a, b) => order!.indexOf(a.id) < order!.indexOf(b.id)),
           formatHistory(history),
         ).toBe(true);
         for (const [at, operation] of inOrder.entries()) {
@@ -307,7 +319,10 @@ describe('properties of sequential', () => {
   test('the results that the sequential-consistency check cites for an invalid history contradict each other and are minimal', () => {
     fc.assert(
       fc.property(serialHistories, (history) => {
-        const { verdict, details } = judge(new Sequential(register()), history);
+        const { verdict, details } = runCheckerOnHistory(
+          new SequentialConsistencyChecker(register()),
+          history,
+        );
         fc.pre(verdict === 'invalid');
         const { conflict, by } = details as SequentialDetails;
         const conflictIds = conflict!.map(({ invoke }) => invoke);
@@ -319,7 +334,7 @@ describe('properties of sequential', () => {
             ({ id, input, output }) =>
               keptIds.includes(id) || (input.f !== 'read' && (input.f !== 'cas' || output?.ok !== false)),
           );
-          return hasOrder<Registers>({}, step, left, precedesInProcess);
+          return hasLegalOrder<Registers>({}, step, left, precedesInProcess);
         };
         expect(hasOrderWith(conflictIds), formatHistory(history)).toBe(false);
         // Skip the minimality check if the updates alone are contradictory: the reported set is then just one of

@@ -81,9 +81,9 @@ export type BlockedOperation = ExplainedOperation & {
 };
 
 const DEFAULT_TIMEOUT_MS = 60_000;
-const DEFAULT_CONFIGURATIONS = 500_000;
+const DEFAULT_MAX_CONFIGURATIONS = 500_000;
 
-export class Sequential implements Checker {
+export class SequentialConsistencyChecker implements Checker {
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
   readonly #pairing: OperationPairing;
@@ -96,7 +96,7 @@ export class Sequential implements Checker {
     this.#model = model;
     this.#limits = {
       timeout: DEFAULT_TIMEOUT_MS,
-      configurations: DEFAULT_CONFIGURATIONS,
+      configurations: DEFAULT_MAX_CONFIGURATIONS,
       nullReads: 'null',
       deadline: Infinity,
       memory: Infinity,
@@ -117,9 +117,9 @@ export class Sequential implements Checker {
 
   finish(): CheckResult {
     if (this.#malformedError)
-      return checkResult('unknown', `malformed history: ${this.#malformedError.message}`, null);
+      return createCheckResult('unknown', `malformed history: ${this.#malformedError.message}`, null);
     const { recording } = this.#pairing.finish();
-    if (recording.length === 0) return checkResult('unknown', 'no operation to check', null);
+    if (recording.length === 0) return createCheckResult('unknown', 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
     return new SequentialCheck(recording, {
       ...this.#limits,
@@ -129,7 +129,7 @@ export class Sequential implements Checker {
   }
 }
 
-interface Key {
+interface KeyHistory {
   readonly label: string;
   readonly operations: readonly Omit<ObjectOperation, 'object'>[];
 }
@@ -140,7 +140,7 @@ class SequentialCheck {
   readonly #recording: History;
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
-  readonly #keys: readonly Key[];
+  readonly #keys: readonly KeyHistory[];
   readonly #startTime = performance.now();
   #configurations = 0;
 
@@ -178,9 +178,9 @@ class SequentialCheck {
     return this.#startTime + this.#limits.timeout * share;
   }
 
-  #search(keys: readonly Key[], deadline: number, keptIds?: ReadonlySet<number>): SearchResult {
+  #search(keys: readonly KeyHistory[], deadline: number, keptIds?: ReadonlySet<number>): SearchResult {
     const { configurations } = this.#limits;
-    const processes = byProcess(keys).map((processOperations) =>
+    const processes = groupOperationsByProcess(keys).map((processOperations) =>
       keptIds
         ? processOperations.filter(({ id, ...call }) => keptIds.has(id) || !changesNothing(this.#model, call))
         : processOperations,
@@ -194,12 +194,12 @@ class SequentialCheck {
     const details = { ...this.#commonDetails(method), order, blocked: [], conflict: null };
     const { operations, processes } = details;
     const countText = `${formatCount(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
-    return checkResult('valid', `${countText} are sequentially consistent`, details);
+    return createCheckResult('valid', `${countText} are sequentially consistent`, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const longestOrderText = `the longest order found has ${formatCount(found.longestOrder.length, 'operation')}`;
-    return checkResult('unknown', `no verdict: ${found.reason}; ${longestOrderText}`, {
+    return createCheckResult('unknown', `no verdict: ${found.reason}; ${longestOrderText}`, {
       ...this.#commonDetails('search'),
       order: operationIds(found.longestOrder),
       blocked: found.blockedOperations.map((operation) =>
@@ -209,7 +209,7 @@ class SequentialCheck {
     });
   }
 
-  #invalidResult(found: SearchResult & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
+  #invalidResult(found: SearchResult & { kind: 'inexplicable' }, keys: readonly KeyHistory[]): CheckResult {
     const key = keys.length === 1 ? keys[0]!.label : undefined;
     const conflict = found.impossibleOperation
       ? [found.impossibleOperation]
@@ -226,11 +226,11 @@ class SequentialCheck {
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
         : `no order of the updates fits ${describeOperations(details.conflict)}`;
-    return checkResult('invalid', `not sequentially consistent${on}: ${reason}`, details);
+    return createCheckResult('invalid', `not sequentially consistent${on}: ${reason}`, details);
   }
 
-  #conflictingOperations(keys: readonly Key[]): readonly ObjectOperation[] | undefined {
-    const observations = byProcess(keys)
+  #conflictingOperations(keys: readonly KeyHistory[]): readonly ObjectOperation[] | undefined {
+    const observations = groupOperationsByProcess(keys)
       .flat()
       .filter((operation) => changesNothing(this.#model, operation))
       .sort((a, b) => a.return - b.return);
@@ -243,7 +243,7 @@ class SequentialCheck {
 
   #toExplainedOperation(
     { id, process, input, output, object }: ObjectOperation,
-    keys: readonly Key[],
+    keys: readonly KeyHistory[],
   ): ExplainedOperation {
     const description = withoutTags(
       this.#model.describeOperation?.(input, output) ?? JSON.stringify([input, output]),
@@ -254,7 +254,7 @@ class SequentialCheck {
   #toBlockedOperation(
     operation: ObjectOperation,
     { states }: FurthestPoint,
-    keys: readonly Key[],
+    keys: readonly KeyHistory[],
   ): BlockedOperation {
     const state = states[operation.object];
     return {
@@ -267,7 +267,7 @@ class SequentialCheck {
     return {
       model: this.#model.name,
       operations: this.#keys.reduce((sum, { operations }) => sum + operations.length, 0),
-      processes: byProcess(this.#keys).length,
+      processes: groupOperationsByProcess(this.#keys).length,
       keys: this.#keys.length,
       by: method,
       configurations: this.#configurations,
@@ -276,7 +276,11 @@ class SequentialCheck {
   }
 }
 
-function checkResult(verdict: Verdict, summary: string, details: SequentialDetails | null): CheckResult {
+function createCheckResult(
+  verdict: Verdict,
+  summary: string,
+  details: SequentialDetails | null,
+): CheckResult {
   return { checker: 'sequential', verdict, summary, details };
 }
 
@@ -286,7 +290,7 @@ function describeOperations(operations: readonly ExplainedOperation[]): string {
 }
 
 /** Groups the operations by process, in invocation order. */
-function byProcess(keys: readonly Key[]): readonly (readonly ObjectOperation[])[] {
+function groupOperationsByProcess(keys: readonly KeyHistory[]): readonly (readonly ObjectOperation[])[] {
   const processes = new Map<ProcessId, ObjectOperation[]>();
   for (const [object, { operations }] of keys.entries()) {
     for (const operation of operations) {

@@ -28,12 +28,12 @@ export interface KnownPosition {
   readonly write: WriteOperation;
 }
 
-const idOf = ({ key, value }: Change): string => JSON.stringify([key, value]);
+const getChangeId = ({ key, value }: Change): string => JSON.stringify([key, value]);
 
-export const changeText = ({ key, value }: Change): string =>
+export const describeChange = ({ key, value }: Change): string =>
   value === null ? `the deletion of ${key}` : `${key}=${formatValue(value)}`;
 
-export class Changes {
+export class ChangeTracker {
   readonly knownPositions = new Map<number, KnownPosition>();
   /** The acknowledged write with the highest position so far. */
   highestAcknowledged: KnownPosition | undefined;
@@ -54,16 +54,16 @@ export class Changes {
   onInvocation(invocation: Op): void {
     const write: WriteOperation = {
       op: invocation.index,
-      changes: changesOf(invocation),
+      changes: parseRequestedChanges(invocation),
       outcome: 'unknown',
     };
     for (const change of write.changes) {
       if (change.value === null) {
         const deletes = this.#unsettledDeletes.get(change.key) ?? new Set();
         this.#unsettledDeletes.set(change.key, deletes.add(write));
-      } else if (this.#putsById.has(idOf(change)))
+      } else if (this.#putsById.has(getChangeId(change)))
         throw new MalformedOpError(invocation, 'expected a unique value');
-      else this.#putsById.set(idOf(change), write);
+      else this.#putsById.set(getChangeId(change), write);
     }
     this.#pendingWrites.set(write.op, { write, floor: this.highestAcknowledged });
   }
@@ -97,7 +97,7 @@ export class Changes {
    */
   recordEvent(event: ChangeEvent, poll: number, end: number): void {
     const { position, key, value } = event;
-    const receivedText = `op ${poll} received ${changeText(event)} at position ${position}`;
+    const receivedText = `op ${poll} received ${describeChange(event)} at position ${position}`;
     const breach = (kind: string, reason: string, other?: number): void =>
       this.#onBreach({
         kind,
@@ -105,16 +105,19 @@ export class Changes {
         ops: other === undefined ? [poll] : [other, poll],
       });
     const knownPosition = this.knownPositions.get(position);
-    if (knownPosition !== undefined && !knownPosition.changes.some((change) => idOf(change) === idOf(event)))
+    if (
+      knownPosition !== undefined &&
+      !knownPosition.changes.some((change) => getChangeId(change) === getChangeId(event))
+    )
       return breach(
         'conflicting event',
-        `where op ${knownPosition.op} has ${changeText(knownPosition.changes[0]!)}`,
+        `where op ${knownPosition.op} has ${describeChange(knownPosition.changes[0]!)}`,
         knownPosition.op,
       );
     const write =
       value === null
         ? (knownPosition?.write ?? this.#unsettledDeletes.get(key)?.values().next().value)
-        : this.#putsById.get(idOf(event));
+        : this.#putsById.get(getChangeId(event));
     if (write === undefined) return breach('phantom event', 'which no operation can have written there');
     if (write.outcome === 'fail') return breach('phantom event', `although op ${write.op} failed`, write.op);
     if (write.op > end) return breach('phantom event', `before op ${write.op} was invoked`, write.op);
@@ -155,7 +158,7 @@ export class Changes {
   }
 }
 
-function changesOf(invocation: Op): readonly Change[] {
+function parseRequestedChanges(invocation: Op): readonly Change[] {
   const { f, key, value = null } = invocation;
   const isPair = (pair: Json): boolean => isList(pair) && typeof pair[0] === 'string' && pair[1] != null;
   if (f === 'batch') {

@@ -1,5 +1,5 @@
 /** The result of a `poll`: what has arrived on a change stream, in order. */
-import { isList, memberOf } from '../../history/json.ts';
+import { isList, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
 /** `value` is null for a deletion. */
@@ -28,15 +28,15 @@ export function parseItems(result: Json | undefined): readonly StreamItem[] | un
 
 function parseItem(item: Json): StreamItem | undefined {
   const [progress, oldest] = [
-    parsePosition(memberOf(item, 'progress')),
-    parsePosition(memberOf(item, 'oldest')),
+    parsePosition(getOwnProperty(item, 'progress')),
+    parsePosition(getOwnProperty(item, 'oldest')),
   ];
   if (progress !== undefined) return { progress };
-  if (memberOf(item, 'ended')) return { ended: true, ...(oldest !== undefined && { oldest }) };
+  if (getOwnProperty(item, 'ended')) return { ended: true, ...(oldest !== undefined && { oldest }) };
   const events = (isList(item) ? item : [item]).map((event) => {
-    const [position, key] = [parsePosition(memberOf(event, 'position')), memberOf(event, 'key')];
+    const [position, key] = [parsePosition(getOwnProperty(event, 'position')), getOwnProperty(event, 'key')];
     if (position === undefined || typeof key !== 'string') return undefined;
-    return { position, key, value: memberOf(event, 'value') ?? null };
+    return { position, key, value: getOwnProperty(event, 'value') ?? null };
   });
   return events.every((event) => event !== undefined) ? events : undefined;
 }

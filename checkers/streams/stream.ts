@@ -1,6 +1,6 @@
 /** Checks what one change stream delivered against the known changes: order, gaps, progress and whole batches. */
 import type { RuleViolation } from '../breaches.ts';
-import { changeText, type KnownPosition } from './changes.ts';
+import { describeChange, type KnownPosition } from './changes.ts';
 import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
 /** `at-least-once` allows repeated events. `latest` allows a stream to skip a change that was overwritten. */
@@ -8,7 +8,7 @@ export const DELIVERY_GUARANTEES = ['exactly-once', 'at-least-once', 'latest'] a
 export type Delivery = (typeof DELIVERY_GUARANTEES)[number];
 
 /** The facts about the store against which a stream is checked. */
-export interface Store {
+export interface StreamCheckContext {
   readonly delivery: Delivery;
   /** The changes that a stream must not skip, in ascending order of position. */
   readonly knownChanges: readonly KnownPosition[];
@@ -26,7 +26,7 @@ export class Stream {
   /** The number of gaps that a poll of unknown outcome explains. */
   excusedGaps = 0;
   readonly #name: string;
-  readonly #store: Store;
+  readonly #store: StreamCheckContext;
   readonly #startPosition: number;
   /** The op that last set `next`, with a description for error messages. */
   #lastAdvance: { readonly op: number; readonly description: string };
@@ -35,7 +35,7 @@ export class Stream {
   /** After a progress notice past a gap: the lowest position that it overtook and that has not arrived since. */
   #lowestSkippedPosition = Infinity;
 
-  constructor(name: string, from: number, open: number, store: Store) {
+  constructor(name: string, from: number, open: number, store: StreamCheckContext) {
     this.#name = name;
     this.nextPosition = from;
     this.#store = store;
@@ -80,7 +80,7 @@ export class Stream {
     this.#advancePast(events, position, receivedText, poll);
     const keys = new Set(events.map(({ key }) => key));
     const knownPosition = this.#firstKnownFrom(position);
-    // Events that share no key with the known change are a conflict, which `Changes` reports.
+    // Events that share no key with the known change are a conflict, which `ChangeTracker` reports.
     const isSameWrite =
       knownPosition?.position === position && knownPosition.write.changes.some(({ key }) => keys.has(key));
     const absent = isSameWrite ? knownPosition.changes.find(({ key }) => !keys.has(key)) : undefined;
@@ -89,7 +89,7 @@ export class Stream {
     if (keys.size < events.length && !mayRepeat)
       this.#store.onBreach({ kind: 'duplicate event', what: `${subject} with a key twice`, ops: [poll] });
     else if (absent !== undefined) {
-      const description = `${subject} without ${changeText(absent)}, which op ${knownPosition!.write.op} wrote in the same batch`;
+      const description = `${subject} without ${describeChange(absent)}, which op ${knownPosition!.write.op} wrote in the same batch`;
       this.#store.onBreach({
         kind: 'partial batch',
         what: description,
@@ -104,7 +104,7 @@ export class Stream {
     const isGap = missed !== undefined && missed.position < limit;
     if (isGap && this.#mayHaveMissed) this.excusedGaps++;
     else if (isGap) {
-      const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
+      const change = `${describeChange(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
       this.#reportViolation(kind, `received ${receivedText}`, poll, `, skipping ${change}`, missed.op);
       if ('progress' in item)

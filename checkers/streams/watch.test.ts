@@ -7,10 +7,10 @@ import { caseCount } from '../../testing/same-draws.ts';
 import { watch } from '../../workloads/watch.ts';
 import type { ChangeEvent } from './items.ts';
 import type { Delivery } from './stream.ts';
-import { Watch } from './watch.ts';
+import { WatchChecker } from './watch.ts';
 
 function verdictOf(ops: readonly Op[], delivery?: Delivery): string {
-  const checker = new Watch({ delivery });
+  const checker = new WatchChecker({ delivery });
   for (const op of ops) checker.push(op);
   const { verdict, summary } = checker.finish();
   return verdict === 'invalid' ? summary : verdict;
@@ -82,7 +82,7 @@ test.each([
 );
 
 test('the watch summary counts the missing events that polls of unknown outcome may have received', () => {
-  const checker = new Watch();
+  const checker = new WatchChecker();
   for (const op of historyOf(`${SETUP_OPS}; 2 poll @s; 2 info; ${poll(B)}`.split('; '))) checker.push(op);
   expect(checker.finish().summary).toMatch(/in order and with 1 gap after a poll of unknown outcome$/);
 });

@@ -4,7 +4,7 @@
  *
  * Holds all events in memory. `details`: `BreachDetails` if the verdict is invalid.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches, type RuleViolation } from '../breaches.ts';
 import { formatCount } from '../listed.ts';
@@ -12,9 +12,9 @@ import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import { FaultLog, wasActive } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { Changes } from './changes.ts';
+import { ChangeTracker } from './changes.ts';
 import { parseItems, parsePosition, type StreamItem } from './items.ts';
-import { Stream, type Delivery, type Store } from './stream.ts';
+import { Stream, type Delivery, type StreamCheckContext } from './stream.ts';
 
 const WRITE_FUNCTIONS = ['put', 'delete', 'batch'];
 export const WATCH_FUNCTIONS = [...WRITE_FUNCTIONS, 'trim', 'open', 'poll', 'close'];
@@ -42,12 +42,12 @@ interface StreamSummary {
   readonly spans: readonly (readonly [from: number, until: number])[];
 }
 
-export class Watch implements Checker {
+export class WatchChecker implements Checker {
   readonly #delivery: Delivery;
   readonly #faults = new FaultLog();
   readonly #pairing = new Pairing();
   readonly #breaches: RuleViolation[] = [];
-  readonly #changes = new Changes((breach) => this.#breaches.push(breach));
+  readonly #changes = new ChangeTracker((breach) => this.#breaches.push(breach));
   readonly #streamOperations: StreamOperation[] = [];
   /** The position of each trim that has not failed, by invocation. */
   readonly #trimPositions = new Map<number, number>();
@@ -73,17 +73,17 @@ export class Watch implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
+    if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
     const events = this.#recordPolledEvents();
     const { streams, finalStreams, spans } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
-    if (events === 0) return checkResult('unknown', 'no stream delivered an event');
+    if (events === 0) return createCheckResult('unknown', 'no stream delivered an event');
     const last = this.#changes.highestAcknowledged?.position ?? -Infinity;
     const laggingStream = [...finalStreams].find(
       ([, { isOpen, nextPosition }]) => isOpen && nextPosition <= last,
     );
     if (laggingStream !== undefined)
-      return checkResult(
+      return createCheckResult(
         'unknown',
         `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
       );
@@ -91,13 +91,13 @@ export class Watch implements Checker {
       this.#finalReads < Infinity &&
       ![...finalStreams.values()].some(({ nextPosition }) => nextPosition > last)
     )
-      return checkResult('unknown', `no stream had received position ${last} by the end of the run`);
+      return createCheckResult('unknown', `no stream had received position ${last} by the end of the run`);
     const faults = this.#faults.faults.filter(wasActive);
     if (
       faults.length > 0 &&
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
-      return checkResult('unknown', 'no stream was open when a fault began');
+      return createCheckResult('unknown', 'no stream was open when a fault began');
     const changes = formatCount(this.#changes.knownPositions.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.redeliveryCount, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
@@ -107,7 +107,7 @@ export class Watch implements Checker {
       'at-least-once': `${excused || 'without gaps'} and with ${formatCount(repeats, 'repeat')}`,
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
-    return checkResult(
+    return createCheckResult(
       'valid',
       `${formatCount(streams.length, 'stream')} delivered ${formatCount(events, 'event')} of ${changes}, ${deliveryText}`,
     );
@@ -131,7 +131,8 @@ export class Watch implements Checker {
     else if (completion.type === 'fail') this.#trimPositions.delete(index);
     else if (f === 'close') this.#streamOperations.push({ ...step, f });
     else if (f === 'open' && isOk) {
-      const from = parsePosition(memberOf(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
+      const from =
+        parsePosition(getOwnProperty(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
       this.#streamOperations.push({ ...step, f, from });
     } else if (f === 'poll') {
       const expected = 'a list of events, lists of events, { progress } or { ended }';
@@ -155,7 +156,7 @@ export class Watch implements Checker {
 
   #followStreams(): StreamSummary {
     const trims = [...this.#trimPositions];
-    const store: Store = {
+    const store: StreamCheckContext = {
       delivery: this.#delivery,
       knownChanges:
         this.#delivery === 'latest'
@@ -191,6 +192,6 @@ function throwMalformed(op: Op, expected: string): never {
   throw new MalformedOpError(op, `expected ${expected}`);
 }
 
-function checkResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
+function createCheckResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
   return { checker: 'watch', verdict, summary, details: null };
 }

@@ -11,7 +11,7 @@ import type { Json, Op, OpType } from '../../history/op.ts';
 const OP_LINE =
   /^\s*([\d.]+)\s+(\S+)\s+(invoke|ok|fail|info)\s+([\w.-]+)(?:\s+([a-z]\w*))?(?:\s+([^!@\s].*?))?(?:\s+!(\S+))?(?:\s+@(\S+))?\s*$/;
 
-export function ops(text: string): Op[] {
+export function parseOps(text: string): Op[] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line, index) => {
     const match = OP_LINE.exec(line);

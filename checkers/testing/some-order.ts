@@ -14,7 +14,7 @@ export type OrderRelation = (a: KnownOperation, b: KnownOperation) => boolean;
 export const precedesInRealTime: OrderRelation = (a, b) => a.return < b.call;
 export const precedesInProcess: OrderRelation = (a, b) => a.process === b.process && a.call < b.call;
 
-export function hasOrder<S>(
+export function hasLegalOrder<S>(
   init: S,
   step: StepFunction<S>,
   operations: readonly KnownOperation[],
@@ -26,7 +26,7 @@ export function hasOrder<S>(
     const others = operations.filter((other) => other !== operation);
     if (others.some((other) => precedes(other, operation))) return false;
     const next = step(init, operation.input, operation.output);
-    return next !== ILLEGAL && hasOrder(next, step, others, precedes);
+    return next !== ILLEGAL && hasLegalOrder(next, step, others, precedes);
   });
 }
 

@@ -5,7 +5,7 @@ import { implies, type Level, type RequestedLevel, weakestLevels } from './level
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { ProofLabels, type ProofEvidence } from './proofs/labels.ts';
 import { describeInternalAnomaly } from './proofs/own.ts';
-import { cycleCensus } from './census.ts';
+import { countCyclesByKind } from './census.ts';
 import type { LevelCheckResult } from './limits.ts';
 
 /** An anomaly with the weakest level that it violates. */
@@ -63,7 +63,7 @@ export function anomaliesOf(
       ),
   );
   const isCounted = dependencies !== undefined && violatedLevels.has(requestedLevel) && disordered.size === 0;
-  const cycles = (isCounted ? cycleCensus(evidence.recording, dependencies) : [])
+  const cycles = (isCounted ? countCyclesByKind(evidence.recording, dependencies) : [])
     .filter(({ level }) => violates(level))
     .map(({ level, proof }) => ({ level, ...anomalyOf(evidence, proof) }));
   const counted = (anomaly: LevelAnomaly): LevelAnomaly => {
@@ -83,7 +83,8 @@ export function anomaliesOf(
   const shownTitles = new Set(first.map(titleOf));
   // A fractured read is also a cycle. Do not report the same transactions twice under different anomaly names.
   const isRepeated = (anomaly: Anomaly): boolean =>
-    anomaly.circle !== undefined && first.some((other) => membersOf(other) === membersOf(anomaly));
+    anomaly.circle !== undefined &&
+    first.some((other) => transactionSetKey(other) === transactionSetKey(anomaly));
   const others = candidates.filter(
     (anomaly) =>
       !isRepeated(anomaly) && !shownTitles.has(titleOf(anomaly)) && shownTitles.add(titleOf(anomaly)),
@@ -91,7 +92,7 @@ export function anomaliesOf(
   return { broken: first.map(counted), others: others.map(counted) };
 }
 
-function membersOf({ transactions }: Anomaly): string {
+function transactionSetKey({ transactions }: Anomaly): string {
   return transactions
     .map(({ begin }) => begin)
     .sort((a, b) => a - b)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import { createRandom } from '../../nemesis/random.ts';
 import { caseCount } from '../../testing/same-draws.ts';
-import { Transactions } from './transactions.ts';
+import { TransactionsChecker } from './transactions.ts';
 
 type Step = readonly [f: string, key: string, value: Json];
 type Transaction = readonly Step[];
@@ -81,7 +81,7 @@ function hasValidOrder(
 }
 
 function check(transactions: readonly Transaction[]) {
-  const checker = new Transactions('monotonic-atomic-view');
+  const checker = new TransactionsChecker('monotonic-atomic-view');
   const withoutResults = (steps: Transaction): Json =>
     steps.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
   [

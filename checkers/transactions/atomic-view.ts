@@ -21,9 +21,9 @@ interface LaterRead extends Omit<ReadAnomaly, 'name'> {
  * Returns a proof if the level is violated. Reads of a register value that has several possible writers are left out, so
  * a history with such reads is at best undecided. The elements of lists must be unique.
  */
-export function atomicViewOf(labels: ProofLabels): Proof | 'holds' | 'undecided' {
+export function checkAtomicView(labels: ProofLabels): Proof | 'holds' | 'undecided' {
   const graph = new Graph(labels.recording.length);
-  const { laterReads: later, readsMissingOwnWrites, hasAmbiguous } = laterReads(labels, graph);
+  const { laterReads: later, readsMissingOwnWrites, hasAmbiguous } = classifyReads(labels, graph);
   if (readsMissingOwnWrites.length > 0)
     return {
       kind: 'misread',
@@ -34,9 +34,9 @@ export function atomicViewOf(labels: ProofLabels): Proof | 'holds' | 'undecided'
 }
 
 function findViolation(labels: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
-  const { writers, isOfRegisters } = labels.recording;
+  const { writers, isRegisterHistory } = labels.recording;
   const isOlder = ({ returned, key, element, other }: LaterRead): boolean => {
-    if (!isOfRegisters) return !returned.includes(element);
+    if (!isRegisterHistory) return !returned.includes(element);
     const [value = -1] = returned;
     if (value < 0 || writers.at(value) < 0) return true;
     return (
@@ -48,7 +48,7 @@ function findViolation(labels: ProofLabels, graph: Graph, later: readonly LaterR
     const similarCount = new Set(stale.map(({ reader }) => reader)).size - 1;
     return { kind: 'misread', misread: { ...stale[0]!, name: 'non-monotonic view' }, more: similarCount };
   }
-  if (!isOfRegisters) return undefined;
+  if (!isRegisterHistory) return undefined;
   // If a reader has seen a transaction, any other value that the reader then gets for one of that transaction's keys
   // must be newer than that transaction's write.
   const sourceOf = ({ returned }: LaterRead): number => writers.at(returned[0]!);
@@ -76,9 +76,9 @@ interface ClassifiedReads {
 }
 
 /** Also adds the write-read edges to `graph`. */
-function laterReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
+function classifyReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
   const { recording } = labels;
-  const { writers, outcomes, length, isOfRegisters, repeatedWrites, keys } = recording;
+  const { writers, outcomes, length, isRegisterHistory, repeatedWrites, keys } = recording;
   const [found, readsMissingOwnWrites]: [LaterRead[], ReadAnomaly[]] = [[], []];
   let hasAmbiguous = false;
   for (let reader = 0; reader < length; reader++) {
@@ -92,7 +92,10 @@ function laterReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
       const { key } = access;
       const ownElements = written.get(key) ?? [];
       if (!access.isRead) {
-        written.set(key, [...(isOfRegisters ? [] : ownElements), recording.canonicalElement(access.element)]);
+        written.set(key, [
+          ...(isRegisterHistory ? [] : ownElements),
+          recording.canonicalElement(access.element),
+        ]);
         continue;
       }
       const returned = access.elements;
@@ -106,7 +109,7 @@ function laterReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
           other: -1,
           isOwnWrite: true,
         });
-      if (isOfRegisters && ownElements.length > 0) continue;
+      if (isRegisterHistory && ownElements.length > 0) continue;
       const seen = returned.at(-1 - ownElements.length);
       if (
         seen !== undefined &&

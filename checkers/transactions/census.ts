@@ -8,12 +8,12 @@ import { stronglyConnectedComponents, READ_WRITE, WRITE_READ, WRITE_WRITE } from
 import type { Proof } from './judge.ts';
 import type { Level } from './levels.ts';
 import { cycleName } from './proofs/cycle-names.ts';
-import { mergeSteps, stepsOf, type CycleStep } from './proofs/cycle-steps.ts';
+import { mergeSteps, edgesToCycleSteps, type CycleStep } from './proofs/cycle-steps.ts';
 import type { Recording } from './recording.ts';
 
 /** The most edges that all searches together, and one search, may examine. Counts are lower bounds beyond that. */
-const TOTAL_WORK = 2_000_000;
-const SEARCH_WORK = 2000;
+const MAX_TOTAL_EDGE_VISITS = 2_000_000;
+const MAX_EDGES_PER_SEARCH = 2000;
 
 const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
 
@@ -26,13 +26,13 @@ const LEVEL_BY_CYCLE: { readonly [name: string]: Level } = {
   'write skew': 'serializable',
 };
 
-export function cycleCensus(
+export function countCyclesByKind(
   recording: Recording,
   dependencies: Dependencies,
 ): readonly { readonly level: Level; readonly proof: Proof }[] {
   const kinds = new Map<string, { proof: Proof; length: number; readonly members: Set<string> }>();
   for (const edges of shortCycles(dependencies)) {
-    const steps = mergeSteps(recording, dependencies, stepsOf(recording, dependencies, edges));
+    const steps = mergeSteps(recording, dependencies, edgesToCycleSteps(recording, dependencies, edges));
     const [miss, returnStep] = steps as [CycleStep, CycleStep];
     const isFractured = steps.length === 2 && returnStep.kind === WRITE_READ;
     // Skip this cycle: two different reads of one key are already reported as a non-repeatable read.
@@ -63,7 +63,7 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
   let work = 0;
   const pathBetween = (start: number, goal: number, kinds: number): readonly number[] | undefined => {
     const reached = new Map<number, readonly [from: number, edge: number] | undefined>([[start, undefined]]);
-    const limit = work + SEARCH_WORK;
+    const limit = work + MAX_EDGES_PER_SEARCH;
     for (const node of reached.keys()) {
       if (node === goal) {
         const path: number[] = [];
@@ -71,9 +71,9 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
         return path.reverse();
       }
       for (let edge = rows[node]!; edge < rows[node + 1]! && ++work < limit; edge++) {
-        const target = graph.to(edge);
+        const target = graph.edgeTargetAt(edge);
         if (
-          (graph.kind(edge) & kinds) !== 0 &&
+          (graph.edgeKindAt(edge) & kinds) !== 0 &&
           componentByState[target] === componentByState[goal] &&
           !reached.has(target)
         )
@@ -84,9 +84,10 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
   };
   for (const reader of cyclicComponents.flat()) {
     for (let edge = rows[reader]!; edge < rows[reader + 1]!; edge++) {
-      if (work > TOTAL_WORK) return;
-      const writer = graph.to(edge);
-      if (graph.kind(edge) !== READ_WRITE || componentByState[writer] !== componentByState[reader]) continue;
+      if (work > MAX_TOTAL_EDGE_VISITS) return;
+      const writer = graph.edgeTargetAt(edge);
+      if (graph.edgeKindAt(edge) !== READ_WRITE || componentByState[writer] !== componentByState[reader])
+        continue;
       const returnPath =
         pathBetween(writer, reader, DEPENDENCY_EDGES) ??
         pathBetween(writer, reader, DEPENDENCY_EDGES | READ_WRITE);

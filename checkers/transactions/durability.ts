@@ -40,7 +40,7 @@ interface FinalReads {
 }
 
 /** Returns the appends and the reads among a transaction's steps. Ignores anything else. */
-export function listSteps(value: Json | undefined): {
+export function extractAppendsAndReads(value: Json | undefined): {
   appends: readonly RawStep[];
   reads: readonly RawStep[];
 } {
@@ -50,7 +50,7 @@ export function listSteps(value: Json | undefined): {
   return { appends: stepsNamed('append'), reads: stepsNamed('r', 'read', 'get') };
 }
 
-export class Durability implements Checker {
+export class DurabilityChecker implements Checker {
   readonly #pairing = new Pairing();
   readonly #appends: Pick<LostAppend, 'key' | 'element' | 'op'>[] = [];
   readonly #finalReadsByKey = new Map<string, FinalReads>();
@@ -69,13 +69,14 @@ export class Durability implements Checker {
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed' || op.type !== 'ok') return;
     const invocationIndex = paired.invocation.index;
-    const { appends, reads } = listSteps(op.value);
+    const { appends, reads } = extractAppendsAndReads(op.value);
     if (!this.#hasFinalReadsMark) {
       for (const step of appends)
         this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: invocationIndex });
       if (appends.length > 0) this.#resetFinalReads(op.index, false);
     }
-    if (invocationIndex > this.#finalReadsAfter) for (const step of reads) this.#read(step, invocationIndex);
+    if (invocationIndex > this.#finalReadsAfter)
+      for (const step of reads) this.#recordFinalRead(step, invocationIndex);
   }
 
   finish(): CheckResult {
@@ -125,7 +126,7 @@ export class Durability implements Checker {
     this.#finalReadsByKey.clear();
   }
 
-  #read(step: RawStep, invocationIndex: number): void {
+  #recordFinalRead(step: RawStep, invocationIndex: number): void {
     const reads = this.#finalReadsByKey.get(keyOf(step)) ?? {
       presentElements: new Set(),
       last: invocationIndex,

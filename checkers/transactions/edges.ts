@@ -132,7 +132,7 @@ export function addRealTimeEdges(
 }
 
 /** Adds session edges between the transactions of each client. */
-export function addSessions(
+export function addSessionEdges(
   { outcomes, processes, length }: Recording,
   live: Uint8Array,
   graph: Graph,

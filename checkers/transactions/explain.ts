@@ -1,6 +1,6 @@
 /** Puts a proof into words: the anomaly's name, the transactions involved, the argument, and the faults at the time. */
 import { faultSentences } from '../run/fault-sentences.ts';
-import { seconds } from '../wording.ts';
+import { formatNsAsSeconds } from '../wording.ts';
 import type { Proof } from './judge.ts';
 import { LOST_APPEND, type AnomalyText } from './proofs/anomaly-text.ts';
 import { ProofLabels, type ProofEvidence, type ProofTransaction } from './proofs/labels.ts';
@@ -19,7 +19,7 @@ export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[memb
 export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
   const labels = new ProofLabels(evidence);
   const account = describeProof(labels, proof);
-  const transactions = labels.table();
+  const transactions = labels.buildTransactionTable();
   const isLoss = account.title === LOST_APPEND;
   // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
   // of lost appends.
@@ -40,7 +40,7 @@ export function titleOf({ name, title }: Pick<Anomaly, 'name' | 'title'>): strin
 
 /** `op 4 – 7, n1, 1.200 s – 1.310 s`. Omits what the history does not record. */
 export function describeOrigin({ begin, end, node, invoked = 0, completed }: ProofTransaction): string {
-  const time = `${seconds(invoked)}${completed ? ` – ${seconds(completed)}` : ''}`;
+  const time = `${formatNsAsSeconds(invoked)}${completed ? ` – ${formatNsAsSeconds(completed)}` : ''}`;
   const parts = [`op ${begin}${end === null ? '' : ` – ${end}`}`, node, (invoked > 0 || completed) && time];
   return parts.filter(Boolean).join(', ');
 }

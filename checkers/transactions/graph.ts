@@ -35,7 +35,7 @@ export class Graph {
     this.#elements = new Int32List(edges);
   }
 
-  get edges(): number {
+  get edgeCount(): number {
     return this.#sources.length;
   }
 
@@ -82,7 +82,7 @@ export class Graph {
   }
 
   /** Returns the insertion index of the edge at `place`. */
-  edge(place: number): number {
+  edgeInsertionIndexAt(place: number): number {
     this.#edgeByAdjacencyIndex ??= this.#edgesBySource();
     return this.#edgeByAdjacencyIndex[place]!;
   }
@@ -94,21 +94,21 @@ export class Graph {
     return order;
   }
 
-  to(place: number): number {
+  edgeTargetAt(place: number): number {
     return this.#targets[place]!;
   }
 
-  kind(place: number): number {
+  edgeKindAt(place: number): number {
     return this.#kindsByAdjacencyIndex[place]!;
   }
 
-  element(place: number): number {
-    return this.#elements.at(this.edge(place));
+  edgeElementAt(place: number): number {
+    return this.#elements.at(this.edgeInsertionIndexAt(place));
   }
 }
 
 /** Returns the source node of the edge at `place`. */
-export function sourceOf(rows: Int32Array, place: number): number {
+export function findEdgeSource(rows: Int32Array, place: number): number {
   let low = 0;
   let high = rows.length - 1;
   while (high - low > 1) {
@@ -136,11 +136,11 @@ export function followEdge(
   state: number,
   place: number,
 ): number {
-  const kind = graph.kind(place);
+  const kind = graph.edgeKindAt(place);
   if ((kind & kinds) === 0) return -1;
-  if (separatesAntiDependencies !== true) return graph.to(place);
-  if (kind === READ_WRITE) return state & 1 ? -1 : 2 * graph.to(place) + 1;
-  return 2 * graph.to(place) + (kind === AUXILIARY_EDGE ? 1 : 0);
+  if (separatesAntiDependencies !== true) return graph.edgeTargetAt(place);
+  if (kind === READ_WRITE) return state & 1 ? -1 : 2 * graph.edgeTargetAt(place) + 1;
+  return 2 * graph.edgeTargetAt(place) + (kind === AUXILIARY_EDGE ? 1 : 0);
 }
 
 export interface StronglyConnectedComponents {
@@ -204,13 +204,13 @@ export function stronglyConnectedComponents(graph: Graph, rule: PathRule): Stron
 }
 
 /** The approximate number of start nodes tried when searching for a short cycle. */
-const CYCLE_START_NODES = 64;
+const CYCLE_START_NODE_COUNT = 64;
 
 /**
  * Returns the edges of a short cycle in the smallest cyclic component. Length is measured in steps of the explanation:
  * consecutive edges on one key (`keyOf`), in one session, or through auxiliary nodes count as one step.
  */
-export function shortCycle(
+export function findShortCycle(
   graph: Graph,
   rule: PathRule,
   { componentByState, cyclicComponents }: StronglyConnectedComponents,
@@ -222,7 +222,7 @@ export function shortCycle(
   const states = cyclicComponents[0]!;
   const component = componentByState[states[0]!]!;
   const starts = states.filter((state) => Math.floor(state / scale) < transactions);
-  const step = Math.max(1, Math.floor(starts.length / CYCLE_START_NODES));
+  const step = Math.max(1, Math.floor(starts.length / CYCLE_START_NODE_COUNT));
   // By state: the start of the last search that reached it, its predecessor, and the edge used.
   const reachedFrom = new Int32Array(componentByState.length).fill(-1);
   const before = new Int32Array(componentByState.length);
@@ -266,7 +266,7 @@ export function shortCycle(
   return best;
 
   function isSameStep(one: number, next: number): boolean {
-    const [kind, nextKind] = [graph.kind(one), graph.kind(next)];
+    const [kind, nextKind] = [graph.edgeKindAt(one), graph.edgeKindAt(next)];
     if (nextKind === SESSION_EDGE) return kind === SESSION_EDGE;
     const isWritten = nextKind === WRITE_WRITE && (kind === WRITE_WRITE || kind === READ_WRITE);
     return isWritten && keyOf(one) >= 0 && keyOf(one) === keyOf(next);

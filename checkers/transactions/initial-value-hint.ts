@@ -11,7 +11,7 @@ const MAX_OPTION_LENGTH = 200;
 
 /** Returns advice if initial values would explain every read of a value that no transaction wrote. */
 export function initialValueHint(recording: Recording): string | undefined {
-  const found = recording.isOfRegisters ? unwrittenValues(recording) : unwrittenPrefixes(recording);
+  const found = recording.isRegisterHistory ? unwrittenValues(recording) : unwrittenPrefixes(recording);
   const needed = [...(found ?? [])].filter(([, value]) => value !== null);
   if (found === undefined || needed.length === 0) return undefined;
   const [, first] = needed[0]!;

@@ -12,7 +12,7 @@
  */
 import type { LimitedResource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
-import { addSessions } from './edges.ts';
+import { addSessionEdges } from './edges.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import {
   stronglyConnectedComponents,
@@ -21,13 +21,13 @@ import {
   READ_WRITE,
   type PathRule,
   SESSION_EDGE,
-  shortCycle,
+  findShortCycle,
   TIME_EDGE,
   WRITE_READ,
   WRITE_WRITE,
 } from './graph.ts';
 import { findMissedAppend, type MissedAppend } from './missed-appends.ts';
-import { levelByReplay } from './replay.ts';
+import { findLevelByReplay } from './replay.ts';
 import { hasSchedule } from './schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';
 import type { Recording } from './recording.ts';
@@ -132,15 +132,19 @@ const MISSED_APPEND_RULES: readonly (readonly [Level, stronger: Level, kinds: nu
 
 export function judgeLists(recording: Recording): JudgedTransactions {
   // The common case: a strictly serializable history satisfies every level.
-  const level = levelByReplay(recording);
+  const level = findLevelByReplay(recording);
   if (level === 'strict-serializable') return { violatedLevels: new Map(), undecidedLevels: new Set() };
-  return judge(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
+  return judgeIsolationLevels(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
 }
 
 /**
  * `likelyLevel` is the level that the history probably satisfies. It is checked first, because it implies the weaker levels.
  */
-function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Level): JudgedTransactions {
+function judgeIsolationLevels(
+  recording: Recording,
+  dependencies: Dependencies,
+  likelyLevel: Level,
+): JudgedTransactions {
   const { misreads, versionOrders } = dependencies;
   let sessions: Dependencies | undefined;
   /**
@@ -148,7 +152,9 @@ function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Le
    * not need them.
    */
   const forKinds = (kinds: number): Dependencies =>
-    (kinds & SESSION_EDGE) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
+    (kinds & SESSION_EDGE) === 0
+      ? dependencies
+      : (sessions ??= copyWithSessionEdges(recording, dependencies));
   const violatedLevels = new Map<Level, Proof>();
   const undecidedLevels = new Set<Level>();
   const breaks = (level: Level, proof: Proof): void => {
@@ -162,8 +168,8 @@ function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Le
     similarCount?: number,
   ): Proof => {
     const keyOf = (place: number): number =>
-      of.graph.element(place) < 0 ? -1 : recording.elementKeys.at(of.graph.element(place));
-    const edges = shortCycle(of.graph, rule, found, recording.length, keyOf);
+      of.graph.edgeElementAt(place) < 0 ? -1 : recording.elementKeys.at(of.graph.edgeElementAt(place));
+    const edges = findShortCycle(of.graph, rule, found, recording.length, keyOf);
     return { kind: 'cycle', dependencies: of, edges, more: similarCount };
   };
   const holds = (level: Level): boolean => !violatedLevels.has(level) && !undecidedLevels.has(level);
@@ -194,7 +200,7 @@ function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Le
     } else if (
       rule.separatesAntiDependencies === true &&
       isOpen &&
-      !hasSchedule(levelDependencies.graph, rule, ranksOf(recording), versionOrders)
+      !hasSchedule(levelDependencies.graph, rule, rankByCompletion(recording), versionOrders)
     ) {
       undecidedLevels.add(level);
     }
@@ -220,7 +226,7 @@ function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Le
     }
   }
   if (!violatedLevels.has('read-atomic') && !holds('causal')) {
-    const misread = fracturedRead(recording, dependencies);
+    const misread = findFracturedRead(recording, dependencies);
     if (misread !== undefined) breaks('read-atomic', { kind: 'misread', misread });
   }
   for (const level of LEVELS) {
@@ -230,9 +236,9 @@ function judge(recording: Recording, dependencies: Dependencies, likelyLevel: Le
   return { violatedLevels, undecidedLevels, misreads, dependencies };
 }
 
-function withSessions(recording: Recording, dependencies: Dependencies): Dependencies {
+function copyWithSessionEdges(recording: Recording, dependencies: Dependencies): Dependencies {
   const graph = dependencies.graph.copy();
-  addSessions(recording, dependencies.tookEffect, graph);
+  addSessionEdges(recording, dependencies.tookEffect, graph);
   return { ...dependencies, graph };
 }
 
@@ -242,7 +248,7 @@ export function countSimilarMisreads({ name }: ReadAnomaly, misreads: readonly R
 }
 
 /** Ranks transactions by completion, which is the commit order of most stores. Pending transactions come last. */
-function ranksOf({ ends, length }: Recording): Int32Array {
+function rankByCompletion({ ends, length }: Recording): Int32Array {
   const end = (one: number): number => (ends.at(one) < 0 ? Infinity : ends.at(one));
   const order = Array.from({ length }, (_, one) => one).sort((a, b) => end(a) - end(b) || a - b);
   const ranks = new Int32Array(length);
@@ -267,7 +273,7 @@ function hasNoMissedAppend(recording: Recording, dependencies: Dependencies, kin
 }
 
 /** Finds a transaction that sees one append of another transaction and misses a second. */
-function fracturedRead(
+function findFracturedRead(
   recording: Recording,
   { versionOrders, externalReads, appendPositions }: Dependencies,
 ): ReadAnomaly | undefined {

@@ -46,7 +46,7 @@ export const LIMIT_MESSAGES: { readonly [resource in LimitedResource]: string } 
 };
 
 /** The work budget for trying the assignments of appends to the repeated elements of a list. */
-const ASSIGNMENT_WORK = 2000 * WORK_PER_MS;
+const APPEND_ASSIGNMENT_BUDGET = 2000 * WORK_PER_MS;
 
 /** Throws `OutOfBudget` if a limit is reached before any level is decided. */
 export function checkLevels(
@@ -63,7 +63,7 @@ export function checkLevels(
     const hint = hasGarbage ? initialValueHint(recording) : undefined;
     return hint === undefined ? [] : [hint];
   };
-  if (recording.isOfRegisters) {
+  if (recording.isRegisterHistory) {
     recording.resolveNullReads();
     const judgement = judgeRegisters(recording, {
       requestedLevel,
@@ -99,7 +99,7 @@ export function checkLevels(
   const lists = judgeRepeatedElements(
     recording,
     budget,
-    budget.subBudget(deadline === undefined ? ASSIGNMENT_WORK : Infinity),
+    budget.subBudget(deadline === undefined ? APPEND_ASSIGNMENT_BUDGET : Infinity),
   );
   if (lists.omitsElements) notes.push('Values that were appended to a list more than once are not shown.');
   return { ...lists, notes: [...notes, ...hints(lists.judgement)] };

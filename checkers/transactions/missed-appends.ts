@@ -74,8 +74,8 @@ function propagateBits(
     const nodeBits = bits[node]!;
     if (nodeBits === 0) continue;
     for (let place = first[node]!; place < first[node + 1]!; place++) {
-      if ((graph.kind(place) & kinds) === 0) continue;
-      const target = graph.to(place);
+      if ((graph.edgeKindAt(place) & kinds) === 0) continue;
+      const target = graph.edgeTargetAt(place);
       if (componentByState[target] === componentId) bits[target]! |= nodeBits;
     }
   }
@@ -121,8 +121,8 @@ function shortestPathToReader(
     const reached: number[] = [];
     for (const node of frontier) {
       for (let place = first[node]!; place < first[node + 1]!; place++) {
-        const target = graph.to(place);
-        if ((graph.kind(place) & kinds) === 0 || predecessors.has(target)) continue;
+        const target = graph.edgeTargetAt(place);
+        if ((graph.edgeKindAt(place) & kinds) === 0 || predecessors.has(target)) continue;
         const { origin } = predecessors.get(node)!;
         predecessors.set(target, { from: node, place, origin });
         if (target !== reader) {

@@ -6,7 +6,7 @@ import type { Op } from '../../history/op.ts';
 import type { FoundViolation } from '../linearizable/online.ts';
 import { explanationOf, titleOf } from './explain.ts';
 import type { RequestedLevel } from './levels.ts';
-import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
+import { DEFAULT_LEVEL, TransactionsChecker, type TransactionsDetails } from './transactions.ts';
 
 /** The number of committed transactions before the first check. */
 const COMMITS_BEFORE_FIRST_CHECK = 50;
@@ -15,12 +15,12 @@ const CHECK_INTERVAL_GROWTH = 1.25;
 const TIMEOUT_MS = 200;
 
 export class OnlineTransactions {
-  readonly #checker: Transactions;
+  readonly #checker: TransactionsChecker;
   #committedCount = 0;
   #nextCheckAt = COMMITS_BEFORE_FIRST_CHECK;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL) {
-    this.#checker = new Transactions(level, { timeout: TIMEOUT_MS });
+    this.#checker = new TransactionsChecker(level, { timeout: TIMEOUT_MS });
   }
 
   /** Takes the ops of a history one by one, in order. */

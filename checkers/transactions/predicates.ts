@@ -6,7 +6,7 @@
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { PairingEvent } from '../pairing.ts';
-import { keyOf, stepsOf, MalformedTransactionError, type RawStep } from './steps.ts';
+import { keyOf, parseRawSteps, MalformedTransactionError, type RawStep } from './steps.ts';
 
 /** The most reads that selects may be expanded to. */
 const MAX_READS = 20_000_000;
@@ -19,7 +19,10 @@ export function parseRowKey(key: string): Row {
 }
 
 export function hasPredicates(value: Json | undefined): boolean {
-  return isList(value) && value.some((step) => isList(step) && ['insert', 'select'].includes(nameOf(step)));
+  return (
+    isList(value) &&
+    value.some((step) => isList(step) && ['insert', 'select'].includes(getStepFunctionName(step)))
+  );
 }
 
 export class PredicateHistory {
@@ -79,7 +82,7 @@ export class PredicateHistory {
       ({ isInsert, group, low, high, value }) => {
         if (isInsert) return `insert ${String(value)} into ${group}`;
         const range = low === -Infinity ? '' : ` from ${low} to ${high}`;
-        return `select ${group}${range}${commit === undefined ? '' : ` → [${rowsIn(value).join(' ')}]`}`;
+        return `select ${group}${range}${commit === undefined ? '' : ` → [${castToRowList(value).join(' ')}]`}`;
       },
     );
     return texts.join(', ');
@@ -109,7 +112,7 @@ export class PredicateHistory {
     const lists = new Map(
       [...(this.#groups.get(group) ?? [])].filter(matches).map((row) => [row, [] as number[]]),
     );
-    for (const row of rowsIn(value)) lists.set(row, [...(lists.get(row) ?? []), row]);
+    for (const row of castToRowList(value)) lists.set(row, [...(lists.get(row) ?? []), row]);
     // List absent rows first. A select reads all rows at once, so an absent row must not appear to be read after a
     // present row.
     return [...lists]
@@ -126,17 +129,17 @@ interface PredicateStep {
   readonly value: Json;
 }
 
-function nameOf(step: RawStep): string {
+function getStepFunctionName(step: RawStep): string {
   return keyOf([null, step[0] ?? null]);
 }
 
-function rowsIn(value: Json): readonly number[] {
+function castToRowList(value: Json): readonly number[] {
   return (value ?? []) as readonly number[];
 }
 
 function parseSteps({ index, value }: Op): readonly PredicateStep[] {
-  return stepsOf(index, value).map((step) => {
-    const name = isList(step) && step.length > 1 ? nameOf(step) : undefined;
+  return parseRawSteps(index, value).map((step) => {
+    const name = isList(step) && step.length > 1 ? getStepFunctionName(step) : undefined;
     const target = name === undefined ? null : step[1]!;
     const [group, low, high] = name === 'select' && isList(target) ? target : [target, -Infinity, Infinity];
     if ((name !== 'insert' && name !== 'select') || typeof low !== 'number' || typeof high !== 'number') {

@@ -9,7 +9,7 @@ import type { Json } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { initialValueOf } from './initial-values.ts';
 import { Int32List } from './integers.ts';
-import { functionOf, keyOf, type RawStep, stepsOf, MalformedTransactionError } from './steps.ts';
+import { parseStepFunction, keyOf, type RawStep, parseRawSteps, MalformedTransactionError } from './steps.ts';
 
 export const OK = 0;
 export const FAILED = 1;
@@ -76,7 +76,7 @@ export class Recording {
     this.#initialValue = initial;
   }
 
-  get isOfRegisters(): boolean {
+  get isRegisterHistory(): boolean {
     return this.#objectType === 'registers';
   }
 
@@ -98,8 +98,8 @@ export class Recording {
     this.outcomes.push(UNKNOWN);
     this.firstSteps.push(this.stepKeys.length);
     this.#invocationSteps.push(this.stepKeys.length);
-    for (const step of stepsOf(op, value)) {
-      const f = functionOf(op, step);
+    for (const step of parseRawSteps(op, value)) {
+      const f = parseStepFunction(op, step);
       const key = this.#checkedKeyNumber(op, step);
       this.stepKeys.push(key);
       if (f === 'read') {
@@ -107,7 +107,7 @@ export class Recording {
         continue;
       }
       this.#recordObjectType(f === 'append' ? 'lists' : 'registers', op);
-      if (f === 'append') this.#prefixOf(key);
+      if (f === 'append') this.#getInitialList(key);
       const first = this.#elementNumber(key, step[2] ?? null);
       if (f === 'write' && step[2] === null && this.keys[key]!.initialValue === null) {
         this.keys[key]!.initial = first;
@@ -125,14 +125,14 @@ export class Recording {
 
   /** Records a commit. Its steps must match those of the invocation. */
   recordCommit(transaction: number, op: number, value: Json | undefined): void {
-    const steps = stepsOf(op, value);
+    const steps = parseRawSteps(op, value);
     const first = this.#invocationSteps.at(transaction);
     let at = first;
     for (const step of steps) {
       const key = this.stepKeys.at(at);
       if (key < 0 || !this.#matchesInvocation(op, step, at)) this.#throwStepMismatch(transaction, op);
       if (this.stepValues.at(at) < 0)
-        this.stepValues.set(at, -1 - this.#read(transaction, key, step[2] ?? null, op));
+        this.stepValues.set(at, -1 - this.#recordRead(transaction, key, step[2] ?? null, op));
       at++;
     }
     if (this.stepKeys.at(at) >= 0) this.#throwStepMismatch(transaction, op);
@@ -178,11 +178,11 @@ export class Recording {
 
   /** Whether a step of a completion matches the step of the invocation. */
   #matchesInvocation(op: number, step: RawStep, at: number): boolean {
-    const f = functionOf(op, step);
+    const f = parseStepFunction(op, step);
     const element = this.stepValues.at(at);
     if (keyOf(step) !== this.keys[this.stepKeys.at(at)]!.name) return false;
     if (element < 0 || f === 'read') return element < 0 && f === 'read';
-    if ((f === 'write') !== this.isOfRegisters) return false;
+    if ((f === 'write') !== this.isRegisterHistory) return false;
     const value = step[2] ?? null;
     const invokedValue = this.values[element]!;
     return value === invokedValue || identityKey(value) === identityKey(invokedValue);
@@ -194,15 +194,15 @@ export class Recording {
     );
   }
 
-  #read(reader: number, key: number, value: Json, op: number): number {
+  #recordRead(reader: number, key: number, value: Json, op: number): number {
     const { name, initialValue } = this.keys[key]!;
     const sample = value ?? initialValue;
     if (sample !== null && this.#objectType === undefined)
       this.#recordObjectType(isList(sample) ? 'lists' : 'registers', op);
     if (sample === null) this.reads.push(0);
-    else if (this.isOfRegisters) this.reads.push(1 + this.#elementNumber(key, value));
+    else if (this.isRegisterHistory) this.reads.push(1 + this.#elementNumber(key, value));
     else if (value === null || isList(value))
-      this.reads.push(this.#lengthOf(key, this.#withoutPrefix(reader, key, value ?? [])));
+      this.reads.push(this.#encodeReadList(key, this.#stripInitialList(reader, key, value ?? [])));
     else {
       throw new MalformedTransactionError(
         `op ${op}: expected a list from the read of ${name}, but found ${JSON.stringify(value)}`,
@@ -212,7 +212,7 @@ export class Recording {
   }
 
   /** Returns the initial value of a list. */
-  #prefixOf(key: number): readonly Json[] {
+  #getInitialList(key: number): readonly Json[] {
     const { name, initialValue } = this.keys[key]!;
     if (initialValue === null || isList(initialValue)) return initialValue ?? NO_PREFIX;
     throw new MalformedTransactionError(
@@ -220,8 +220,8 @@ export class Recording {
     );
   }
 
-  #withoutPrefix(reader: number, key: number, list: readonly Json[]): readonly Json[] {
-    const prefix = this.#prefixOf(key);
+  #stripInitialList(reader: number, key: number, list: readonly Json[]): readonly Json[] {
+    const prefix = this.#getInitialList(key);
     if (prefix.length === 0) return list;
     if (prefix.every((value, at) => at < list.length && identityKey(value) === identityKey(list[at]!)))
       return list.slice(prefix.length);
@@ -230,7 +230,7 @@ export class Recording {
   }
 
   /** Encodes a list for `reads`, and extends the spine if the list continues it. */
-  #lengthOf(key: number, list: readonly Json[]): number {
+  #encodeReadList(key: number, list: readonly Json[]): number {
     const { longestElements, longestValues } = this.keys[key]!;
     const common = Math.min(list.length, longestValues.length);
     let matchingLength = 0;
@@ -272,7 +272,7 @@ export class Recording {
    * `"1"` would be taken for one key.
    */
   #checkedKeyNumber(op: number, step: RawStep): number {
-    const key = this.key(keyOf(step));
+    const key = this.internKey(keyOf(step));
     const first = (this.#writtenKeys[key] ??= step[1]!);
     if (typeof first === typeof step[1]) return key;
     throw new MalformedTransactionError(
@@ -281,7 +281,7 @@ export class Recording {
   }
 
   /** Returns the number of a key, and adds the key if it is new. */
-  key(name: string): number {
+  internKey(name: string): number {
     let key = this.#keysByName.get(name);
     if (key === undefined) {
       key = this.keys.length;

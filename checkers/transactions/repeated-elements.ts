@@ -9,7 +9,7 @@
  *    there are few ways, all are tried. Otherwise the appends are matched only in the order in which they completed.
  */
 import type { Json } from '../../history/op.ts';
-import { type Budget, withinBudget } from '../budget.ts';
+import { type Budget, catchOutOfBudget } from '../budget.ts';
 import { combinations } from './combinations.ts';
 import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
 import { implies, type Level, LEVELS } from './levels.ts';
@@ -52,7 +52,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
     changes: AppendAssignment,
     within: Budget,
   ): { recording: Recording; judgement: JudgedTransactions } => {
-    const recording = withUniqueElements(original, new Map([...likelyAssignment, ...changes]), within);
+    const recording = copyWithUniqueElements(original, new Map([...likelyAssignment, ...changes]), within);
     return { recording, judgement: judgeLists(recording) };
   };
   const assignmentWithout = (values: readonly RepeatedElement[]): AppendAssignment =>
@@ -83,7 +83,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
       isExhaustive ? arrangements(possibleAppends, occurrences) : [possibleAppends],
     );
     const alwaysBroken = new Set<Level>([...open].filter((level) => level !== 'read-uncommitted'));
-    const isComplete = withinBudget(() => {
+    const isComplete = catchOutOfBudget(() => {
       let within = budget;
       for (const picks of combinations(lists)) {
         if (open.size === 0) break;
@@ -99,7 +99,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
       }
       return isExhaustive;
     });
-    const proof = exhaustedProof(original, ambiguous);
+    const proof = createExhaustedSearchProof(original, ambiguous);
     for (const level of isComplete === true ? alwaysBroken : []) {
       for (const other of LEVELS)
         if (implies(other, level) && open.delete(other)) violatedLevels.set(other, proof);
@@ -156,7 +156,10 @@ function arrangements(items: readonly number[], length: number): readonly (reado
   );
 }
 
-function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly RepeatedElement[]): Proof {
+function createExhaustedSearchProof(
+  { elementKeys, writers }: Recording,
+  ambiguous: readonly RepeatedElement[],
+): Proof {
   const transactions = new Set(
     ambiguous.flatMap(({ possibleAppends }) => possibleAppends.map((write) => writers.at(write))),
   );
@@ -165,7 +168,11 @@ function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly
 }
 
 /** Returns a copy with unique elements. Transactions and keys keep their numbers. */
-function withUniqueElements(original: Recording, assignment: AppendAssignment, budget: Budget): Recording {
+function copyWithUniqueElements(
+  original: Recording,
+  assignment: AppendAssignment,
+  budget: Budget,
+): Recording {
   const {
     length,
     keys,
@@ -208,7 +215,7 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
     return steps;
   };
   const copy = new Recording();
-  for (const { name } of keys) copy.key(name);
+  for (const { name } of keys) copy.internKey(name);
   for (let one = 0; one < length; one++) {
     copy.begin(processes.at(one), begins.at(one), stepsOf(one, false));
     if (outcomes.at(one) !== OK)

@@ -5,10 +5,10 @@ import { CheckerSet } from '../compose.ts';
 import { compareWithBruteForce, describeFirstDifference } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 import { simulate } from './testing/store.ts';
-import { Transactions } from './transactions.ts';
+import { TransactionsChecker } from './transactions.ts';
 
 /** Maps the values of a random history onto 0 and 1, starts x at 0, and lets some transactions fail. */
-function withRepeats(seed: number, on: 'lists' | 'registers'): readonly Op[] {
+function generateRepeatedValueHistory(seed: number, on: 'lists' | 'registers'): readonly Op[] {
   const fold = (value: Json): Json => (typeof value === 'number' ? value % 2 : value);
   return randomTransactions(seed, on, 5).map((op): Op => {
     const value = (op.value as [string, string, Json][]).map(([f, key, result]): Json => {
@@ -26,7 +26,7 @@ test.each(['lists', 'registers'] as const)(
   (on) => {
     const counts = { holds: 0, broken: 0, undecided: 0 };
     for (let seed = 1; seed <= caseCount(10_000, 333); seed++) {
-      const ops = withRepeats(seed, on);
+      const ops = generateRepeatedValueHistory(seed, on);
       const found = compareWithBruteForce(ops, on, { x: on === 'lists' ? [0] : 0 });
       expect(describeFirstDifference(ops, found), `seed ${seed}`).toBeUndefined();
       for (const one of found) counts[one.actual]++;
@@ -65,7 +65,7 @@ test.each([
 ])(
   'a transaction history with repeated values is unknown if the search exceeds the limit %o',
   (options, advice) => {
-    const checker = new Transactions('serializable', options);
+    const checker = new TransactionsChecker('serializable', options);
     for (const op of simulate({ transactions: 5000, objectType: 'registers', isolation: 'serializable' }))
       checker.push(op);
     const { verdict, summary } = checker.finish();

@@ -19,17 +19,17 @@ const APPEND_AFTER_READ = 3;
  * Returns `strict-serializable` if a serial order respects real time, or `serializable` for any serial order. Returns
  * undefined if there is no order or a read is irregular, in which case the full check is needed.
  */
-export function levelByReplay(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
+export function findLevelByReplay(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
   if (recording.irregularLists.length > 0) return undefined;
   const replay = new Replay(recording);
-  if (!replay.isRead || !replay.run()) return undefined;
-  if (replay.isOver) return 'strict-serializable';
-  return replay.runWithoutTime() && replay.isOver ? 'serializable' : undefined;
+  if (!replay.hasReplayableReads || !replay.run()) return undefined;
+  if (replay.isFinished) return 'strict-serializable';
+  return replay.runWithoutTime() && replay.isFinished ? 'serializable' : undefined;
 }
 
 class Replay {
   /** Whether every element read was appended exactly once, by a transaction that did not fail. */
-  readonly isRead: boolean;
+  readonly hasReplayableReads: boolean;
   readonly #recording: Recording;
   /**
    * A list has one *state* per length, up to that of its longest read. The states of all lists share one numbering. By
@@ -79,7 +79,7 @@ class Replay {
       }
       states++;
     }
-    this.isRead = isRead;
+    this.hasReplayableReads = isRead;
     this.#currentStates = this.#initialStates.slice();
     this.#readers = new Int32Array(states);
     this.#firstWaiterByState = new Int32Array(states).fill(-1);
@@ -107,7 +107,7 @@ class Replay {
   }
 
   /** Whether every transaction has run. */
-  get isOver(): boolean {
+  get isFinished(): boolean {
     return this.#remainingCount === 0;
   }
 

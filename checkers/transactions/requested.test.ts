@@ -4,7 +4,7 @@ import { caseCount } from '../../testing/same-draws.ts';
 import { titleOf } from './explain.ts';
 import type { RequestedLevel } from './levels.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
-import { Transactions, type TransactionsDetails } from './transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from './transactions.ts';
 
 type Steps = readonly (readonly [string, Json, Json])[];
 
@@ -23,7 +23,7 @@ function concurrentHistory(...transactions: readonly Steps[]): readonly Op[] {
 }
 
 function check(ops: readonly Op[], level: RequestedLevel) {
-  const checker = new Transactions(level);
+  const checker = new TransactionsChecker(level);
   for (const op of ops) checker.push(op);
   const { verdict, summary, details } = checker.finish();
   const { broken = [], others = [] } = (details ?? {}) as Partial<TransactionsDetails>;

@@ -1,6 +1,6 @@
 /** Decides whether the requested isolation level holds, including the levels that are checked only on request. */
 import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
-import { atomicViewOf } from './atomic-view.ts';
+import { checkAtomicView } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
 import type { LevelCheckResult } from './limits.ts';
@@ -49,7 +49,9 @@ export function decideRequestedLevel(
   }
   if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;
   const proof =
-    hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new ProofLabels(evidence));
+    hasRepeats && !evidence.recording.isRegisterHistory
+      ? 'undecided'
+      : checkAtomicView(new ProofLabels(evidence));
   if (typeof proof === 'string') return { ...decision, outcome: proof };
   const anomaly = { level, ...anomalyOf(evidence, proof) };
   return { outcome: 'broken', broken: [anomaly], others: [] };

@@ -12,14 +12,14 @@ export class MalformedTransactionError extends Error {}
 /** `[function, key, value]`. Read in place without copying, because there are millions of steps. */
 export type RawStep = readonly Json[];
 
-export function stepsOf(op: number, value: Json | undefined): readonly RawStep[] {
+export function parseRawSteps(op: number, value: Json | undefined): readonly RawStep[] {
   if (!isList(value))
     throw new MalformedTransactionError(`op ${op}: expected a list of steps, such as [["r","x",null]]`);
-  // The cast is unchecked here, because `functionOf` validates each step.
+  // The cast is unchecked here, because `parseStepFunction` validates each step.
   return value as readonly RawStep[];
 }
 
-export function functionOf(op: number, step: RawStep): 'read' | 'append' | 'write' {
+export function parseStepFunction(op: number, step: RawStep): 'read' | 'append' | 'write' {
   if (!isList(step) || step.length < 2) {
     throw new MalformedTransactionError(
       `op ${op}: expected a step [function, key, value], but found ${JSON.stringify(step)}`,

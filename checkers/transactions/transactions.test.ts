@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Op, OpType } from '../../history/op.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 import { type Level, LEVELS, strongestLevels, weakestLevels } from './levels.ts';
-import { Transactions, type TransactionsDetails } from './transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from './transactions.ts';
 import { compareWithBruteForce, describeFirstDifference } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 
@@ -41,7 +41,7 @@ function history(...lines: readonly string[]): readonly Op[] {
 }
 
 function checkHistory(ops: readonly Op[], level?: Level) {
-  const checker = new Transactions(level);
+  const checker = new TransactionsChecker(level);
   for (const op of ops) checker.push(op);
   const result = checker.finish();
   return { ...result, details: result.details as TransactionsDetails | null };

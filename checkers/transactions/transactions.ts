@@ -8,7 +8,7 @@
  * `details`: `TransactionsDetails`; null if the history could not be read.
  */
 import type { Op } from '../../history/op.ts';
-import { OutOfBudget, withinBudget } from '../budget.ts';
+import { OutOfBudget, catchOutOfBudget } from '../budget.ts';
 import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
@@ -43,7 +43,7 @@ export type TransactionsDetails = {
 
 export const DEFAULT_LEVEL: Level = 'strict-serializable';
 
-export class Transactions implements Checker {
+export class TransactionsChecker implements Checker {
   readonly #level: RequestedLevel;
   readonly #options: TransactionOptions;
   #recording: Recording;
@@ -93,7 +93,7 @@ export class Transactions implements Checker {
       onDecided &&
       ((levelCheckResult: LevelCheckResult): void => onDecided(this.#resultOf(levelCheckResult)));
     const level = levelToJudge(this.#level, this.#predicates !== undefined);
-    const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, onEarlyResult));
+    const checked = catchOutOfBudget(() => checkLevels(this.#recording, level, this.#options, onEarlyResult));
     if (checked instanceof OutOfBudget)
       return this.#buildResult('unknown', LIMIT_MESSAGES[checked.resource], null);
     return this.#resultOf(checked);
@@ -122,15 +122,16 @@ export class Transactions implements Checker {
         ? 'no level holds'
         : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${formatCount(committed, 'committed transaction')}`;
     if (decision.outcome === 'broken') {
-      const anomalies = violationsIn(details, levelToJudge(this.#level, this.#predicates !== undefined)).map(
-        (kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }),
-      );
+      const anomalies = listViolatingAnomalies(
+        details,
+        levelToJudge(this.#level, this.#predicates !== undefined),
+      ).map((kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }));
       return { ...this.#buildResult('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
       const reason = judgement.exhaustedResource
         ? LIMIT_MESSAGES[judgement.exhaustedResource]
-        : this.#recording.repeatedWrites.size > 0 || this.#recording.isOfRegisters
+        : this.#recording.repeatedWrites.size > 0 || this.#recording.isRegisterHistory
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
       return this.#buildResult('unknown', `${this.#level} is not decided: ${reason}`, details);
@@ -225,7 +226,10 @@ export class Transactions implements Checker {
 }
 
 /** Returns the names of the anomalies that violate the requested level. `broken` also has those of stronger levels. */
-function violationsIn({ level, broken, others }: TransactionsDetails, judgedLevel: Level): readonly string[] {
+function listViolatingAnomalies(
+  { level, broken, others }: TransactionsDetails,
+  judgedLevel: Level,
+): readonly string[] {
   const isLevel = (name: RequestedLevel): name is Level => LEVELS.some((one) => one === name);
   const violates = (anomaly: LevelAnomaly, index: number): boolean =>
     index === 0 || anomaly.level === level || (isLevel(anomaly.level) && implies(judgedLevel, anomaly.level));

@@ -2,8 +2,8 @@ import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { checkersByName } from '../catalogue.ts';
 import type { Input, Output } from '../linearizable/operations.ts';
-import { ops } from '../testing/ops.ts';
-import { userModel } from './user-model.ts';
+import { parseOps } from '../testing/ops.ts';
+import { wrapUserModel } from './user-model.ts';
 
 const history = (read: number) => `
   0 0 invoke write x 1
@@ -21,8 +21,8 @@ const register = (rejection: unknown): Model<unknown, Input, Output> => ({
 
 describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (name) => {
   async function check(model: Model<unknown, Input, Output>, text: string) {
-    const checker = checkersByName[name].make({ model: userModel(model), timeout: 60_000 });
-    for (const op of ops(text)) checker.push(op);
+    const checker = checkersByName[name].make({ model: wrapUserModel(model), timeout: 60_000 });
+    for (const op of parseOps(text)) checker.push(op);
     return checker.finish();
   }
 

@@ -21,11 +21,11 @@ interface SampledOperation {
 }
 
 /** Returns `checker` itself for a built-in model. */
-export function withModelAudit(name: string, model: Model | undefined, checker: Checker): Checker {
-  return isUserModel(model) ? new Audit(name, model, checker) : checker;
+export function wrapWithModelAudit(name: string, model: Model | undefined, checker: Checker): Checker {
+  return isUserModel(model) ? new ModelAuditChecker(name, model, checker) : checker;
 }
 
-class Audit implements Checker {
+class ModelAuditChecker implements Checker {
   readonly #name: string;
   readonly #model: UserModel;
   readonly #checker: Checker;

@@ -35,7 +35,7 @@ export function isUserModel(model: Model | undefined): model is Model & UserMode
   return model !== undefined && 'source' in model && 'takeError' in model;
 }
 
-export function userModel(originalModel: Model<unknown, never, never> | Model): Model {
+export function wrapUserModel(originalModel: Model<unknown, never, never> | Model): Model {
   const source = originalModel as Model<unknown, Input, Output>;
   let firstError: ModelError | undefined;
   const guarded = (method: 'init' | 'step' | (typeof OPTIONAL_METHODS)[number]) => {

@@ -38,7 +38,7 @@ const opSchema = z.object({
 const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
 
 /** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
-export function opsOf(givenOps: readonly GivenOp[], keepBigints = false): readonly Op[] {
+export function parseGivenOps(givenOps: readonly GivenOp[], keepBigints = false): readonly Op[] {
   if (!Array.isArray(givenOps)) throw new HistoryMistake('expected an array of ops, or a path');
   let last = { index: -1, time: -Infinity };
   return (givenOps as readonly GivenOp[]).map((one, at): Op => {
@@ -71,7 +71,7 @@ export function opsOf(givenOps: readonly GivenOp[], keepBigints = false): readon
 }
 
 /** Returns the ops with the value of `field` as their key. */
-export function withKeysFromField(field: string, givenOps: readonly GivenOp[]): readonly GivenOp[] {
+export function assignKeysFromField(field: string, givenOps: readonly GivenOp[]): readonly GivenOp[] {
   const keys = givenOps.map((op) => ownProperty(op, field));
   if (keys.every((key) => key === undefined))
     throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);

@@ -7,13 +7,13 @@ import { REQUESTABLE_LEVELS, type RequestedLevel } from '../../checkers/transact
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { didYouMean } from '../fields/diagnostic.ts';
-import { limitsOf, prepare, type CheckRequest } from '../judge/prepare.ts';
+import { requestedCheckLimits, prepareHistory, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';
 import { judgePreparedHistory } from '../judge/judged.ts';
 import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
-import { checkLines } from '../report/terminal/verdict.ts';
-import { HistoryMistake, opsOf } from './given-history.ts';
+import { formatCheckResults } from '../report/terminal/verdict.ts';
+import { HistoryMistake, parseGivenOps } from './given-history.ts';
 import { LIMIT_RULES, type GivenHistory, type Judged, type LinearizableOptions } from './linearizable.ts';
 import { ANY_VALUE_RULE, checkOptions } from './options.ts';
 
@@ -54,7 +54,7 @@ export async function judgeTransactions(
     verdict
   ];
   const message = stripVTControlCharacters(
-    [verdictText, ...checkLines(verdict, reportedChecks, undefined)].join('\n'),
+    [verdictText, ...formatCheckResults(verdict, reportedChecks, undefined)].join('\n'),
   );
   return { verdict, message };
 }
@@ -69,14 +69,14 @@ async function checkOps(
     checks: ['transactions'],
     require: undefined,
     timeout: checkRequest.timeout,
-    limits: limitsOf(checkRequest, { model: undefined }),
+    limits: requestedCheckLimits(checkRequest, { model: undefined }),
     linearizable: {
       memory: checkRequest.memory,
       modelOptions: { initial: (checkRequest.init ?? null) as Value },
     },
     level,
   });
-  for (const op of opsOf(history)) judgement.push(op);
+  for (const op of parseGivenOps(history)) judgement.push(op);
   return (await judgement.finish()).checks as readonly CheckResult[];
 }
 
@@ -84,7 +84,7 @@ async function checkFile(path: string, checkRequest: CheckRequest): Promise<read
   const silent = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
   try {
     const { judged } = await judgePreparedHistory(
-      await prepare(path, checkRequest, false, silent),
+      await prepareHistory(path, checkRequest, false, silent),
       checkRequest,
       silent,
     );

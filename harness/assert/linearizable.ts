@@ -7,31 +7,37 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual, stripVTControlCharacters } from 'node:util';
 import { models, type Model } from 'porcupine-ts';
-import { withNativeValues } from './native-values.ts';
+import { adaptModelToNativeValues } from './native-values.ts';
 import { formatValue } from '../../history/notation.ts';
-import { modelNamed } from '../../checkers/linearizable/models.ts';
+import { createModelByName } from '../../checkers/linearizable/models.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
-import { userModel } from '../../checkers/user-model/user-model.ts';
+import { wrapUserModel } from '../../checkers/user-model/user-model.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import { Explainer, type Explanation } from '../explain/index.ts';
 import { historyJudgeOptions } from '../judge/history-options.ts';
-import { prepare, type CheckRequest } from '../judge/prepare.ts';
+import { prepareHistory, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';
 import { judgePreparedHistory } from '../judge/judged.ts';
 import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
-import { interpretationOf } from '../judge/interpret.ts';
+import { interpretHistory } from '../judge/interpret.ts';
 import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../judge/recheck.ts';
 import { HistoryProfiler } from '../judge/history-profile.ts';
 import { Translator } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
-import { checkLines, warningLines } from '../report/terminal/verdict.ts';
+import { formatCheckResults, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { HistoryMistake, opsOf, type GivenOp, toHistoryValue, withKeysFromField } from './given-history.ts';
+import {
+  HistoryMistake,
+  parseGivenOps,
+  type GivenOp,
+  toHistoryValue,
+  assignKeysFromField,
+} from './given-history.ts';
 import {
   ANY_VALUE_RULE,
   checkOptions,
@@ -123,7 +129,10 @@ export async function judgeHistory(
     );
   if (typeof history === 'string') {
     const found = await checkFile(history, model, options);
-    return { verdict: found.verdict, message: messageOf(found, checkCommandFor(history, model, options)) };
+    return {
+      verdict: found.verdict,
+      message: formatOutcomeMessage(found, formatCheckCommand(history, model, options)),
+    };
   }
   if (model === undefined) {
     throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
@@ -131,13 +140,16 @@ export async function judgeHistory(
   const isOwn = typeof model === 'object';
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
-    return judgeHistory(withKeysFromField(key, history), model, others);
-  const ops = opsOf(history, isOwn);
+    return judgeHistory(assignKeysFromField(key, history), model, others);
+  const ops = parseGivenOps(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
-  const found = await checkOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
+  const found = await checkOps(ops, hasNativeValues ? adaptModelToNativeValues(model) : model, options);
   const { verdict } = found;
   const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
-  return { verdict, message: messageOf(found, savedFile && checkCommandFor(savedFile, model, options)) };
+  return {
+    verdict,
+    message: formatOutcomeMessage(found, savedFile && formatCheckCommand(savedFile, model, options)),
+  };
 }
 
 async function checkOps(
@@ -153,7 +165,7 @@ async function checkOps(
     explain: boolean,
   ): Promise<CheckOutcome & { readonly interpretation: Interpretation }> => {
     const interpretation = rethrowAsHistoryMistake(() =>
-      interpretationOf(profile, 'jsonl', undefined, checkRequest),
+      interpretHistory(profile, 'jsonl', undefined, checkRequest),
     );
     const { readOptions, ...judgeOptions } = rethrowAsHistoryMistake(() =>
       historyJudgeOptions(interpretation, undefined, checkRequest.timeout, checkRequest.ownModel),
@@ -216,7 +228,7 @@ async function checkFile(
   const checkRequest = toCheckRequest(model, options);
   try {
     const { preparedHistory, judged, explanation, otherChoice } = await judgePreparedHistory(
-      await prepare(path, checkRequest, false, silent),
+      await prepareHistory(path, checkRequest, false, silent),
       checkRequest,
       silent,
     );
@@ -240,7 +252,7 @@ async function checkFile(
 /** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
 function toCheckRequest(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
   const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, ...userOptions } = options;
-  if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
+  if (typeof model === 'string' && createModelByName(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
     ...userOptions,
@@ -252,7 +264,7 @@ function toCheckRequest(model: GivenModel | undefined, options: LinearizableOpti
       map: new Map(Object.entries(map).map(([canonicalName, userName]) => [userName, canonicalName])),
     }),
     ...(typeof model === 'string' && { model }),
-    ...(typeof model === 'object' && { ownModel: userModel(model) }),
+    ...(typeof model === 'object' && { ownModel: wrapUserModel(model) }),
   };
 }
 
@@ -266,7 +278,7 @@ function rethrowAsHistoryMistake<T>(decide: () => T): T {
 }
 
 /** Formats the result. If the verdict is not valid, omits the checks that passed. */
-function messageOf(checkOutcome: CheckOutcome, command: string | undefined): string {
+function formatOutcomeMessage(checkOutcome: CheckOutcome, command: string | undefined): string {
   const { verdict, checks, explanation, operations, interpretationText, otherChoice } = checkOutcome;
   const reportedChecks = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
   const userOptions =
@@ -278,7 +290,7 @@ function messageOf(checkOutcome: CheckOutcome, command: string | undefined): str
   const lines = [
     `${userOptions}: ${operations} operations, ${interpretationText}`,
     ...warningLines(checks),
-    ...checkLines(verdict, reportedChecks, explanation),
+    ...formatCheckResults(verdict, reportedChecks, explanation),
     ...(otherChoice === undefined
       ? []
       : ['', `with ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}`]),
@@ -287,7 +299,7 @@ function messageOf(checkOutcome: CheckOutcome, command: string | undefined): str
   return stripVTControlCharacters(lines.join('\n'));
 }
 
-function checkCommandFor(
+function formatCheckCommand(
   path: string,
   model: GivenModel | undefined,
   { key, init, nilReads, failedCas, map = {} }: LinearizableOptions,

@@ -63,7 +63,7 @@ function toNativeValue(value: Json): unknown {
 }
 
 /** Returns a model that receives the values of inputs and outputs with the types that the test recorded. */
-export function withNativeValues(model: Model): Model {
+export function adaptModelToNativeValues(model: Model): Model {
   const native = (part: unknown): unknown =>
     isObject(part) && typeof part['value'] === 'object'
       ? { ...part, value: toNativeValue(part['value']) }

@@ -17,12 +17,12 @@ import { filesSection } from '../report/html/files-section.ts';
 import type { Links } from '../report/html/links.ts';
 import { markup, type Content } from '../report/html/markup.ts';
 import { whyChart } from '../report/html/why-section.ts';
-import { count, milliseconds, plural } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../words/text.ts';
 import { campaignStatus } from './campaign-status.ts';
 import { codeGrowthChart, codeSection } from './code-section.ts';
 import { coverageSection, coverageGrowthChart, neverReachedSection } from './coverage-sections.ts';
 import { findingSection, seedList, whyChartId } from './finding-section.ts';
-import { findingsIn, groupByCause, runsOf, type CampaignFinding } from './findings.ts';
+import { listCampaignFindings, groupByCause, listRecordedRuns, type CampaignFinding } from './findings.ts';
 import { causeSection, overviewSection } from './overview-sections.ts';
 import { parseStartTime, type StoredCampaign } from './stored-campaign.ts';
 
@@ -34,7 +34,7 @@ const MAX_EXAMPLE_SEEDS = 5;
 export function campaignPageHtml(campaign: StoredCampaign, links: Links): string {
   const { path, report } = campaign;
   const { plan, file, host, first, steered, tally, elapsed, unknowns, failures } = report;
-  const findings = findingsIn(campaign);
+  const findings = listCampaignFindings(campaign);
   const detailed = findings.slice(0, MAX_SECTIONS);
   const groups = groupByCause(detailed);
   const [growth, codeGrowth] = [coverageGrowthChart(report), codeGrowthChart(report)];
@@ -49,7 +49,7 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
       ['Plan', code(file)],
       ['Host', host],
       ['Seeds', `from ${first}${steered ? ', steered' : ''}`],
-      ['Operations', count(tally.ops)],
+      ['Operations', formatWithCommas(tally.ops)],
       ['Duration', formatWallTime(elapsed)],
       ...(start ? [['Started (UTC)', formatUtc(start)] as const] : []),
     ],
@@ -85,13 +85,13 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
 }
 
 /** Returns the run folders to which the page links. */
-export function linkedRuns(campaign: StoredCampaign): readonly string[] {
+export function listLinkedRunFolders(campaign: StoredCampaign): readonly string[] {
   const { unknowns } = campaign.report;
   const runs = [
-    ...findingsIn(campaign)
+    ...listCampaignFindings(campaign)
       .slice(0, MAX_SECTIONS)
       .flatMap(({ example, shrunkCase }) => [example, shrunkCase?.run]),
-    ...unknowns.slice(0, MAX_REASONS).map((group) => runsOf(campaign, group)[0]),
+    ...unknowns.slice(0, MAX_REASONS).map((group) => listRecordedRuns(campaign, group)[0]),
   ];
   return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];
 }
@@ -110,7 +110,7 @@ function totalsContent({ tally }: ExplorationReport, findings: readonly Campaign
   ];
   return markup`<dl class="totals">${all.map(
     ([name, value, tone]) =>
-      markup`<div class="${value > 0 && tone}"><dt>${name}</dt><dd>${count(value)}</dd></div>`,
+      markup`<div class="${value > 0 && tone}"><dt>${name}</dt><dd>${formatWithCommas(value)}</dd></div>`,
   )}</dl>`;
 }
 
@@ -139,7 +139,7 @@ function reasonsSection(
 ): Section | undefined {
   if (groups.length === 0) return undefined;
   const rows = groups.map((group) => {
-    const [run] = runsOf(campaign, group);
+    const [run] = listRecordedRuns(campaign, group);
     const page = run && links.run(run.folder.path);
     return [
       group.checker,
@@ -159,6 +159,6 @@ function reasonsSection(
 
 function formatWallTime(ms: number): string {
   const minutes = Math.round(ms / 60_000);
-  if (minutes < 2) return milliseconds(ms);
+  if (minutes < 2) return formatMilliseconds(ms);
   return minutes < 120 ? `${minutes} min` : plural(Math.round(minutes / 6) / 10, 'hour');
 }

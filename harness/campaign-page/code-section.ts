@@ -1,6 +1,6 @@
 /** The section of a campaign's page on the code of a program that its seeds reached. */
 import { basename, join } from 'node:path';
-import { CODE_FILES } from '../coverage/code-files.ts';
+import { COVERAGE_FILE_NAMES } from '../coverage/code-files.ts';
 import type { CodeReport } from '../coverage/code-report.ts';
 import type { ExplorationReport } from '../explore/report.ts';
 import {
@@ -17,7 +17,7 @@ import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
 import { isSafeFile } from '../store/run-files.ts';
-import { count, elideMiddle, plural } from '../words/text.ts';
+import { formatWithCommas, elideMiddle, plural } from '../words/text.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
 
 const MAX_ROWS = 12;
@@ -57,13 +57,13 @@ export function codeSection(
       ratioBar(codePackage.enteredFunctions, codePackage.functions, 'valid'),
       neverEnteredContent(codePackage),
     ]);
-  const files = [CODE_FILES.neverEntered, CODE_FILES.lcov].flatMap((name) => {
+  const files = [COVERAGE_FILE_NAMES.neverEntered, COVERAGE_FILE_NAMES.lcov].flatMap((name) => {
     const file = join(path, basename(report.code!.folder), name);
     return isSafeFile(path, file) ? [link(links.file(file), code(name))] : [];
   });
   const programs = binaries.map((binary) => basename(binary.path)).join(', ');
   const body = [
-    markup`<p>The seeds entered ${count(enteredFunctions)} of ${plural(functions, 'function')} and reached ${count(reachedBlocks)} of ${plural(blocks, 'block')} in ${programs}.</p>`,
+    markup`<p>The seeds entered ${formatWithCommas(enteredFunctions)} of ${plural(functions, 'function')} and reached ${formatWithCommas(reachedBlocks)} of ${plural(blocks, 'block')} in ${programs}.</p>`,
     growth && chartFrame(growth.id, title),
     (growth?.lines[0]?.values.at(-1) ?? 0) > reachedBlocks &&
       note(
@@ -90,7 +90,10 @@ function neverEnteredContent({
   neverEntered,
 }: CodeReport['packages'][number]): Content {
   const others = functions - enteredFunctions - neverEntered.length;
-  const rest = neverEntered.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
+  const rest =
+    neverEntered.length === 0
+      ? `${formatWithCommas(others)} without a name`
+      : ` and ${formatWithCommas(others)} more`;
   return [
     joinContent(
       neverEntered.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),

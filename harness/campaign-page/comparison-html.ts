@@ -4,8 +4,8 @@ import { splitTrait } from '../explore/traits/traits-of.ts';
 import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../report/html/components.ts';
 import type { Tone } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
-import { count, plural } from '../words/text.ts';
-import { compare, type TraitDifference } from './comparison.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
+import { compareTraitSamples, type TraitDifference } from './comparison.ts';
 
 const MAX_ROWS = 5;
 const MAX_SIGNIFICANT_TRAITS = 40;
@@ -25,7 +25,7 @@ export function comparisonHtml(
     return note(['Each failing seed was derived from another seed, so none can be compared. ', advice]);
   if (passing.seeds === 0)
     return note('No independently generated seed passed, so there is nothing to compare with.');
-  const { comparedTraitCount, differences } = compare(
+  const { comparedTraitCount, differences } = compareTraitSamples(
     failing,
     passing,
     Object.keys(traits.findings).length + 1,
@@ -44,7 +44,7 @@ export function comparisonHtml(
       MAX_ROWS,
     );
   const basis = [
-    `Compared ${plural(comparedTraitCount, 'trait')} of ${count(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
+    `Compared ${plural(comparedTraitCount, 'trait')} of ${formatWithCommas(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
     failing.seeds < seeds ? ', without the seeds that were derived from others. ' : '. ',
   ];
   if (significant.length === 0)

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { randomStream } from '../../nemesis/random.ts';
 import type { TraitSample } from '../explore/traits/trait-report.ts';
-import { compare } from './comparison.ts';
+import { compareTraitSamples } from './comparison.ts';
 
 const significantTraits = (failing: TraitSample, passing: TraitSample): readonly string[] =>
-  compare(failing, passing)
+  compareTraitSamples(failing, passing)
     .differences.filter(({ isSignificant }) => isSignificant)
     .map(({ trait }) => trait);
 
 test('in a campaign report, a feature of all 12 failing seeds and a third of 90 passing seeds is statistically significant', () => {
   const failing = { seeds: 12, with: { 'statement: merge': 12, 'fault: crash': 7, 'fault: pause': 12 } };
   const passing = { seeds: 90, with: { 'statement: merge': 30, 'fault: crash': 45, 'fault: pause': 90 } };
-  expect(compare(failing, passing)).toMatchObject({
+  expect(compareTraitSamples(failing, passing)).toMatchObject({
     comparedTraitCount: 2,
     differences: [
       { trait: 'statement: merge', failingSeeds: 12, passingSeeds: 30, isSignificant: true },

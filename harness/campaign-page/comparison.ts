@@ -29,7 +29,7 @@ export interface Comparison {
 }
 
 /** `comparisons` is the number of comparisons on the page. */
-export function compare(failing: TraitSample, passing: TraitSample, comparisons = 1): Comparison {
+export function compareTraitSamples(failing: TraitSample, passing: TraitSample, comparisons = 1): Comparison {
   const countsOf = (trait: string): readonly [number, number] => [
     failing.with[trait] ?? 0,
     passing.with[trait] ?? 0,
@@ -43,7 +43,7 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
     const most = Math.min(a + b, failing.seeds);
     return fisherExactTest(most, failing.seeds, a + b - most, passing.seeds);
   });
-  const threshold = thresholdFor(
+  const threshold = computeSignificanceThreshold(
     leastP,
     Math.min(COMPARISON_SIGNIFICANCE_LEVEL, PAGE_SIGNIFICANCE_LEVEL / comparisons),
   );
@@ -62,7 +62,7 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
  * Divides `risk` among the tests. A trait that is too rare or too common to reach the threshold with any outcome cannot
  * be a false positive, so it needs no share. `leastP` has the lowest possible result of each test.
  */
-function thresholdFor(leastP: readonly number[], risk: number): number {
+function computeSignificanceThreshold(leastP: readonly number[], risk: number): number {
   let tests = 1;
   while (leastP.filter((p) => p <= risk / tests).length > tests) tests++;
   return risk / tests;

@@ -14,7 +14,7 @@ import {
 import type { Section } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 
 const MAX_ROWS = 12;
 
@@ -56,12 +56,12 @@ export function coverageSection(report: ExplorationReport, growth: GrowthChart |
       : report.traits === undefined && note('This campaign was recorded without its coverage over time.'),
     reachedMarks.length > 0 &&
       collapsible(
-        `${count(reachedMarks.length)} of ${plural(marks.length, 'mark')} reached, rarest first`,
+        `${formatWithCommas(reachedMarks.length)} of ${plural(marks.length, 'mark')} reached, rarest first`,
         table([narrowColumn('Mark'), 'Meaning', narrowColumn('Seeds')], reachedMarks),
       ),
     reachedCases.length > 0 &&
       collapsible(
-        `${count(reachedCases.length)} of ${count(met.length)} faults, overlaps and settings reached, rarest first`,
+        `${formatWithCommas(reachedCases.length)} of ${formatWithCommas(met.length)} faults, overlaps and settings reached, rarest first`,
         table(['Case', narrowColumn('Seeds')], reachedCases),
       ),
   ];
@@ -73,7 +73,7 @@ function saturationText({ seeds, lines }: GrowthChart): string {
   const last = Math.max(...lines.map(({ values }) => seeds[values.indexOf(values.at(-1)!)]!));
   return last === total
     ? 'The last seed still added something new.'
-    : `The last ${count(total - last)} of ${count(total)} seeds added nothing new to these counts.`;
+    : `The last ${formatWithCommas(total - last)} of ${formatWithCommas(total)} seeds added nothing new to these counts.`;
 }
 
 export function neverReachedSection({ marks, met, reach }: ExplorationReport): Section | undefined {

@@ -1,7 +1,7 @@
 /** The section of a campaign's page for one finding. */
 import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { Failure } from '../explore/failures.ts';
-import { isListed, quotedSignature } from '../findings/finding.ts';
+import { matchesAnySignature, quotedSignature } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { truncateText } from '../report/counterexample.ts';
 import {
@@ -9,7 +9,7 @@ import {
   callout,
   code,
   copyableCommand,
-  copyable,
+  copyableText,
   collapsible,
   link,
   note,
@@ -18,13 +18,13 @@ import { badge, type Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import { whyContent } from '../report/html/why-section.ts';
-import { headingOf, proofsIn } from '../report/proofs.ts';
+import { headingOf, extractTransactionProofs } from '../report/proofs.ts';
 import { diagnosticCommands, formatPathArgument } from '../report/run-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 import { comparisonHtml } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding } from './findings.ts';
-import { eventLines, scriptOf, type ShrunkCase } from './shrunk-case.ts';
+import { eventLines, readShrunkSqlScript, type ShrunkCase } from './shrunk-case.ts';
 import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import type { StoredRun } from './stored-run.ts';
 
@@ -39,7 +39,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   const page = example && links.run(example.folder.path);
   const stacks = example === undefined ? [] : readStackLines(example.folder.path);
   const facts = [
-    `${count(group.count)} of ${plural(tally.seeds, 'seed')}`,
+    `${formatWithCommas(group.count)} of ${plural(tally.seeds, 'seed')}`,
     ...(first ? [`first seed ${first.seed}${first.variants ? ` (${first.variants.join(' ')})` : ''}`] : []),
     ...(page ? [link(page, `Open the run of seed ${example.verdict.seed}`)] : []),
   ];
@@ -53,7 +53,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
     shrunkContent(finding, links),
     markup`<h3>Commands</h3>`,
     commandsContent(finding, campaign),
-    status.text === 'new' && copyable(quotedSignature(group), 'For --known'),
+    status.text === 'new' && copyableText(quotedSignature(group), 'For --known'),
     group.failures.length > 1 &&
       collapsible('Its seeds', seedList(group.failures, group.count, campaign, links)),
   ];
@@ -70,7 +70,7 @@ function explanationContent(
   const { checks, explanation } = run.verdict;
   const proof =
     group.checker === 'transactions' &&
-    proofsIn(checks).find((candidate) => titleOf(candidate) === group.kind);
+    extractTransactionProofs(checks).find((candidate) => titleOf(candidate) === group.kind);
   if (proof) {
     const transactions = proof.transactions.map(({ steps }, index) => [
       `T${index + 1}: `,
@@ -79,7 +79,8 @@ function explanationContent(
     return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences]);
   }
   const [main] = findingsOf(run.verdict);
-  const isExplained = explanation !== null && main !== undefined && isListed(main, new Set([signature]));
+  const isExplained =
+    explanation !== null && main !== undefined && matchesAnySignature(main, new Set([signature]));
   return isExplained ? callout(status.tone, explanation.pattern, explanation.sentences) : summary;
 }
 
@@ -105,7 +106,7 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
   const { example, shrunkCase, group } = finding;
   const heading = markup`<h3>Shrunk case</h3>`;
   // The script reproduces the run's first anomaly, which its first line names.
-  const script = example && group.checker === 'transactions' ? scriptOf(example) : undefined;
+  const script = example && group.checker === 'transactions' ? readShrunkSqlScript(example) : undefined;
   if (example && script?.text.split('\n', 1)[0]!.includes(`: ${group.kind},`))
     return [
       heading,
@@ -162,5 +163,5 @@ export function seedList(
     const file = currentPathOf(campaign, plan);
     return link(file && links.file(file), seed);
   });
-  return markup`<p>${joinContent(seeds, ', ')}${total > seeds.length && ` and ${count(total - seeds.length)} more`}</p>`;
+  return markup`<p>${joinContent(seeds, ', ')}${total > seeds.length && ` and ${formatWithCommas(total - seeds.length)} more`}</p>`;
 }

@@ -4,7 +4,7 @@ import { isExpected } from '../findings/expectation.ts';
 import { signatureOf } from '../findings/finding.ts';
 import type { Status } from '../report/html/document.ts';
 import { readWhy, type WhyReport, type WhyFactor } from '../store/why.ts';
-import { shrunkCaseOf, type ShrunkCase } from './shrunk-case.ts';
+import { findShrunkCase, type ShrunkCase } from './shrunk-case.ts';
 import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
 
@@ -29,7 +29,7 @@ export interface CauseGroup {
 }
 
 /** Returns the new findings, then the known ones. */
-export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[] {
+export function listCampaignFindings(campaign: StoredCampaign): readonly CampaignFinding[] {
   const { report } = campaign;
   const statusOf = (group: FailureGroup): Status => {
     if (report.known?.includes(group)) return { text: 'known', tone: 'expected' };
@@ -40,8 +40,8 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
   const groups = [...report.failures, ...(report.known ?? [])].filter(({ checker }) => hasVerdict(checker));
   return groups.map((group, index) => {
     const signature = signatureOf(group);
-    const runs = runsOf(campaign, group);
-    const shrunkCase = runs.map((run) => shrunkCaseOf(run, group)).find((found) => found !== undefined);
+    const runs = listRecordedRuns(campaign, group);
+    const shrunkCase = runs.map((run) => findShrunkCase(run, group)).find((found) => found !== undefined);
     const [examined] = [...runs, ...(shrunkCase ? [shrunkCase.run] : [])]
       .map((run) => ({ run, whyReport: readWhy(run.folder.path) }))
       .filter(({ whyReport }) => whyReport?.finding.signature === signature)
@@ -63,7 +63,7 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
 }
 
 /** Returns the recorded runs of a group's seeds, in the order of the seeds. */
-export function runsOf(campaign: StoredCampaign, { failures }: FailureGroup): readonly StoredRun[] {
+export function listRecordedRuns(campaign: StoredCampaign, { failures }: FailureGroup): readonly StoredRun[] {
   const recorded = new Map(campaign.report.recorded.map(({ seed, folder }) => [seed, folder]));
   return failures.flatMap(
     ({ seed, folder }) => readRun(currentPathOf(campaign, recorded.get(seed) ?? folder)) ?? [],

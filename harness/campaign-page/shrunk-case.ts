@@ -34,15 +34,18 @@ export interface ShrunkCase extends z.infer<typeof summarySchema> {
 }
 
 /** Returns the latest shrunk run of `original` that preserved the finding. */
-export function shrunkCaseOf(original: StoredRun, finding: FailureGroup): ShrunkCase | undefined {
+export function findShrunkCase(original: StoredRun, finding: FailureGroup): ShrunkCase | undefined {
   const linked = shrunkRunsOf(original.folder.path)
     .flatMap(readShrunkCases)
     .findLast(({ signature, changedFrom }) => (changedFrom ?? signature) === signatureOf(finding));
-  return linked ?? unlinkedCaseOf(original, finding);
+  return linked ?? findLegacyShrunkCase(original, finding);
 }
 
 /** Earlier releases left no link. Their shrunk run is recognized by its check and the size of the run that it reduced. */
-function unlinkedCaseOf({ folder, verdict }: StoredRun, { checker }: FailureGroup): ShrunkCase | undefined {
+function findLegacyShrunkCase(
+  { folder, verdict }: StoredRun,
+  { checker }: FailureGroup,
+): ShrunkCase | undefined {
   const parent = `${dirname(folder.path)}-shrunk`;
   return listFolders(parent)
     .flatMap((name) => readShrunkCases(join(parent, name)))
@@ -89,7 +92,7 @@ export function eventLines({ folder, verdict }: StoredRun): readonly string[] {
 }
 
 /** Returns the SQL script to which `shrink` reduced the run, if it did. */
-export function scriptOf({
+export function readShrunkSqlScript({
   folder,
 }: StoredRun): { readonly file: string; readonly text: string } | undefined {
   const file = join(folder.path, 'reproducer.sql');

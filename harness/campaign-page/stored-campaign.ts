@@ -5,10 +5,10 @@ import { explorationReportSchema } from '../explore/report-schema.ts';
 import type { ExplorationReport } from '../explore/report.ts';
 import { NoRunError } from '../report/run-report.ts';
 import { listFolders } from '../store/folder-files.ts';
-import { isInside, whyUnsafe } from '../store/run-files.ts';
+import { isInside, unsafeFileReason } from '../store/run-files.ts';
 
 const REPORT_NAME = 'report.json';
-const FOLDER_NAME = /^explored-(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/;
+const CAMPAIGN_FOLDER_PATTERN = /^explored-(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/;
 /** Campaigns are normally at `<out>/<plan>/<campaign>`, but a CI server unpacks each artifact into a folder of its own. */
 const MAX_DEPTH = 4;
 
@@ -22,10 +22,10 @@ export interface StoredCampaign {
 export function campaignFolderAt(path: string): string | undefined {
   const folder = resolve([REPORT_NAME, 'report.html'].includes(basename(path)) ? dirname(path) : path);
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return undefined;
-  if (FOLDER_NAME.test(basename(folder))) return folder;
+  if (CAMPAIGN_FOLDER_PATTERN.test(basename(folder))) return folder;
   // Other tools also write a `report.json` next to their histories.
   const file = join(folder, REPORT_NAME);
-  const isReadable = existsSync(file) && whyUnsafe(folder, file) === undefined;
+  const isReadable = existsSync(file) && unsafeFileReason(folder, file) === undefined;
   return isReadable && readFileSync(file, 'utf8').includes('"seedsPerSecond"') ? folder : undefined;
 }
 
@@ -34,7 +34,7 @@ export function findCampaigns(root: string): readonly string[] {
   const findBelow = (folder: string, depth: number): readonly string[] =>
     listFolders(folder).flatMap((name) => {
       const path = join(folder, name);
-      if (FOLDER_NAME.test(name)) return [path];
+      if (CAMPAIGN_FOLDER_PATTERN.test(name)) return [path];
       const isRun = existsSync(join(path, 'plan.yaml')) && existsSync(join(path, 'nodes'));
       return depth === MAX_DEPTH || isRun || name === 'node_modules' ? [] : findBelow(path, depth + 1);
     });
@@ -43,7 +43,7 @@ export function findCampaigns(root: string): readonly string[] {
 
 /** Returns the time in the folder's name, if it still has that name. */
 export function parseStartTime(folder: string): Date | undefined {
-  const [, day, hour, minute, second] = FOLDER_NAME.exec(basename(folder)) ?? [];
+  const [, day, hour, minute, second] = CAMPAIGN_FOLDER_PATTERN.exec(basename(folder)) ?? [];
   const start = new Date(`${day}T${hour}:${minute}:${second}Z`);
   return Number.isNaN(start.getTime()) ? undefined : start;
 }
@@ -57,7 +57,7 @@ export function readCampaign(path: string): StoredCampaign {
   const file = join(path, REPORT_NAME);
   if (!isFinished(path))
     throw new NoRunError(`${path} has no ${REPORT_NAME}: the campaign is still running, or was killed`);
-  const unsafe = whyUnsafe(path, file);
+  const unsafe = unsafeFileReason(path, file);
   if (unsafe !== undefined) throw new NoRunError(`${file} ${unsafe}`);
   let json: unknown;
   try {

@@ -11,7 +11,7 @@ import { explorationReportSchema } from '../explore/report-schema.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { packageVersion } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
-import { replaceFile, whyUnsafe } from '../store/run-files.ts';
+import { replaceFile, unsafeFileReason } from '../store/run-files.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 
 const FORMAT_VERSION = 1;
@@ -64,7 +64,7 @@ export function campaignPlan(plan: Plan, folder: string): Campaign['plans'][numb
   return { name: plan.name, seed: plan.seed, text: digest(stringifyPlan(plan, folder)) };
 }
 
-export function campaignOf(campaign: Omit<Campaign, 'faultline'>): Campaign {
+export function addFaultlineVersion(campaign: Omit<Campaign, 'faultline'>): Campaign {
   return { ...campaign, faultline: packageVersion() };
 }
 
@@ -99,7 +99,7 @@ export function findShards(folder: string, depth = SEARCH_DEPTH): readonly Recor
 }
 
 function readRecord(file: string, resultsFolder: string): RecordOrProblem {
-  const unsafe = whyUnsafe(resultsFolder, file);
+  const unsafe = unsafeFileReason(resultsFolder, file);
   if (unsafe !== undefined) return { file, problem: `it ${unsafe}` };
   try {
     const read = recordSchema.safeParse(JSON.parse(readFileSync(file, 'utf8')));

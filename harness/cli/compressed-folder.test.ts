@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { toBlock } from '../../history/blocks.ts';
+import { compressBlock } from '../../history/blocks.ts';
 import { packFolder, unpackFolder } from '../queue/packed-folder.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
@@ -34,7 +34,7 @@ beforeAll(async () => {
 function compressInBlocks(history: Buffer): Buffer {
   const lines = history.toString().split(/(?<=\n)/);
   const blocks = [];
-  while (lines.length > 0) blocks.push(toBlock(Buffer.from(lines.splice(0, 100).join(''))));
+  while (lines.length > 0) blocks.push(compressBlock(Buffer.from(lines.splice(0, 100).join(''))));
   return Buffer.concat(blocks);
 }
 

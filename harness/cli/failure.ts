@@ -40,7 +40,7 @@ let currentRunFolder: string | undefined;
 /**
  * Wraps an event listener to remember the run folder, so that a later error message can point to the partial results.
  */
-export function withFolderTracking(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
+export function addRunFolderTracking(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
   return (event) => {
     if (event.kind === 'started') currentRunFolder = relative(process.cwd(), event.folder) || '.';
     onEvent(event);
@@ -48,7 +48,7 @@ export function withFolderTracking(onEvent: (event: RunEvent) => void): (event: 
 }
 
 /** An error in the user's plan or code is a usage error. Any other is a failure of the harness. */
-export function failureOf(error: unknown): Failure {
+export function classifyError(error: unknown): Failure {
   const usersError = userErrorText(error);
   if (usersError !== undefined) return { line: `faultline: ${toSingleLine(usersError)}`, exit: EXIT.usage };
   const recheckHint =
@@ -60,7 +60,7 @@ export function failureOf(error: unknown): Failure {
 
 function explainError(error: unknown): string {
   if (!(error instanceof Error)) return `internal error: ${toSingleLine(String(error))}; please report it`;
-  const { code, syscall, path } = systemError(error) ?? {};
+  const { code, syscall, path } = findSystemError(error) ?? {};
   const errorMessage = toSingleLine(error.message);
   if (code === undefined) return describeUnexpectedError(error);
   if (DISK_FULL_CODES.includes(code)) {
@@ -135,7 +135,7 @@ function stackLocationsOf(stack: string): readonly string[] {
 }
 
 /** Returns the first error in the `cause` chain that has a `code`. */
-function systemError(error: unknown): NodeJS.ErrnoException | undefined {
+function findSystemError(error: unknown): NodeJS.ErrnoException | undefined {
   for (let at = error; at instanceof Error; at = at.cause) {
     if ('code' in at && typeof at.code === 'string') return at as NodeJS.ErrnoException;
   }

@@ -32,14 +32,14 @@ seed: 5
 
 /** Runs the program with `preload` evaluated before it. */
 function faultline(preload: string, ...args: string[]): Promise<Result<{ reject: false }>> {
-  return runNode(['--import', moduleOf(preload), unbundledCliPath, ...args]);
+  return runNode(['--import', createModuleDataUrl(preload), unbundledCliPath, ...args]);
 }
 
 function runNode(args: readonly string[]): Promise<Result<{ reject: false }>> {
   return execa(process.execPath, args, { cwd: folder, reject: false, env: { NO_COLOR: '1', CI: '1' } });
 }
 
-const moduleOf = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
+const createModuleDataUrl = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
 
 const THROW_STATEMENT = `throw new TypeError('thrown here');`;
 
@@ -105,7 +105,7 @@ describe('an error in a stage of a run', () => {
       const held = [];
       const hold = () => { for (let i = 0; i < 1e5; i++) held.push({ i, in: [i] }); setImmediate(hold); };
       hold();`;
-    const preload = moduleOf(preloadFailingAt('final reads', 'in an event', fill));
+    const preload = createModuleDataUrl(preloadFailingAt('final reads', 'in an event', fill));
     const args = ['--max-old-space-size=100', '--import', preload, cliPath, 'run', 'small.yaml', '--verbose'];
     const run = await runNode(args);
     expect(run.exitCode, run.stdout).toBe(255);
@@ -155,7 +155,7 @@ function preloadTransforming(name: string, change: string): string {
   }`;
   return `
     import { register } from 'node:module';
-    register(${JSON.stringify(moduleOf(hook))});`;
+    register(${JSON.stringify(createModuleDataUrl(hook))});`;
 }
 
 describe('an error in a check', { tags: ['deep'] }, () => {

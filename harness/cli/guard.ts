@@ -3,7 +3,7 @@
  * line and sets the exit code.
  */
 import { EXIT } from './exit-codes.ts';
-import { failureOf } from './failure.ts';
+import { classifyError } from './failure.ts';
 import { onMemoryExhausted } from './memory.ts';
 import { printError, onWriteError, stderr } from './output.ts';
 
@@ -12,7 +12,7 @@ export function runGuarded(command: () => Promise<void>): void {
   let isOver = false;
   let unwritten = false;
   const fail = (error: unknown): void => {
-    const { line, exit } = failureOf(error);
+    const { line, exit } = classifyError(error);
     isOver = true;
     process.exitCode = exit;
     stderr.line(line);

@@ -11,7 +11,7 @@ export interface Interruption {
   dispose(): void;
 }
 
-export function interruption(write: (line: string) => void): Interruption {
+export function listenForInterruption(write: (line: string) => void): Interruption {
   const controller = new AbortController();
   const onSignal = (name: NodeJS.Signals): void => {
     if (controller.signal.aborted) process.exit(128 + constants.signals[name]);

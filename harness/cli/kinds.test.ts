@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { trySandbox } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { isSupported } = await trySandbox();
+const { isSupported } = await checkSandboxSupport();
 
 /** `store NAME IP PORT` logs its start and then answers every request with 404. */
 const storeScript = (version: string): string => `#!/bin/sh

@@ -9,10 +9,11 @@ const MIN_SHARING_COMMANDS = 3;
 export function optionReference(commands: readonly Command[]): string {
   const usersByRow = new Map<string, string[]>();
   for (const command of commands)
-    for (const row of rowsOf(command)) usersByRow.set(row, [...(usersByRow.get(row) ?? []), command.name()]);
+    for (const row of formatOptionRows(command))
+      usersByRow.set(row, [...(usersByRow.get(row) ?? []), command.name()]);
   const shared = [...usersByRow].filter(([, names]) => names.length >= MIN_SHARING_COMMANDS);
   const sections = commands.flatMap((command) => {
-    const ownRows = rowsOf(command).filter((row) => !shared.some(([other]) => other === row));
+    const ownRows = formatOptionRows(command).filter((row) => !shared.some(([other]) => other === row));
     return ownRows.length === 0
       ? []
       : [`### Options of \`${command.name()}\``, ownRows.map((row) => `- ${row}`).join('\n')];
@@ -26,11 +27,11 @@ export function optionReference(commands: readonly Command[]): string {
   ].join('\n\n');
 }
 
-function rowsOf(command: Command): readonly string[] {
-  return command.options.filter(({ hidden }) => !hidden).map(rowOf);
+function formatOptionRows(command: Command): readonly string[] {
+  return command.options.filter(({ hidden }) => !hidden).map(formatOptionRow);
 }
 
-function rowOf({ flags, description }: Option): string {
+function formatOptionRow({ flags, description }: Option): string {
   const text = description.replaceAll(/[*<$]/g, '\\$&');
   return `**\`${flags}\`**: ${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }

@@ -2,7 +2,7 @@
  * All CLI output goes through this module, which a lint rule enforces. Text is escaped so that it cannot control the
  * terminal or be interpreted as a command by a CI server.
  */
-import { withRunnableCommands } from '../words/own-name.ts';
+import { makeCommandsRunnable } from '../words/own-name.ts';
 import { printableJson, printableLine, printableProgramLine, styledLine } from '../words/printable.ts';
 
 export interface Output {
@@ -14,7 +14,7 @@ export interface Output {
   /** Prints multi-line text, such as a plan, a script or a list of errors. */
   block(text: string): void;
   /** Prints another program's output. Tabs are kept, and commands are not rewritten. */
-  program(text: string): void;
+  printProgramOutput(text: string): void;
   /** Prints help text. Unlike the other methods, it never rewrites `faultline` to `npx faultline` or similar. */
   help(text: string): void;
   /** Prints JSON. Escaping does not change the parsed value. */
@@ -26,7 +26,7 @@ export interface Output {
   /** Prints a status line that the next one overwrites. An empty string erases it. For terminals only. */
   status(text: string): void;
   /** Prints GitHub workflow commands without escaping them. See `harness/report/github.ts`. */
-  commands(lines: readonly string[]): void;
+  printWorkflowCommands(lines: readonly string[]): void;
 }
 
 /** Calls `listener` on the first write error on stdout. A closed pipe (`| head`) is not an error. */
@@ -40,8 +40,8 @@ export function onWriteError(listener: (error: Error) => void): void {
   process.stderr.on('error', () => undefined); // a failure of stderr cannot be reported anywhere
 }
 
-export const stdout = outputTo(process.stdout);
-export const stderr = outputTo(process.stderr);
+export const stdout = createStreamOutput(process.stdout);
+export const stderr = createStreamOutput(process.stderr);
 
 /** Returns the stream for human-readable output: stderr if stdout is reserved for JSON. */
 export function humanOutput(json: boolean | undefined): Output {
@@ -54,14 +54,14 @@ export function printError(problem: string): void {
 }
 
 /** Escapes a line and rewrites any `faultline` commands in it so that they can be pasted into a shell. */
-const displayLine = (line: string): string => withRunnableCommands(styledLine(line));
+const formatLineForDisplay = (line: string): string => makeCommandsRunnable(styledLine(line));
 
-/** The parts of a process stream that `outputTo` uses. */
+/** The parts of a process stream that `createStreamOutput` uses. */
 type WritableLike = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & {
   readonly destroyed?: boolean;
 };
 
-export function outputTo(stream: WritableLike): Output {
+export function createStreamOutput(stream: WritableLike): Output {
   const write = (lines: readonly string[]): void => {
     if (lines.length > 0) stream.write(`${lines.join('\n')}\n`);
   };
@@ -72,10 +72,10 @@ export function outputTo(stream: WritableLike): Output {
     get isPipeClosed() {
       return stream.destroyed === true;
     },
-    line: (text) => write([displayLine(text)]),
-    lines: (texts) => write(texts.map(displayLine)),
-    block: (text) => write(text.replace(/\n$/, '').split('\n').map(displayLine)),
-    program: (text) => write(text.replace(/\n$/, '').split('\n').map(printableProgramLine)),
+    line: (text) => write([formatLineForDisplay(text)]),
+    lines: (texts) => write(texts.map(formatLineForDisplay)),
+    block: (text) => write(text.replace(/\n$/, '').split('\n').map(formatLineForDisplay)),
+    printProgramOutput: (text) => write(text.replace(/\n$/, '').split('\n').map(printableProgramLine)),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),
@@ -84,6 +84,6 @@ export function outputTo(stream: WritableLike): Output {
       void stream.write(
         `\r\u001b[K${printableLine(text).slice(0, Math.max(10, (stream.columns || 80) - 1))}`,
       ),
-    commands: write,
+    printWorkflowCommands: write,
   };
 }

@@ -10,7 +10,7 @@ import { faultlineIn } from './testing/in-process.ts';
 const distUrlOf = (path: string): URL => new URL(`../../dist/${path}`, import.meta.url);
 
 /** Returns the source of a module that exports `raft-kv` with the given members replaced. */
-const moduleWith = (members: string): string => `
+const systemModuleSource = (members: string): string => `
 import { writeFileSync } from 'node:fs';
 import { system as base } from '${distUrlOf('systems/raft-kv/index.js').href}';
 const flag = (more) => ({ about: '', kind: 'flag', default: false, ...more });
@@ -25,7 +25,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Writes a module and its plan, and returns the plan's name. */
 function writeProject(name: string, members: string, options = '{}', extraYaml = 'time: 2s'): string {
-  writeFileSync(join(folder, `${name}.mjs`), moduleWith(members));
+  writeFileSync(join(folder, `${name}.mjs`), systemModuleSource(members));
   const plan = `
 system: { name: ./${name}.mjs, nodes: 1, options: ${options} }
 host: sim

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { trySandbox } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const { isSupported } = await trySandbox();
+const { isSupported } = await checkSandboxSupport();
 
 /** A server that stores nothing and answers every read with 404. */
 const SERVER_COMMAND = 'exec python3 -m http.server --bind "$1" 8080';
@@ -49,7 +49,7 @@ function runScript(script: string, system: object, rest: object = {}) {
 }
 
 /** Returns the time of a history entry in ms. */
-function timeOf(f: string, type: string): number {
+function readHistoryEntryTime(f: string, type: string): number {
   const lines = readFileSync(join(folder, 'results/latest/history.jsonl'), 'utf8').trimEnd().split('\n');
   const ops = lines.map((line) => JSON.parse(line) as { f: string; type: string; time: number });
   return ops.find((op) => op.f === f && op.type === type)!.time / 1e6;
@@ -81,7 +81,10 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
     async (ready) => {
       const script = `[ -e "$2/used" ] && sleep 2; touch "$2/used"; echo recovered; ${SERVER_COMMAND}`;
       const { all } = await runScript(script, { ready }, { nemesis: [{ ...CRASH_FAULT, after: '500ms' }] });
-      expect(timeOf('crash.stop', 'ok') - timeOf('crash.stop', 'invoke'), all).toBeGreaterThanOrEqual(2000);
+      expect(
+        readHistoryEntryTime('crash.stop', 'ok') - readHistoryEntryTime('crash.stop', 'invoke'),
+        all,
+      ).toBeGreaterThanOrEqual(2000);
     },
   );
 
@@ -115,6 +118,9 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
       { fault: 'pause', target: 'trigger', on: 'read', after: '1500ms', for: '100ms', every: '1h' },
     ];
     const { all } = await runScript(SERVER_COMMAND, { marks: { read: 'GET /k' } }, { nemesis, time: '5s' });
-    expect(timeOf('pause.start', 'invoke') - timeOf('get', 'invoke'), all).toBeGreaterThanOrEqual(1500);
+    expect(
+      readHistoryEntryTime('pause.start', 'invoke') - readHistoryEntryTime('get', 'invoke'),
+      all,
+    ).toBeGreaterThanOrEqual(1500);
   });
 });

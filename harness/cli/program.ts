@@ -67,7 +67,7 @@ const COMMANDS: { readonly [name: string]: (names: InterpretationNamesLoader) =>
   schema: async () => (await import('./schema/command.ts')).schemaCommand(),
   init: async () => (await import('./init/command.ts')).initCommand(),
   doctor: async () => (await import('./doctor/command.ts')).doctorCommand(),
-  complete: async () => (await import('./complete/command.ts')).completeCommand(commandsNamed),
+  complete: async () => (await import('./complete/command.ts')).completeCommand(loadCommandStubsByName),
 };
 
 const loadInterpretationNames: InterpretationNamesLoader = async () =>
@@ -81,13 +81,15 @@ export async function commandStubs(names = Object.keys(COMMANDS)): Promise<reado
 }
 
 /** Returns the command named `word` (none if the name is unknown), or all commands if `word` is undefined. */
-async function commandsNamed(word: string | undefined): Promise<readonly Command[]> {
+async function loadCommandStubsByName(word: string | undefined): Promise<readonly Command[]> {
   if (word === undefined) return commandStubs();
   return commandStubs(Object.hasOwn(COMMANDS, word) ? [word] : []);
 }
 
 /** Returns the commands that must be registered to parse these arguments. */
-async function commandsFor([first = '', second = '']: readonly string[]): Promise<readonly Command[]> {
+async function loadCommandsForArguments([first = '', second = '']: readonly string[]): Promise<
+  readonly Command[]
+> {
   const commandName = first === 'help' ? second : first;
   if (Object.hasOwn(COMMANDS, commandName)) return [await COMMANDS[commandName]!(loadInterpretationNames)];
   return ['-V', '--version'].includes(commandName) ? [] : commandStubs(); // help and suggestions list every command
@@ -96,7 +98,7 @@ async function commandsFor([first = '', second = '']: readonly string[]): Promis
 /** Parses the command line, runs the command and sets the exit code. Rejects on an internal error. */
 export async function main(): Promise<void> {
   const program = rootCommand();
-  for (const command of await commandsFor(process.argv.slice(2)))
+  for (const command of await loadCommandsForArguments(process.argv.slice(2)))
     program.addCommand(command.copyInheritedSettings(program));
   try {
     await program.parseAsync();

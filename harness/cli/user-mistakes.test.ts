@@ -1,9 +1,9 @@
 /** Tests that an error in a user's client or probe ends the run as a usage error, with the error's own message. */
 import { describe, expect, test } from 'vitest';
-import { trySandbox } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
 import { smallStore } from './testing/small-store.ts';
 
-const { isSupported } = await trySandbox();
+const { isSupported } = await checkSandboxSupport();
 
 describe.skipIf(!isSupported)('a run ends with exit code 254', { tags: ['deep'] }, () => {
   test.each([

@@ -32,7 +32,7 @@ export async function withComposeCommand<T>(
 ): Promise<T> {
   const envFile = prepareEnvFile(files[0]!);
   try {
-    return await use([...composeProgram(), ...envFile.options, ...repeatOption('--file', files)]);
+    return await use([...composeProgram(), ...envFile.options, ...repeatFlagPerValue('--file', files)]);
   } finally {
     envFile.remove();
   }
@@ -43,7 +43,7 @@ export function readConfig(
   files: readonly string[],
   { services = [], profiles = [] }: ServiceSelection,
 ): ComposeConfig {
-  const options = [...repeatOption('--file', files), ...repeatOption('--profile', profiles)];
+  const options = [...repeatFlagPerValue('--file', files), ...repeatFlagPerValue('--profile', profiles)];
   const { stdout, warnings } = runComposeConfig(files, [
     ...options,
     'config',
@@ -56,9 +56,9 @@ export function readConfig(
 }
 
 /** Returns the profiles that the files mention. Throws `SetupError`. */
-export function profilesOf(files: readonly string[]): readonly string[] {
+export function readProfiles(files: readonly string[]): readonly string[] {
   return (
-    runComposeConfig(files, [...repeatOption('--file', files), 'config', '--profiles']).stdout.match(
+    runComposeConfig(files, [...repeatFlagPerValue('--file', files), 'config', '--profiles']).stdout.match(
       /\S+/g,
     ) ?? []
   );
@@ -68,7 +68,7 @@ export function profilesOf(files: readonly string[]): readonly string[] {
  * Returns those of the variables that the environment or the project's `.env` sets. Compose evaluates them in a project
  * of one service, so quoting, comments and nested variables mean exactly what they mean in the compose file.
  */
-export function variablesOf(
+export function resolveComposeVariables(
   files: readonly string[],
   names: readonly string[],
 ): { readonly [name: string]: string | undefined } {
@@ -126,7 +126,7 @@ export function composeProgram(): readonly string[] {
   return composeCommand;
 }
 
-function repeatOption(option: string, values: readonly string[]): readonly string[] {
+function repeatFlagPerValue(option: string, values: readonly string[]): readonly string[] {
   return values.flatMap((value) => [option, value]);
 }
 

@@ -9,7 +9,7 @@ import { CLIENTS_ADDRESS, type NodeIdentities, type NodeIdentity } from '../host
 import { SetupError } from '../hosts/prepare.ts';
 import { isNodeSysctl } from './keys.ts';
 import type { ServiceModel } from './model.ts';
-import { addressesOf, kindOf, type Project, type Service } from './project.ts';
+import { addressesOf, serviceToNodeKind, type Project, type Service } from './project.ts';
 
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Docker's default timeout of a health check, in ms. */
@@ -31,7 +31,7 @@ export interface LaunchSpec {
 }
 
 /** Contains the values of variables, which may be secrets, so it is never written to the run folder. */
-export interface Launches {
+export interface LaunchSpecs {
   /** By kind for a compose file, and by image for `system.image`. */
   readonly nodes: { readonly [name: string]: LaunchSpec };
   readonly jobs: { readonly [name: string]: LaunchSpec };
@@ -39,7 +39,7 @@ export interface Launches {
 }
 
 /** Returns the paths of the machine that the containers use. */
-export function mountedHostPaths(launches: Launches | undefined): readonly string[] {
+export function mountedHostPaths(launches: LaunchSpecs | undefined): readonly string[] {
   return [...Object.values(launches?.nodes ?? {}), ...Object.values(launches?.jobs ?? {})].flatMap(
     ({ container: { root, mounts } }) => [
       root,
@@ -48,7 +48,7 @@ export function mountedHostPaths(launches: Launches | undefined): readonly strin
   );
 }
 
-export function launchOfImage({ name, id, root, config }: Image): LaunchSpec {
+export function buildImageLaunchSpec({ name, id, root, config }: Image): LaunchSpec {
   const variables = (config.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const { Test = [], Timeout = 0 } = config.Healthcheck ?? {};
   return {
@@ -67,23 +67,23 @@ export function launchOfImage({ name, id, root, config }: Image): LaunchSpec {
     entrypoint: config.Entrypoint ?? [],
     command: config.Cmd ?? [],
     health: healthCheckCommand(Test, Timeout / 1e6),
-    stop: signalOf(config.StopSignal),
+    stop: parseStopSignal(config.StopSignal),
     after: [],
     afterStart: [],
   };
 }
 
 /** `kinds` has the nodes of every service that is not a job. */
-export function launchOfService(service: Service, image: Image, kinds: NodesByKind): LaunchSpec {
+export function buildServiceLaunchSpec(service: Service, image: Image, kinds: NodesByKind): LaunchSpec {
   const { model, mounts } = service;
-  const base = launchOfImage(image);
+  const base = buildImageLaunchSpec(image);
   const { container } = base;
   const variables = Object.entries(model.environment);
   const env = { ...container.env, ...Object.fromEntries(variables) };
   const dependencies = (isStarted: boolean): readonly string[] =>
     Object.entries(model.depends_on)
       .filter(([, { condition }]) => (condition === 'service_started') === isStarted)
-      .map(([name]) => kindOf(name));
+      .map(([name]) => serviceToNodeKind(name));
   const { test, timeout = '', disable = false } = model.healthcheck ?? {};
   const { Test = [], Timeout = 0 } = image.config.Healthcheck ?? {};
   return {
@@ -99,19 +99,21 @@ export function launchOfService(service: Service, image: Image, kinds: NodesByKi
       hostname: model.hostname,
       hosts: extraHostsOf(model, kinds),
       sysctls: Object.fromEntries(Object.entries(model.sysctls).filter(([name]) => isNodeSysctl(name))),
-      mounts: withMounts(mounts, container.mounts),
+      mounts: addDefaultMounts(mounts, container.mounts),
     },
     entrypoint: model.entrypoint ?? base.entrypoint,
     command: model.command ?? (model.entrypoint ? [] : base.command),
-    health: disable ? undefined : healthCheckCommand(test ?? Test, millisecondsOf(timeout) || Timeout / 1e6),
-    stop: signalOf(model.stop_signal) ?? base.stop,
+    health: disable
+      ? undefined
+      : healthCheckCommand(test ?? Test, parseGoDurationMs(timeout) || Timeout / 1e6),
+    stop: parseStopSignal(model.stop_signal) ?? base.stop,
     after: dependencies(false),
     afterStart: dependencies(true),
   };
 }
 
 /** Returns the host names and the fixed address of each of a service's nodes. */
-export function identitiesOf(
+export function assignNodeIdentities(
   { name, model }: Service,
   nodes: readonly NodeId[],
   project: Project,
@@ -145,7 +147,7 @@ export function anonymousVolume(target: string): Mount {
 }
 
 /** Returns `mounts`, and those of `defaults` that have another target. */
-export function withMounts(mounts: readonly Mount[], defaults: readonly Mount[]): readonly Mount[] {
+export function addDefaultMounts(mounts: readonly Mount[], defaults: readonly Mount[]): readonly Mount[] {
   return [...mounts, ...defaults.filter(({ target }) => !mounts.some((mount) => mount.target === target))];
 }
 
@@ -160,7 +162,7 @@ function extraHostsOf({ extra_hosts: extra, links }: ServiceModel, kinds: NodesB
     })),
     ...links.flatMap((link) => {
       const [service = '', name = service] = link.split(':');
-      return (kinds[kindOf(service)] ?? []).map((target) => ({ name, target }));
+      return (kinds[serviceToNodeKind(service)] ?? []).map((target) => ({ name, target }));
     }),
   ];
 }
@@ -175,13 +177,13 @@ function healthCheckCommand([type, ...words]: readonly string[], timeout: number
 }
 
 /** Parses a duration as Go prints it, such as `1m30s`. */
-function millisecondsOf(duration: string): number {
+function parseGoDurationMs(duration: string): number {
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
   return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * MS_PER_UNIT[unit!]!, 0);
 }
 
 /** Accepts `SIGTERM`, `TERM` and `15`. */
-function signalOf(signalText: string | undefined): StopSignal | undefined {
+function parseStopSignal(signalText: string | undefined): StopSignal | undefined {
   if (!signalText) return undefined;
   const name = `SIG${signalText.toUpperCase().replace(/^SIG/, '')}`;
   const found = Object.entries(constants.signals).find(

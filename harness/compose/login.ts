@@ -1,12 +1,12 @@
 /** Resolves the references in the `login` of a compose plan, so that the plan itself holds no secret. */
 import { VARIABLE_REFERENCE } from '../hosts/settings/attach.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { variablesOf } from './config.ts';
-import { cachedProject, kindOf, type ProjectChoice } from './project.ts';
+import { resolveComposeVariables } from './config.ts';
+import { cachedProject, serviceToNodeKind, type ProjectChoice } from './project.ts';
 import { findSetting } from './settings.ts';
 
 /** A reference to a setting of a service, such as `${db:POSTGRES_PASSWORD}` or `${cache:requirepass}`. */
-export const SERVICE_SETTING = /^\$\{([\w.-]+):([A-Za-z][\w.-]*)\}$/;
+export const SETTING_REFERENCE_PATTERN = /^\$\{([\w.-]+):([A-Za-z][\w.-]*)\}$/;
 
 type Login = { readonly [field: string]: string | undefined };
 
@@ -17,10 +17,10 @@ export function resolvedLogin(login: Login, choice: ProjectChoice): Login {
     if (variable !== undefined)
       return process.env[variable]
         ? text
-        : variablesOf([choice.compose].flat(), [variable])[variable] || text;
-    const [, name, setting = ''] = SERVICE_SETTING.exec(text) ?? [];
+        : resolveComposeVariables([choice.compose].flat(), [variable])[variable] || text;
+    const [, name, setting = ''] = SETTING_REFERENCE_PATTERN.exec(text) ?? [];
     if (name === undefined) return text;
-    const service = cachedProject(choice).services.find(({ kind }) => kind === kindOf(name));
+    const service = cachedProject(choice).services.find(({ kind }) => kind === serviceToNodeKind(name));
     if (service === undefined) throw new SetupError(`system.login.${field}: no service is named ${name}`);
     const value = findSetting(service, setting);
     if (value) return value;

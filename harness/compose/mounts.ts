@@ -19,16 +19,18 @@ export function mountsOf(
   variables: VariableValues,
 ): readonly MountOrProblem[] {
   return [
-    ...service.volumes.filter((volume) => !isProvided(volume)).map((volume) => volumeOf(volume, model)),
+    ...service.volumes
+      .filter((volume) => !isRedundantDeviceMount(volume))
+      .map((volume) => resolveVolumeMount(volume, model)),
     ...service.tmpfs.map((entry): Mount => {
       const [target = '', options = ''] = entry.split(':');
       return { type: 'tmpfs', target, options: options.split(',').filter((option) => option !== '') };
     }),
     ...service.configs.map(({ source, target = source }) =>
-      fileOf('configs', source, target, model, variables),
+      resolveConfigOrSecret('configs', source, target, model, variables),
     ),
     ...service.secrets.map(({ source, target = source }) =>
-      fileOf('secrets', source, posix.resolve('/run/secrets', target), model, variables),
+      resolveConfigOrSecret('secrets', source, posix.resolve('/run/secrets', target), model, variables),
     ),
   ].map((mount) =>
     typeof mount === 'string' ? mount : { ...mount, target: posix.resolve('/', mount.target) },
@@ -36,13 +38,13 @@ export function mountsOf(
 }
 
 /** Returns whether a bind mount only gives the container a device that it has already, such as /dev/urandom. */
-function isProvided({ type, source = '', target }: ServiceModel['volumes'][number]): boolean {
+function isRedundantDeviceMount({ type, source = '', target }: ServiceModel['volumes'][number]): boolean {
   return type === 'bind' && /^\/dev\/(u?random|shm)$/.test(source) && /^\/dev\/(u?random|shm)$/.test(target);
 }
 
-function volumeOf(volumeSpec: ServiceModel['volumes'][number], { volumes }: Model): MountOrProblem {
+function resolveVolumeMount(volumeSpec: ServiceModel['volumes'][number], { volumes }: Model): MountOrProblem {
   const { type, source, target, read_only: isReadOnly = false, tmpfs = {} } = volumeSpec;
-  if (type === 'bind') return bindOf(source ?? '', target, isReadOnly);
+  if (type === 'bind') return resolveBindMount(source ?? '', target, isReadOnly);
   if (type === 'tmpfs') {
     const size = tmpfs.size === undefined ? [] : [`size=${tmpfs.size}`];
     return { type, target, options: [...size, ...(tmpfs.mode ? [`mode=${tmpfs.mode.toString(8)}`] : [])] };
@@ -51,14 +53,15 @@ function volumeOf(volumeSpec: ServiceModel['volumes'][number], { volumes }: Mode
   if (volumeSpec.volume?.subpath !== undefined) return `\`subpath\` of volume ${source}`;
   const declared = source === undefined ? undefined : volumes[source];
   const { device, o = '', type: fileSystem } = declared?.driver_opts ?? {};
-  if (device !== undefined && o.split(',').includes('bind')) return bindOf(device, target, isReadOnly);
+  if (device !== undefined && o.split(',').includes('bind'))
+    return resolveBindMount(device, target, isReadOnly);
   if (fileSystem === 'tmpfs') return { type: 'tmpfs', target, options: o === '' ? [] : o.split(',') };
   if (device !== undefined || (declared?.driver ?? 'local') !== 'local')
     return `the \`driver\` of volume ${source}`;
   return { type, target, name: source, isReadOnly, startsEmpty: volumeSpec.volume?.nocopy === true };
 }
 
-function bindOf(path: string, target: string, isReadOnly: boolean): MountOrProblem {
+function resolveBindMount(path: string, target: string, isReadOnly: boolean): MountOrProblem {
   const source = resolve(path);
   const refusal = `the bind mount of ${source} (a service must not control the machine)`;
   // Mounting /dev/null is the usual way to hide a file of the image.
@@ -69,7 +72,7 @@ function bindOf(path: string, target: string, isReadOnly: boolean): MountOrProbl
   return { type: 'bind', source, target, isReadOnly };
 }
 
-function fileOf(
+function resolveConfigOrSecret(
   section: 'configs' | 'secrets',
   name: string,
   target: string,
@@ -81,7 +84,7 @@ function fileOf(
   if (file !== undefined)
     return statSync(file, { throwIfNoEntry: false }) === undefined
       ? `${label} (${file} does not exist)`
-      : bindOf(file, target, true);
+      : resolveBindMount(file, target, true);
   const text = content ?? (environment === undefined ? undefined : variables[environment]);
   if (text !== undefined) return { type: 'text', target, text };
   return environment === undefined

@@ -3,32 +3,41 @@ import type { NodesByKind } from '../../systems/program.ts';
 import type { Image, ImageSource } from '../hosts/containers/images.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { withComposeCommand } from './config.ts';
-import { identitiesOf, launchOfImage, launchOfService, type LaunchSpec, type Launches } from './launches.ts';
-import { kindOf, readProject, type ProjectChoice, type Service } from './project.ts';
+import {
+  assignNodeIdentities,
+  buildImageLaunchSpec,
+  buildServiceLaunchSpec,
+  type LaunchSpec,
+  type LaunchSpecs,
+} from './launches.ts';
+import { serviceToNodeKind, readProject, type ProjectChoice, type Service } from './project.ts';
 
-export async function launchesOfImages(names: readonly string[], source: ImageSource): Promise<Launches> {
+export async function prepareImageLaunchSpecs(
+  names: readonly string[],
+  source: ImageSource,
+): Promise<LaunchSpecs> {
   const nodes: Record<string, LaunchSpec> = {};
-  for (const name of new Set(names)) nodes[name] = launchOfImage(await source.image(name));
+  for (const name of new Set(names)) nodes[name] = buildImageLaunchSpec(await source.image(name));
   return { nodes, jobs: {}, identities: {} };
 }
 
-export async function launchesOfProject(
+export async function prepareProjectLaunchSpecs(
   choice: ProjectChoice & { readonly jobs?: string | readonly string[] | undefined },
   kinds: NodesByKind,
   source: ImageSource,
-): Promise<Launches> {
+): Promise<LaunchSpecs> {
   const project = readProject(choice);
-  const jobs = jobsOf(project.services, choice.jobs);
+  const jobs = selectJobServices(project.services, choice.jobs);
   const others = project.services.filter((service) => !jobs.includes(service));
   if (String(others.map(({ kind }) => kind).sort()) !== String(Object.keys(kinds).sort()))
     throw new SetupError('the services of the compose file have changed since the plan was loaded');
   const images = await withComposeCommand([choice.compose].flat(), (compose) =>
-    imagesOf(project.services, compose, source),
+    buildOrPullImages(project.services, compose, source),
   );
   const active = project.services.map(({ kind }) => kind);
   const launches = new Map<Service, LaunchSpec>();
   for (const service of project.services) {
-    const launch = launchOfService(service, images.get(service)!, kinds);
+    const launch = buildServiceLaunchSpec(service, images.get(service)!, kinds);
     const [after = [], afterStart = []] = [launch.after, launch.afterStart].map((names) =>
       names.filter((name) => active.includes(name)),
     );
@@ -36,12 +45,14 @@ export async function launchesOfProject(
   }
   const byKind = (services: readonly Service[]) =>
     Object.fromEntries(services.map((service) => [service.kind, launches.get(service)!]));
-  const identities = others.flatMap((service) => identitiesOf(service, kinds[service.kind]!, project));
+  const identities = others.flatMap((service) =>
+    assignNodeIdentities(service, kinds[service.kind]!, project),
+  );
   return { nodes: byKind(others), jobs: byKind(jobs), identities: Object.fromEntries(identities) };
 }
 
 /** Builds the services that have `build`, and pulls the missing images of the others. */
-async function imagesOf(
+async function buildOrPullImages(
   services: readonly Service[],
   compose: readonly string[],
   source: ImageSource,
@@ -57,10 +68,10 @@ async function imagesOf(
 }
 
 /** Returns the services that run once: those that the plan lists, and those whose completion another service awaits. */
-export function jobsOf(
+export function selectJobServices(
   services: readonly Service[],
   listed: string | readonly string[] = [],
 ): readonly Service[] {
-  const names = [listed].flat().map(kindOf);
+  const names = [listed].flat().map(serviceToNodeKind);
   return services.filter(({ kind, isAwaited }) => isAwaited || names.includes(kind));
 }

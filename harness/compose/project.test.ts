@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Image } from '../hosts/containers/images.ts';
-import { identitiesOf, launchOfService } from './launches.ts';
+import { assignNodeIdentities, buildServiceLaunchSpec } from './launches.ts';
 import { projectFromConfig } from './project.ts';
 
-const projectWith = (services: object, rest: object = {}) =>
+const projectWithServices = (services: object, rest: object = {}) =>
   projectFromConfig({ name: 'shop', services, ...rest });
 
 const IMAGE: Image = {
@@ -20,11 +20,13 @@ const IMAGE: Image = {
     StopSignal: '2',
   },
 };
-const launchOf = (service: object, rest?: object) =>
-  launchOfService(projectWith({ db: service }, rest).services[0]!, IMAGE, { cache: ['cache-1', 'cache-2'] });
+const buildTestLaunchSpec = (service: object, rest?: object) =>
+  buildServiceLaunchSpec(projectWithServices({ db: service }, rest).services[0]!, IMAGE, {
+    cache: ['cache-1', 'cache-2'],
+  });
 
 test('each ignored compose key is listed once, and services without replicas are omitted', () => {
-  const { notes, services } = projectWith({
+  const { notes, services } = projectWithServices({
     a: { ports: [{ target: 80 }], restart: 'always', networks: { front: null }, labels: { a: 'b' } },
     b: { ports: [{ target: 81 }], restart: 'no', networks: { back: null }, privileged: false },
     c: { deploy: { replicas: 2, resources: { limits: { memory: '1' } }, placement: {} } },
@@ -56,7 +58,7 @@ test.each([
   [{ secrets: [{ source: 'key' }] }, '`secrets: key` (/missing/key does not exist)'],
 ])('the compose setting %j is rejected by name', (service, words) => {
   const rest = { secrets: { key: { file: '/missing/key' } } };
-  expect(() => projectWith({ db: service }, rest)).toThrow(`service db: ${words}`);
+  expect(() => projectWithServices({ db: service }, rest)).toThrow(`service db: ${words}`);
 });
 
 test.each([
@@ -67,8 +69,8 @@ test.each([
   [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'replaced by new ones: old'],
 ])('the compose setting %j has no effect on a test, and is accepted with a note', (service, words) => {
   const rest = { volumes: { old: { external: true } } };
-  expect(projectWith({ db: service }, rest).notes.join()).toContain(words);
-  expect(launchOf(service, rest).container.sysctls).toEqual({});
+  expect(projectWithServices({ db: service }, rest).notes.join()).toContain(words);
+  expect(buildTestLaunchSpec(service, rest).container.sysctls).toEqual({});
 });
 
 test('a compose service is run to completion first only if another service depends on its completion', () => {
@@ -76,7 +78,7 @@ test('a compose service is run to completion first only if another service depen
     init: { condition: 'service_completed_successfully' },
     db: { condition: 'service_healthy' },
   };
-  const { services } = projectWith({ init: {}, db: {}, api: { depends_on } });
+  const { services } = projectWithServices({ init: {}, db: {}, api: { depends_on } });
   expect(services.filter(({ isAwaited }) => isAwaited).map(({ name }) => name)).toEqual(['init']);
 });
 
@@ -87,17 +89,17 @@ test.each([
   [{ entrypoint: ['/other'] }, ['/other']],
   [{ entrypoint: [], command: ['check'] }, ['check']],
 ])('a compose service with %j runs the command %j', (service, argv) => {
-  const { entrypoint, command } = launchOf(service);
+  const { entrypoint, command } = buildTestLaunchSpec(service);
   expect([...entrypoint, ...command]).toEqual(argv);
 });
 
 test("a compose service's settings override those of its image", () => {
-  expect(launchOf({})).toMatchObject({
+  expect(buildTestLaunchSpec({})).toMatchObject({
     container: { user: 'db', workingDir: '/' },
     health: { argv: ['/bin/sh', '-c', 'ping'], timeout: 2000 },
     stop: 'SIGINT',
   });
-  const { container, health, stop } = launchOf({
+  const { container, health, stop } = buildTestLaunchSpec({
     environment: { 'cluster.name': 'a', DEBUG: null },
     volumes: [{ type: 'volume', source: 'store', target: '/data' }],
     healthcheck: { test: ['CMD', 'check'], timeout: '1m30s' },
@@ -117,16 +119,21 @@ test("a compose service's settings override those of its image", () => {
     'memo cache-2',
   ]);
   expect([health, stop]).toEqual([{ argv: ['check'], timeout: 90_000 }, 'SIGUSR1']);
-  expect(launchOf({ healthcheck: { disable: true } }).health).toBeUndefined();
-  expect(launchOf({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
+  expect(buildTestLaunchSpec({ healthcheck: { disable: true } }).health).toBeUndefined();
+  expect(buildTestLaunchSpec({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
 });
 
 test('a node from a compose file has the host names that Docker resolves, and a fixed address cannot be shared', () => {
   const networks = { back: { aliases: ['store'], ipv4_address: '172.20.0.5' } };
-  const shop = projectWith({ 'db.main': { networks } }, { networks: { back: { name: 'shop_back' } } });
+  const shop = projectWithServices(
+    { 'db.main': { networks } },
+    { networks: { back: { name: 'shop_back' } } },
+  );
   const service = shop.services[0]!;
   expect(service.kind).toBe('db-main');
   const aliases = ['db.main', 'shop-db.main-1', 'store', 'db.main.shop_back', 'shop-db.main-1.shop_back'];
-  expect(identitiesOf(service, ['db-main'], shop)).toEqual([['db-main', { address: '172.20.0.5', aliases }]]);
-  expect(() => identitiesOf(service, ['a', 'b'], shop)).toThrow('cannot have 2 nodes');
+  expect(assignNodeIdentities(service, ['db-main'], shop)).toEqual([
+    ['db-main', { address: '172.20.0.5', aliases }],
+  ]);
+  expect(() => assignNodeIdentities(service, ['a', 'b'], shop)).toThrow('cannot have 2 nodes');
 });

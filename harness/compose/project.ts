@@ -5,8 +5,8 @@ import { NAMED_TARGETS } from '../../nemesis/entry.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Mount } from '../../systems/container.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { readConfig, variablesOf, type ServiceSelection } from './config.ts';
-import { overrideOf } from './files.ts';
+import { readConfig, resolveComposeVariables, type ServiceSelection } from './config.ts';
+import { findOverrideFile } from './files.ts';
 import { classifyKeys } from './keys.ts';
 import { modelSchema, type Model, type ServiceModel } from './model.ts';
 import { mountsOf, type VariableValues } from './mounts.ts';
@@ -50,7 +50,7 @@ export interface ProjectChoice {
 export function readProject({ compose, services = [] }: ProjectChoice): Project {
   const files = [compose].flat();
   const project = validateProject(readUnvalidatedProject(files, { services: [services].flat() }));
-  const override = files.length === 1 ? overrideOf(files[0]!) : undefined;
+  const override = files.length === 1 ? findOverrideFile(files[0]!) : undefined;
   const forgotten =
     override === undefined ? [] : [`${basename(override)} applies only if \`compose\` lists it`];
   return { ...project, notes: [...project.notes, ...forgotten] };
@@ -63,7 +63,7 @@ export function readUnvalidatedProject(files: readonly string[], selection: Serv
   const names = [...Object.values(model.configs), ...Object.values(model.secrets)].flatMap(
     ({ environment }) => environment ?? [],
   );
-  const project = translateModel(model, variablesOf(files, names));
+  const project = translateModel(model, resolveComposeVariables(files, names));
   return { ...project, notes: [...project.notes, ...warnings] };
 }
 
@@ -121,7 +121,7 @@ function parseModel(config: unknown): Model {
 function translateModel(model: Model, variables: VariableValues): Project {
   const services = Object.entries(model.services)
     .filter(([, service]) => replicasOf(service) > 0)
-    .map(([name, service]) => serviceOf(name, service, model, variables));
+    .map(([name, service]) => translateService(name, service, model, variables));
   const networks = new Set(services.flatMap((service) => Object.keys(service.model.networks)));
   const ignored = [...new Set(services.flatMap((service) => classifyKeys(service.model).ignoredKeys))].sort();
   if (networks.size > 1) ignored.push('the separation of networks');
@@ -138,11 +138,16 @@ function translateModel(model: Model, variables: VariableValues): Project {
   };
 }
 
-function serviceOf(name: string, givenModel: ServiceModel, model: Model, variables: VariableValues): Service {
+function translateService(
+  name: string,
+  givenModel: ServiceModel,
+  model: Model,
+  variables: VariableValues,
+): Service {
   const mounts = mountsOf(givenModel, model, variables);
   return {
     name,
-    kind: kindOf(name),
+    kind: serviceToNodeKind(name),
     image: givenModel.image ?? `${model.name}-${name}`,
     replicas: replicasOf(givenModel),
     isAwaited: Object.values(model.services).some(
@@ -159,7 +164,7 @@ function serviceOf(name: string, givenModel: ServiceModel, model: Model, variabl
 }
 
 /** Returns the name that a service has in plans. The service's own name still resolves as a host name. */
-export function kindOf(service: string): string {
+export function serviceToNodeKind(service: string): string {
   const name = service.replaceAll('.', '-').replace(/^[_-]+/, '');
   return RESERVED_NAME.test(name) ? `${name}-service` : name;
 }

@@ -70,7 +70,7 @@ export function commandWordsOf(service: Service): readonly string[] {
 }
 
 /** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */
-export function textOf(service: Service): string {
+export function collectServiceConfigText(service: Service): string {
   const mountedTexts = commandWordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
   const scripts = readMountedFiles(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
   const values = Object.values(service.model.environment);

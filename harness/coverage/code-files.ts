@@ -8,14 +8,14 @@ import { coveredBinary } from './covered-functions.ts';
 import { formatLcov } from './lcov.ts';
 import { ReachedCode, savedCodeSchema } from './reached-code.ts';
 
-export const CODE_FILES = {
+export const COVERAGE_FILE_NAMES = {
   lcov: 'lcov.info',
   neverEntered: 'never-entered.tsv',
   blocks: 'blocks.json',
 } as const;
 
-/** Writes `CODE_FILES` to a folder in `parent()`. Returns undefined, and writes nothing, if no code was recorded. */
-export function saveCode(reachedCode: ReachedCode, parent: () => string): CodeReport | undefined {
+/** Writes `COVERAGE_FILE_NAMES` to a folder in `parent()`. Returns undefined, and writes nothing, if no code was recorded. */
+export function saveCodeCoverage(reachedCode: ReachedCode, parent: () => string): CodeReport | undefined {
   const binaries = [...reachedCode.binaries.values()]
     .filter(({ blocks }) => blocks.size > 0)
     .flatMap((binary) => coveredBinary(binary) ?? [])
@@ -23,25 +23,28 @@ export function saveCode(reachedCode: ReachedCode, parent: () => string): CodeRe
   if (binaries.length === 0) return undefined;
   const [folder, lcov] = [join(parent(), 'coverage'), formatLcov(binaries)];
   makeFolder(folder);
-  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
-  replaceFile(join(folder, CODE_FILES.neverEntered), neverEnteredText(binaries));
-  if (lcov !== undefined) replaceFile(join(folder, CODE_FILES.lcov), lcov);
+  replaceFile(join(folder, COVERAGE_FILE_NAMES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
+  replaceFile(join(folder, COVERAGE_FILE_NAMES.neverEntered), neverEnteredText(binaries));
+  if (lcov !== undefined) replaceFile(join(folder, COVERAGE_FILE_NAMES.lcov), lcov);
   return { ...codeSummary(binaries), folder, hasLcov: lcov !== undefined };
 }
 
 /**
- * Like `saveCode`, for the union of the shards' coverage. Returns undefined if a shard's file is missing or damaged,
+ * Like `saveCodeCoverage`, for the union of the shards' coverage. Returns undefined if a shard's file is missing or damaged,
  * because the rest would list functions as never entered that it has entered.
  */
-export function saveMergedCode(shards: readonly CodeReport[], parent: () => string): CodeReport | undefined {
+export function saveMergedCodeCoverage(
+  shards: readonly CodeReport[],
+  parent: () => string,
+): CodeReport | undefined {
   const reachedCode = new ReachedCode();
   try {
     for (const { folder } of shards) {
-      const file = join(folder, CODE_FILES.blocks);
+      const file = join(folder, COVERAGE_FILE_NAMES.blocks);
       if (!isSafeFile(folder, file)) return undefined;
       reachedCode.add(savedCodeSchema.parse(JSON.parse(readFileSync(file, 'utf8'))));
     }
-    return saveCode(reachedCode, parent);
+    return saveCodeCoverage(reachedCode, parent);
   } catch (error) {
     // A failure to write is not the shards' fault.
     if (error instanceof Error && 'syscall' in error) throw error;

@@ -33,7 +33,7 @@ export const codeReportSchema = z.object({
       }),
     )
     .readonly(),
-  /** The folder with `CODE_FILES`. */
+  /** The folder with `COVERAGE_FILE_NAMES`. */
   folder: z.string(),
   hasLcov: z.boolean(),
 });
@@ -45,13 +45,17 @@ export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport
   const packages = [...functionsByPackage(binaries)].map(([name, functions]) => ({
     name,
     isOwn: functions.some(({ isOwn }) => isOwn),
-    ...countsOf(functions),
+    ...sumCoverageCounts(functions),
     neverEntered: neverEnteredFunctions(functions).slice(0, MAX_NAMED_FUNCTIONS),
   }));
   return {
-    ...countsOf(binaries.flatMap(({ functions }) => functions)),
+    ...sumCoverageCounts(binaries.flatMap(({ functions }) => functions)),
     binaries: binaries
-      .map(({ path, lines, functions }) => ({ path, hasLines: lines.size > 0, ...countsOf(functions) }))
+      .map(({ path, lines, functions }) => ({
+        path,
+        hasLines: lines.size > 0,
+        ...sumCoverageCounts(functions),
+      }))
       .sort((one, other) => other.reachedBlocks - one.reachedBlocks),
     packages: packages.sort(
       (one, other) =>
@@ -93,7 +97,7 @@ function neverEnteredFunctions(functions: readonly CoveredFunction[]): string[] 
     .map(({ name }) => shortName(name!));
 }
 
-function countsOf(functions: readonly CoveredFunction[]): Counts {
+function sumCoverageCounts(functions: readonly CoveredFunction[]): Counts {
   return {
     functions: functions.length,
     enteredFunctions: functions.filter(({ isEntered }) => isEntered).length,

@@ -8,9 +8,9 @@ import {
   type RunCoverage,
 } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { buildFixtures, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
-import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse, lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
-import { CODE_FILES, saveCode, saveMergedCode } from './code-files.ts';
+import { COVERAGE_FILE_NAMES, saveCodeCoverage, saveMergedCodeCoverage } from './code-files.ts';
 import type { CodeReport } from './code-report.ts';
 import { MAX_SEEDS_PER_FUNCTION, ReachedCode } from './reached-code.ts';
 
@@ -27,13 +27,13 @@ async function runWithCoverage(
 async function reportOf(cwd: string, argv: readonly string[], folder = 'report'): Promise<CodeReport> {
   const reachedCode = new ReachedCode();
   reachedCode.add(await runWithCoverage(cwd, argv, reachedCode.nextCoverageOptions()));
-  return saveCode(reachedCode, () => join(cwd, folder))!;
+  return saveCodeCoverage(reachedCode, () => join(cwd, folder))!;
 }
 
 /** Returns the comments of the lines of `paths.c` that have run. */
 function marksOf(cwd: string, { folder }: CodeReport): string[] {
   const source = readFileSync(join(cwd, 'paths.c'), 'utf8').split('\n');
-  const lines = readFileSync(join(folder, CODE_FILES.lcov), 'utf8').matchAll(/^DA:(\d+),1$/gm);
+  const lines = readFileSync(join(folder, COVERAGE_FILE_NAMES.lcov), 'utf8').matchAll(/^DA:(\d+),1$/gm);
   return [...lines].flatMap(([, line]) => /; \/\/ (\w+)$/.exec(source[Number(line) - 1]!)?.[1] ?? []).sort();
 }
 
@@ -44,10 +44,10 @@ test("a campaign's code coverage stops recording a basic block after its first h
   expect([reachedCode.add(run), reachedCode.add(run)]).toEqual([3, 0]);
   expect(reachedCode.nextCoverageOptions().skipped).toEqual({ a: [20, 30] });
   for (let seed = 0; seed < MAX_SEEDS_PER_FUNCTION; seed++) reachedCode.add(run);
-  expect([reachedCode.seedsOf('a', 10), reachedCode.nextCoverageOptions().skipped]).toEqual([
-    MAX_SEEDS_PER_FUNCTION,
-    { a: [10, 20, 30] },
-  ]);
+  expect([
+    reachedCode.countSeedsEnteringFunction('a', 10),
+    reachedCode.nextCoverageOptions().skipped,
+  ]).toEqual([MAX_SEEDS_PER_FUNCTION, { a: [10, 20, 30] }]);
 });
 
 describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
@@ -96,15 +96,15 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
       await reportOf(cwd, ['./paths', 'sleep'], '1'),
       await reportOf(cwd, ['./paths', 'join'], '2'),
     ];
-    const merged = saveMergedCode(shards, () => join(cwd, 'merged'))!;
+    const merged = saveMergedCodeCoverage(shards, () => join(cwd, 'merged'))!;
     expect(marksOf(cwd, merged)).toEqual(['join', 'sleep', 'sleep']);
-    rmSync(join(shards[0]!.folder, CODE_FILES.blocks));
-    expect(saveMergedCode(shards, () => join(cwd, 'partial'))).toBeUndefined();
+    rmSync(join(shards[0]!.folder, COVERAGE_FILE_NAMES.blocks));
+    expect(saveMergedCodeCoverage(shards, () => join(cwd, 'partial'))).toBeUndefined();
   });
 
   test('recording coverage does not change the execution hash of a run with injected thread delays and signals', async () => {
     const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
-    const close = keepTracers();
+    const close = enableTracerReuse();
     try {
       for (let seed = 1; seed <= 6; seed++) {
         const run = (coverage?: CoverageOptions) =>
@@ -123,7 +123,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
       const report = await reportOf(cwd, ['./ticket.test', '-test.run', 'NoSuchTest']);
       expect(report.packages.map(({ name }) => name).sort()).toEqual(['example.com/tickets/ticket', 'main']);
       expect(report.packages.flatMap(({ neverEntered }) => neverEntered)).toContain('ticket.TestLastTicket');
-      expect(readFileSync(join(report.folder, CODE_FILES.lcov), 'utf8')).toMatch(
+      expect(readFileSync(join(report.folder, COVERAGE_FILE_NAMES.lcov), 'utf8')).toMatch(
         /ticket_test\.go\n[^]*^DA:16,0$/m,
       );
     },

@@ -1,5 +1,5 @@
 /** Combines the code map of a binary with the blocks that have run. */
-import { unpackedMap, type MappedFunction } from '../hosts/lockstep/coverage/code-map.ts';
+import { unpackCodeMap, type MappedFunction } from '../hosts/lockstep/coverage/code-map.ts';
 import type { ReachedBinary } from './reached-code.ts';
 
 /** All copies of one function, such as the instances of a template. */
@@ -26,7 +26,7 @@ const INLINE_MATCH_LINE_COUNT = 3;
 /** Returns undefined if the binary has no map. */
 export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBinary | undefined {
   if (map === undefined) return undefined;
-  const { functions, files } = unpackedMap(map);
+  const { functions, files } = unpackCodeMap(map);
   const lines = files.map(() => new Map<number, boolean>());
   for (const func of functions) {
     func.lines?.forEach((pairs, block) => {

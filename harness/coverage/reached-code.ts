@@ -12,7 +12,7 @@ export interface ReachedBinary {
   /** The addresses of the blocks that have run. */
   readonly blocks: Set<number>;
   /** How many seeds entered each function, up to `MAX_SEEDS_PER_FUNCTION`, by the address of its first block. */
-  readonly entries: Map<number, number>;
+  readonly seedCountByFunction: Map<number, number>;
 }
 
 export const savedCodeSchema = z.array(
@@ -29,28 +29,36 @@ export class ReachedCode {
     let gained = 0;
     for (const covered of run) {
       const { id, path, map } = covered;
-      const binary = this.binaries.get(id) ?? { path, map, blocks: new Set(), entries: new Map() };
+      const binary = this.binaries.get(id) ?? {
+        path,
+        map,
+        blocks: new Set(),
+        seedCountByFunction: new Map(),
+      };
       this.binaries.set(id, binary);
       binary.map ??= map;
       gained -= binary.blocks.size;
       for (const address of covered.blocks) binary.blocks.add(address);
       gained += binary.blocks.size;
       for (const { address } of 'functions' in covered ? covered.functions : [])
-        binary.entries.set(address, Math.min(MAX_SEEDS_PER_FUNCTION, this.seedsOf(id, address) + 1));
+        binary.seedCountByFunction.set(
+          address,
+          Math.min(MAX_SEEDS_PER_FUNCTION, this.countSeedsEnteringFunction(id, address) + 1),
+        );
     }
     return gained;
   }
 
   /** Returns how many seeds entered a function, up to `MAX_SEEDS_PER_FUNCTION`. */
-  seedsOf(binary: string, address: number): number {
-    return this.binaries.get(binary)?.entries.get(address) ?? 0;
+  countSeedsEnteringFunction(binary: string, address: number): number {
+    return this.binaries.get(binary)?.seedCountByFunction.get(address) ?? 0;
   }
 
   /** Returns the options under which a further seed records only what may change this object. */
   nextCoverageOptions(): CoverageOptions {
-    const skipped = [...this.binaries].map(([id, { blocks, entries }]): [string, number[]] => {
+    const skipped = [...this.binaries].map(([id, { blocks, seedCountByFunction }]): [string, number[]] => {
       const settled = [...blocks].filter(
-        (address) => (entries.get(address) ?? MAX_SEEDS_PER_FUNCTION) === MAX_SEEDS_PER_FUNCTION,
+        (address) => (seedCountByFunction.get(address) ?? MAX_SEEDS_PER_FUNCTION) === MAX_SEEDS_PER_FUNCTION,
       );
       return [id, settled.sort((one, other) => one - other)];
     });

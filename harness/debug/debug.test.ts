@@ -8,7 +8,7 @@ import { ElfFile } from '../hosts/lockstep/binaries/elf.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
-const BUILD_LEDGER = 'cc -g -O0 -pthread -o ledger ledger.c';
+const LEDGER_BUILD_COMMAND = 'cc -g -O0 -pthread -o ledger ledger.c';
 const BUILD_C_SERVER = 'cc -g -O0 -o server server.c';
 const RUN_FOLDER = 'results/latest';
 
@@ -18,7 +18,7 @@ function expectRecordedHash({ all, exitCode }: { all: string; exitCode?: number 
 }
 
 /** Returns the processes that have a variable with this value. */
-function processesWith(value: string): string[] {
+function findProcessesByEnvValue(value: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {
       return readFileSync(`/proc/${pid}/environ`, 'latin1').includes(value);
@@ -30,7 +30,7 @@ function processesWith(value: string): string[] {
 
 describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   test('debugging a run of `faultline exec` stops at breakpoints, steps forward and backward, and ends with the recorded hash', async () => {
-    const project = await Project.create(BUILD_LEDGER);
+    const project = await Project.create(LEDGER_BUILD_COMMAND);
     const { seed, all } = await project.exec('--', './ledger');
     expect(all).toContain(`debug ${seed}`);
     const result = await project.debug(
@@ -60,7 +60,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   });
 
   test('the debugger stops only once for a thread with an injected delay at a breakpoint, when the delay ends', async () => {
-    const project = await Project.create(BUILD_LEDGER);
+    const project = await Project.create(LEDGER_BUILD_COMMAND);
     const symbols = (await execa('nm', ['ledger'], { cwd: project.folder })).stdout;
     const at = parseInt(/^(\w+) t book$/m.exec(symbols)![1]!, 16);
     const binary = ElfFile.read(
@@ -159,7 +159,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   );
 
   test("an editor's gdb attaches through a private socket, and reads the program through it", async () => {
-    const project = await Project.create(BUILD_LEDGER);
+    const project = await Project.create(LEDGER_BUILD_COMMAND);
     const { seed } = await project.exec('--', './ledger');
     const socket = join(project.folder, 'debug.sock');
     const session = project.faultline('debug', seed, '--step', '3', '--listen', 'debug.sock');
@@ -180,9 +180,11 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   });
 
   test('a replay of a rebuilt program is reported as diverged', async () => {
-    const project = await Project.create(BUILD_LEDGER);
+    const project = await Project.create(LEDGER_BUILD_COMMAND);
     const { seed } = await project.exec('--', './ledger');
-    await execa('sh', ['-c', `sed -i s/100000/200000/ ledger.c && ${BUILD_LEDGER}`], { cwd: project.folder });
+    await execa('sh', ['-c', `sed -i s/100000/200000/ ledger.c && ${LEDGER_BUILD_COMMAND}`], {
+      cwd: project.folder,
+    });
     const { all, exitCode } = await project.debug([seed, '--at', 'end'], []);
     expect(all).toMatch(/has already diverged[^]*not exact/);
     expect(exitCode).toBe(2);
@@ -196,13 +198,13 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       ['break put', 'continue', 'shell touch stopped', 'python import signal; signal.pause()'],
     );
     await expect.poll(() => existsSync(join(project.folder, 'stopped'))).toBe(true);
-    const names = processesWith(project.tempFolder).map((pid) =>
+    const names = findProcessesByEnvValue(project.tempFolder).map((pid) =>
       readFileSync(`/proc/${pid}/comm`, 'utf8').trim(),
     );
     expect(names).toEqual(expect.arrayContaining(['gdb', 'server']));
     session.kill('SIGKILL');
     await session;
-    await expect.poll(() => processesWith(project.tempFolder)).toEqual([]);
+    await expect.poll(() => findProcessesByEnvValue(project.tempFolder)).toEqual([]);
     expect(readdirSync(project.tempFolder)).toEqual([]);
   });
 });

@@ -1,14 +1,14 @@
 /** A run under the tracer, of a plan or a seed of `exec`, that can be replayed with tools. */
 import { rmSync } from 'node:fs';
 import { readHolds, type HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import { keepTracers, type TracerSummary } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse, type TracerSummary } from '../hosts/lockstep/index.ts';
 import type { ToolOptions } from '../hosts/settings/tools.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
-import { recordPlan } from '../runner/run.ts';
+import { runPlanWithoutChecking } from '../runner/run.ts';
 import { usesPlaceholderValues } from '../runner/surroundings.ts';
 import { holdOptionsOf } from '../seeds/hold-settings.ts';
 import type { SavedCommand } from '../seeds/saved-command.ts';
-import { tracedRuns } from '../seeds/traced-runs.ts';
+import { createTracedRuns } from '../seeds/traced-runs.ts';
 
 export interface Recording {
   readonly folder: string;
@@ -33,12 +33,19 @@ interface RecordingLocation {
   readonly resultsFolder: string;
 }
 
-export function planRecording(plan: Plan, place: RecordingLocation): Recording {
+export function createPlanRecording(plan: Plan, place: RecordingLocation): Recording {
   const { folder, resultsFolder } = place;
   const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
-  return recordingOf(place, nodeNames(plan), (usesOwnVariables) => async (tools, signal, use) => {
+  return createRecording(place, nodeNames(plan), (usesOwnVariables) => async (tools, signal, use) => {
     const { path } = (
-      await recordPlan(plan, { ...quiet, resultsFolder, signal, tools, recording: folder, usesOwnVariables })
+      await runPlanWithoutChecking(plan, {
+        ...quiet,
+        resultsFolder,
+        signal,
+        tools,
+        recording: folder,
+        usesOwnVariables,
+      })
     ).folder;
     try {
       return await use(path);
@@ -49,7 +56,7 @@ export function planRecording(plan: Plan, place: RecordingLocation): Recording {
 }
 
 /** `seedFolder` is the folder of the seed. It differs from the recording's folder for the seed's shrunk run. */
-export function commandRecording(
+export function createCommandRecording(
   { argv, cwd, seed, settings }: SavedCommand,
   seedFolder: string,
   place: RecordingLocation,
@@ -61,11 +68,11 @@ export function commandRecording(
     (folder === seedFolder
       ? holdOptionsOf(settings)
       : { list: readHolds(folder)?.held.map(({ hold }) => hold) ?? [] });
-  return recordingOf(
+  return createRecording(
     { ...place, surroundings: seedFolder },
     undefined,
     (usesOwnVariables) => (tools, signal, use) => {
-      const runs = tracedRuns(settings, {
+      const runs = createTracedRuns(settings, {
         parent: resultsFolder,
         cwd,
         recording: seedFolder,
@@ -73,13 +80,13 @@ export function commandRecording(
       });
       const located = holds && { ...holds, locates: tools.timeline !== undefined };
       return runs
-        .runWith(argv, seed, located, signal, (run) => use(run.folder), { tools })
+        .runWithHolds(argv, seed, located, signal, (run) => use(run.folder), { tools })
         .finally(runs.close);
     },
   );
 }
 
-function recordingOf(
+function createRecording(
   { folder, summary, surroundings = folder }: RecordingLocation & { readonly surroundings?: string },
   nodes: Recording['nodes'],
   replayWith: (usesOwnVariables: boolean) => Recording['replay'],
@@ -92,6 +99,6 @@ function recordingOf(
     replay: (...args) => replayWith(usesOwnVariables)(...args),
     useOwnVariables: () => !usesOwnVariables && (usesOwnVariables = usesPlaceholderValues(surroundings)),
     // Going back takes many replays, and a tracer that has served one starts the next much faster.
-    close: keepTracers(),
+    close: enableTracerReuse(),
   };
 }

@@ -22,7 +22,7 @@ export class Replay {
   /** Resolves when the run and its processes have ended. */
   readonly comparison: Promise<Comparison | undefined>;
   readonly #socket: Socket;
-  readonly #answers: AsyncIterator<string>;
+  readonly #responseLines: AsyncIterator<string>;
   #isClosed = false;
 
   /** The run does not start before the first order. `path` is where the socket is created. */
@@ -50,11 +50,11 @@ export class Replay {
     this.#socket = socket.on('error', () => undefined);
     const lines = createInterface(socket).on('error', () => undefined);
     socket.on('close', () => lines.close());
-    this.#answers = lines[Symbol.asyncIterator]();
+    this.#responseLines = lines[Symbol.asyncIterator]();
     this.#send({ target });
   }
 
-  sendOrder(order: DebugCommand): Promise<DebugReport> {
+  sendCommand(order: DebugCommand): Promise<DebugReport> {
     return this.#sendRequest({ order }) as Promise<DebugReport>;
   }
 
@@ -82,7 +82,7 @@ export class Replay {
 
   async #sendRequest(request: DebugRequest): Promise<unknown> {
     this.#send(request);
-    const line = await this.#answers.next().catch(() => undefined);
+    const line = await this.#responseLines.next().catch(() => undefined);
     if (this.#isClosed) throw new ReplayClosed('the replay was closed');
     if (line?.done === false) return JSON.parse(line.value);
     await this.comparison;

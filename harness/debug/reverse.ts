@@ -26,7 +26,7 @@ export interface ReverseStop {
   readonly watch?: WatchedRange | undefined;
 }
 
-/** The hits before a stop, which save the first replay of the next `toPreviousHit`. */
+/** The hits before a stop, which save the first replay of the next `rewindToPreviousHit`. */
 interface KnownHits {
   readonly stop: StopReport;
   readonly traps: string;
@@ -51,7 +51,7 @@ export class ReverseExecutor {
     return true;
   }
 
-  toPreviousHit(traps: Traps): Promise<ReverseStop> {
+  rewindToPreviousHit(traps: Traps): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
       const { hits, ...knownHits } = await this.#hitsBefore(traps);
       const hit = hits.at(-1);
@@ -64,7 +64,7 @@ export class ReverseExecutor {
     });
   }
 
-  toPreviousInstruction(tid: number): Promise<ReverseStop> {
+  rewindToPreviousInstruction(tid: number): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
       const { stop } = this.#session;
       const isCurrent = tid === stop.tid && stop.position.step !== END_POSITION.step;

@@ -66,7 +66,7 @@ export class Session {
 
   /** Resolves with undefined if the run ends. */
   async resume(order: ResumeCommand): Promise<StopReport | undefined> {
-    const report = await this.replay.sendOrder(order);
+    const report = await this.replay.sendCommand(order);
     if (report.kind !== 'ended') return this.applyReport(report);
     this.end = report.end;
     return undefined;
@@ -76,7 +76,7 @@ export class Session {
   async restart(order: DebugCommand): Promise<DebugReport> {
     await this.#replay?.close();
     this.#replay = await Replay.start(this.recording, this.#target, join(this.folder, 'tracer'));
-    if (!this.#isClosed) return this.#replay.sendOrder(order);
+    if (!this.#isClosed) return this.#replay.sendCommand(order);
     await this.#replay.close();
     throw new ReplayClosed('the session was closed');
   }
@@ -91,7 +91,7 @@ export class Session {
 
   /** Lets the run end, and compares it with the recording. */
   async finish(): Promise<Comparison | undefined> {
-    if (this.end === undefined) await this.replay.sendOrder({ kind: 'finish' });
+    if (this.end === undefined) await this.replay.sendCommand({ kind: 'finish' });
     return this.replay.comparison;
   }
 

@@ -1,14 +1,14 @@
 /** Describes where a session stands. */
 import { END_POSITION, type StopReport } from '../hosts/lockstep/debug-protocol.ts';
 import type { TracerEnd } from '../hosts/lockstep/index.ts';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 
 /** Returns `1.500031 s, step 4,211`. */
 export function formatStopPosition({ time, position, steps }: StopReport): string {
   const step =
     position.step === END_POSITION.step
-      ? `after the last step, ${count(steps)}`
-      : `step ${count(position.step)}`;
+      ? `after the last step, ${formatWithCommas(steps)}`
+      : `step ${formatWithCommas(position.step)}`;
   return `${(time / 1000).toFixed(6)} s, ${step}`;
 }
 

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import type { SystemKind } from '../hosts/definition.ts';
-import { HOSTS, hosts as definitions, runsPrograms, type HostName } from '../hosts/registry.ts';
+import { HOST_NAMES, hosts as definitions, runsPrograms, type HostName } from '../hosts/registry.ts';
 import { loadCatalogue, resolvePlan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import type { Diagnostic } from './finding.ts';
@@ -63,9 +63,9 @@ const PLAN_BY_SYSTEM_KIND: Partial<Record<SystemKind, string>> = {
   maelstrom: MAELSTROM_PLAN,
 };
 
-export async function hosts(): Promise<readonly Diagnostic[]> {
+export async function diagnoseHosts(): Promise<readonly Diagnostic[]> {
   const findings: Diagnostic[] = [];
-  for (const name of HOSTS) findings.push({ name: `host ${name}`, ...(await diagnoseHost(name)) });
+  for (const name of HOST_NAMES) findings.push({ name: `host ${name}`, ...(await diagnoseHost(name)) });
   return findings;
 }
 

@@ -15,7 +15,7 @@ const MIN_OPEN_FILES = 1024;
 /** Clock sources that can be read without a system call. */
 const FAST_CLOCKS = ['tsc', 'kvm-clock', 'arch_sys_counter', 'hyperv_clocksource_tsc_page'];
 
-export async function machine(): Promise<readonly Diagnostic[]> {
+export async function diagnoseMachine(): Promise<readonly Diagnostic[]> {
   return [
     diagnoseNodeVersion(),
     diagnoseProcessors(),

@@ -9,7 +9,7 @@ import type { Diagnostic } from './finding.ts';
 const NETWORK_TOOLS = ['ip', 'nft', 'tc'];
 const MIN_PORTS = 5000;
 
-export async function network(): Promise<readonly Diagnostic[]> {
+export async function diagnoseNetwork(): Promise<readonly Diagnostic[]> {
   return [await diagnoseLoopback(), diagnosePorts(), await diagnoseNamespaces()];
 }
 

@@ -8,7 +8,7 @@ import { resultSummary } from '../../checkers/linearizable/details.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { Explainer, objectKeyOf } from './index.ts';
-import { impossibleReads } from './impossible-reads.ts';
+import { findImpossibleReads } from './impossible-reads.ts';
 
 /** Passes every op of the history to `onOp`, in order. */
 export type HistoryReader = (onOp: (op: Op) => void) => unknown;
@@ -37,7 +37,7 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
     ...keys.map((key) =>
       firstAnomaly(details, key, [...context, ...objects.get(objectKeyOf(key, details))!]),
     ),
-    ...[...objects.values()].flatMap((ops) => impossibleReads(details, ops)),
+    ...[...objects.values()].flatMap((ops) => findImpossibleReads(details, ops)),
   ]);
   return checks.map((one) => (one === check ? { ...one, anomalies } : one));
 }

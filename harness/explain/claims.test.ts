@@ -63,7 +63,8 @@ const isAboutSeveralRegisters = (all: string): boolean => all.includes('\nIt rea
 
 const opAt = (op: string | undefined, records: readonly Record[]): Record =>
   records.find((one) => one.op === Number(op))!;
-const numberOf = (times: string): number => ({ once: 1, twice: 2 })[times] ?? Number.parseInt(times);
+const parseRepetitionCount = (times: string): number =>
+  ({ once: 1, twice: 2 })[times] ?? Number.parseInt(times);
 
 function certainWritersOf(value: string, records: readonly Record[], last: Record): readonly Record[] {
   return writersOf(value, records).filter((one) => one.type === 'ok' && one.end < last.op);
@@ -81,7 +82,10 @@ function isWriteCountCorrect(
   last: Record,
 ): boolean {
   const puts = writersOf(value, records).filter((one) => mayHaveEffect(one) && one.op < last.end);
-  return puts.length === numberOf(count) && (bound !== undefined || puts.every(({ end }) => end < last.end));
+  return (
+    puts.length === parseRepetitionCount(count) &&
+    (bound !== undefined || puts.every(({ end }) => end < last.end))
+  );
 }
 
 /**
@@ -95,7 +99,7 @@ function isValueRemaining(
   records: readonly Record[],
   last: Record,
 ): boolean {
-  const maxRemovals = removalsText === undefined ? 0 : numberOf(removalsText);
+  const maxRemovals = removalsText === undefined ? 0 : parseRepetitionCount(removalsText);
   const takes = records.filter(
     (one) =>
       one.f === last.f &&
@@ -104,9 +108,9 @@ function isValueRemaining(
       (one.type === 'info' || (one.type === 'ok' && JSON.stringify(one.result) === value)),
   );
   return (
-    certainWritersOf(value, records, last).length >= numberOf(put) &&
+    certainWritersOf(value, records, last).length >= parseRepetitionCount(put) &&
     takes.length <= maxRemovals &&
-    maxRemovals < numberOf(put)
+    maxRemovals < parseRepetitionCount(put)
   );
 }
 
@@ -231,7 +235,10 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
       const putsAhead = certainWritersOf(value!, records, last).filter((operation) =>
         elementPuts.every((one) => (side === 'before' ? operation.end < one.op : one.end < operation.op)),
       );
-      return putsAhead.length >= numberOf(put) && isValueRemaining(value!, put, removalsText, records, last);
+      return (
+        putsAhead.length >= parseRepetitionCount(put) &&
+        isValueRemaining(value!, put, removalsText, records, last)
+      );
     },
   ],
   [

@@ -10,12 +10,12 @@ import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore }
 import { explainLog } from './logs.ts';
 import { explainQueue, type RemovalOrder } from './queues.ts';
 import { explainMismatch, explainObservation } from './registers.ts';
-import { completedAt, type ViolationText } from './phrases.ts';
+import { formatCompletionTime, type ViolationText } from './phrases.ts';
 import { explainSet } from './sets.ts';
 import { explainText } from './texts.ts';
 import { explainTransaction } from './transactions.ts';
 import { displayValue } from './value.ts';
-import { valueObservedBy, versionsOf } from './versions.ts';
+import { valueObservedBy, collectValueVersions } from './versions.ts';
 
 interface ModelFamily {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
@@ -35,7 +35,7 @@ const registerFamily: ModelFamily = {
   },
   findExplanation(subject) {
     const { failingOperation, operations, context } = subject;
-    const versions = versionsOf(operations, context.initialValue);
+    const versions = collectValueVersions(operations, context.initialValue);
     if (failingOperation.outcome === 'mismatch')
       return explainMismatch(failingOperation, expectedValueOf(failingOperation), versions);
     const readValue = valueObservedBy(failingOperation);
@@ -159,7 +159,7 @@ export function familyOf(model: string): ModelFamily | undefined {
 
 /** Formats the node and time of a response, such as ` from n2 at 12.034 s`. */
 export function formatNodeAndTime(operation: ObservedOperation): string {
-  return `${operation.node === undefined ? '' : ` from ${operation.node}`}${completedAt(operation)}`;
+  return `${operation.node === undefined ? '' : ` from ${operation.node}`}${formatCompletionTime(operation)}`;
 }
 
 function expectedValueOf({ value }: ObservedOperation): Json {

@@ -9,7 +9,7 @@ const SUPPORTED_MODELS = ['register', 'cas-register', 'kv', 'string-append'];
 const READ_FUNCTIONS = ['get', 'read'];
 
 /** `ops` are the client ops of one key. */
-export function impossibleReads(
+export function findImpossibleReads(
   { model, initial = '' }: LinearizableDetails,
   ops: readonly Op[],
 ): readonly Anomaly[] {

@@ -3,7 +3,7 @@ import { observedOperationOf } from './operation.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { ViolationContext } from './violation-context.ts';
 import { historyOf } from './testing/explained.ts';
-import { versionsOf } from './versions.ts';
+import { collectValueVersions } from './versions.ts';
 
 /** Ops 1 and 2 both read 60 early enough to prove the violation. */
 const HISTORY =
@@ -20,7 +20,7 @@ test.each([1, 2])(
       .map((operation) => ({ ...operation, isInProof: proof.includes(operation.op) }));
     const { sentences } = explainOverlappingValues(
       { operation: operations.at(-1)!, observedValue: 60 },
-      versionsOf(operations, null),
+      collectValueVersions(operations, null),
     )!;
     const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
     expect(cited).toEqual([read, 9, 6, 3]);

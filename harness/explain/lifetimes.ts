@@ -24,11 +24,11 @@ export function explainOverlappingValues(
   // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ operation }) => operation.f === 'append')) return undefined;
   // Try the operations of the counterexample first, so that the sentences cite the same operations as the table.
-  const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
+  const listed = computeValueLifetimes(last, versions, ({ isInProof }) => isInProof === true);
   return (
     findOverlap(listed, last) ??
     findOverlap(
-      lifetimes(last, versions, () => true),
+      computeValueLifetimes(last, versions, () => true),
       last,
     )
   );
@@ -73,7 +73,7 @@ function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
 }
 
 /** Returns the lifetime of each value that exactly one operation wrote, as far as the operations that `mayCite` accepts show it. */
-function lifetimes(
+function computeValueLifetimes(
   failingOperation: ObservedOperation,
   versions: Versions,
   mayCite: (operation: ObservedOperation) => boolean,

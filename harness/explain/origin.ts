@@ -1,6 +1,11 @@
 /** Explains an element that an answer contains although no operation can have put it there. */
 import { mayTakeEffect, type ObservedOperation } from './operation.ts';
-import { invokedAt, describeFailedWithEffect, describeOperation, type ViolationText } from './phrases.ts';
+import {
+  formatInvocationTime,
+  describeFailedWithEffect,
+  describeOperation,
+  type ViolationText,
+} from './phrases.ts';
 import { displayValue } from './value.ts';
 
 interface OriginWording {
@@ -33,7 +38,7 @@ export function explainImpossibleOrigin(
   return {
     pattern: `early ${noun}`,
     sentences: [
-      `${displayValue(lateAttempt.value)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${invokedAt(lateAttempt)}.`,
+      `${displayValue(lateAttempt.value)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${formatInvocationTime(lateAttempt)}.`,
     ],
   };
 }

@@ -1,6 +1,6 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../history/op.ts';
-import { milliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../words/text.ts';
 import type { ObservedOperation } from './operation.ts';
 import { differsOnlyInType, describeType, displayValue } from './value.ts';
 
@@ -11,18 +11,20 @@ export interface ViolationText {
   readonly sentences: readonly string[];
 }
 
-export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
+export const formatNsAsSeconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
 /** Returns whether the operation has timestamps. In a history without timestamps, all ops are at time 0. */
 const isTimed = ({ invoked, completed = 0 }: ObservedOperation): boolean => invoked > 0 || completed > 0;
 
 /** Formats the invocation time, such as `, invoked at 0.030 s`. */
-export const invokedAt = (operation: ObservedOperation): string =>
-  isTimed(operation) ? `, invoked at ${seconds(operation.invoked)}` : '';
+export const formatInvocationTime = (operation: ObservedOperation): string =>
+  isTimed(operation) ? `, invoked at ${formatNsAsSeconds(operation.invoked)}` : '';
 
 /** Formats the completion time, such as ` at 0.030 s`. */
-export const completedAt = (operation: ObservedOperation): string =>
-  operation.completed === undefined || !isTimed(operation) ? '' : ` at ${seconds(operation.completed)}`;
+export const formatCompletionTime = (operation: ObservedOperation): string =>
+  operation.completed === undefined || !isTimed(operation)
+    ? ''
+    : ` at ${formatNsAsSeconds(operation.completed)}`;
 
 /** Names an operation, such as `process 3's write of 7 (op 12)`. */
 export function describeOperation({ process, f, value, op }: ObservedOperation): string {
@@ -39,17 +41,17 @@ export function describeAcknowledgement(
   operation: ObservedOperation,
   failingOperation: ObservedOperation,
 ): string {
-  const acknowledged = `acknowledged${completedAt(operation)}`;
+  const acknowledged = `acknowledged${formatCompletionTime(operation)}`;
   if (operation.end > failingOperation.op)
     return `${acknowledged}, while the ${operationNoun(failingOperation)} was in progress`;
   if (!isTimed(operation)) return `${acknowledged} before the ${operationNoun(failingOperation)} began`;
   const ago = (failingOperation.invoked - operation.completed!) / 1e6;
-  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${operationNoun(failingOperation)} began`;
+  return `${acknowledged}, ${ago < 0.01 ? 'just' : formatMilliseconds(ago)} before the ${operationNoun(failingOperation)} began`;
 }
 
 /** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */
 export function describeProcess(operation: ObservedOperation): string {
-  const at = isTimed(operation) ? ` at ${seconds(operation.completed ?? operation.invoked)}` : '';
+  const at = isTimed(operation) ? ` at ${formatNsAsSeconds(operation.completed ?? operation.invoked)}` : '';
   return `process ${operation.process}${at} (op ${operation.op})`;
 }
 

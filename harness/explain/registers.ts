@@ -18,7 +18,7 @@ import {
 import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import {
-  invokedAt,
+  formatInvocationTime,
   describeFailedWithEffect,
   describeAcknowledgement,
   typeHint,
@@ -93,7 +93,7 @@ function explainImpossibleValue(
     return {
       pattern: 'early value',
       sentences: [
-        `${displayValue(observedValue)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
+        `${displayValue(observedValue)} was written only after this operation had completed, by ${describeOperation(first!)}${formatInvocationTime(first!)}.`,
       ],
     };
   }
@@ -324,7 +324,7 @@ function explainDisagreement(
       )
         continue;
       for (const [a, b] of observationPairs(recentObservations, second.observedValue, first.observedValue)) {
-        return { pattern: 'disagreement', sentences: [ordersText([first, second], [a, b])] };
+        return { pattern: 'disagreement', sentences: [describeObservedOrders([first, second], [a, b])] };
       }
     }
   }
@@ -346,7 +346,7 @@ function* observationPairs(
   }
 }
 
-function ordersText(
+function describeObservedOrders(
   one: readonly [ValueObservation, ValueObservation],
   other: readonly [ValueObservation, ValueObservation],
 ): string {

@@ -6,7 +6,7 @@
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import { faultSentences } from '../../checkers/run/fault-sentences.ts';
 import type { ViolationContext } from './violation-context.ts';
-import { seconds } from './phrases.ts';
+import { formatNsAsSeconds } from './phrases.ts';
 
 /** Maximum age of a node status that is still considered current, in ns. */
 const MAX_STATUS_AGE_NS = 1e9;
@@ -52,5 +52,5 @@ function describeSplitBrain(
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);
   const stale = older.find(([node, { term }]) => nodes.includes(node) && term < newest![1].term);
   if (newest === undefined || stale === undefined) return undefined;
-  return `${stale[0]} still reported itself as ${role} of term ${stale[1].term} at ${seconds(stale[1].time)}, when ${newest[0]} was ${role} of term ${newest[1].term}.`;
+  return `${stale[0]} still reported itself as ${role} of term ${stale[1].term} at ${formatNsAsSeconds(stale[1].time)}, when ${newest[0]} was ${role} of term ${newest[1].term}.`;
 }

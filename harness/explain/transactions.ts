@@ -35,11 +35,11 @@ export function explainTransaction(
   }
   const versionsOf = (register: string): Versions => ({
     changes: operations.flatMap((operation) =>
-      valueIn(all.get(operation)!.writes, register).map((to) => ({ operation, newValue: to })),
+      lookUpRegisterValue(all.get(operation)!.writes, register).map((to) => ({ operation, newValue: to })),
     ),
     observations: operations.flatMap((operation) =>
       operation.outcome === 'ok'
-        ? valueIn(all.get(operation)!.reads, register).map((readValue) => ({
+        ? lookUpRegisterValue(all.get(operation)!.reads, register).map((readValue) => ({
             operation,
             observedValue: readValue,
           }))
@@ -83,7 +83,7 @@ function explainFracturedRead(
     )
       continue;
     for (const [other, found] of seen) {
-      const [writtenValue] = valueIn(all.get(maker!.operation)!.writes, other);
+      const [writtenValue] = lookUpRegisterValue(all.get(maker!.operation)!.writes, other);
       if (other === register || writtenValue === undefined || isSameValue(writtenValue, found)) continue;
       const older = possibleWriters(found, versionsOf(other), failingOperation).map(
         ({ operation }) => operation,
@@ -100,7 +100,7 @@ function explainFracturedRead(
   return undefined;
 }
 
-function valueIn(values: ReadonlyMap<string, Json>, register: string): readonly Json[] {
+function lookUpRegisterValue(values: ReadonlyMap<string, Json>, register: string): readonly Json[] {
   const value = values.get(register);
   return value === undefined ? [] : [value];
 }
@@ -121,8 +121,8 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
   if (key !== undefined && f === 'read') read(key, result);
   else if (key !== undefined && f === 'write') writes.set(key, value);
   else {
-    for (const step of steps ?? entriesOf(f, isAnswered && f === 'read' ? result : value)) {
-      const register = nameOf(step.key);
+    for (const step of steps ?? splitIntoRegisterSteps(f, isAnswered && f === 'read' ? result : value)) {
+      const register = formatRegisterName(step.key);
       if (step.f === 'write') writes.set(register, step.value);
       else if (isAnswered) read(register, step.value);
     }
@@ -137,12 +137,12 @@ function parseAccessSteps(value: Json): readonly Step[] | undefined {
 }
 
 /** Converts the value of a multi-register read or write to one step per register. */
-function entriesOf(f: string, value: Json): readonly Step[] {
+function splitIntoRegisterSteps(f: string, value: Json): readonly Step[] {
   if (!isObject(value)) return [];
   const kind = f === 'write' ? 'write' : 'read';
   return Object.entries(value).map(([key, memberValue]): Step => ({ f: kind, key, value: memberValue }));
 }
 
-function nameOf(register: Json): string {
+function formatRegisterName(register: Json): string {
   return typeof register === 'string' ? register : formatValue(register);
 }

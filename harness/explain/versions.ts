@@ -22,7 +22,7 @@ export interface Versions {
   readonly initialValue: Json | undefined;
 }
 
-export function versionsOf(
+export function collectValueVersions(
   operations: readonly ObservedOperation[],
   initialValue: Json | undefined,
 ): Versions {

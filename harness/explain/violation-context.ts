@@ -2,7 +2,7 @@
  * Collects the context of a violation: all operations on its key, the faults and the nodes' statuses. This takes a
  * second pass over the history, which only invalid runs pay for.
  */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { canonicalText } from './value.ts';
@@ -87,7 +87,7 @@ export class ViolationContext {
   }
 
   #recordRole({ node = '', time, value }: Op): void {
-    const [role, term] = [memberOf(value, 'role'), memberOf(value, 'term')];
+    const [role, term] = [getOwnProperty(value, 'role'), getOwnProperty(value, 'term')];
     if (typeof role !== 'string' || typeof term !== 'number') return;
     const beliefs = this.#reportedRoles.get(node) ?? [];
     beliefs.push({ time, role, term });

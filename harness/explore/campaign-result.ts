@@ -1,7 +1,7 @@
 /** Decides the result of a campaign from its report. The exit code, the summary and the reporters all use it. */
 import { fulfilsExpectation, isExpected } from '../findings/expectation.ts';
 import { verdictOfSeeds, whyInconclusive } from '../findings/gate.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 
@@ -60,6 +60,8 @@ export function coverageWarnings({ tally }: Pick<ExplorationReport, 'tally'>): r
     return ['no fault was injected, so the seeds say nothing about fault tolerance'];
   if (offTarget === 0) return [];
   const seedsText =
-    faultless + offTarget === judgedCount ? '' : `in ${count(offTarget)} of ${plural(judgedCount, 'seed')}, `;
+    faultless + offTarget === judgedCount
+      ? ''
+      : `in ${formatWithCommas(offTarget)} of ${plural(judgedCount, 'seed')}, `;
   return [`${seedsText}no fault reached a node that clients depend on; set each fault's \`target\``];
 }

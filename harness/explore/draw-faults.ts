@@ -5,7 +5,7 @@
  *
  * Entries go through the plan parser, so they are valid in a plan. Parameters not generated keep their defaults.
  */
-import { NODES_FOR_TARGET, type Timing } from '../../nemesis/entry.ts';
+import { MIN_NODES_BY_TARGET, type Timing } from '../../nemesis/entry.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { randomStream, type Random } from '../../nemesis/random.ts';
@@ -108,7 +108,7 @@ export function drawLane(
   random: Random,
   on?: string,
 ): readonly NemesisEntry[] {
-  const eligibleFamilies = families.filter((family) => isPossible(family, dimensions));
+  const eligibleFamilies = families.filter((family) => hasEnoughNodes(family, dimensions));
   if (eligibleFamilies.length === 0) return [];
   const fault = pick(eligibleFamilies, random);
   const trigger =
@@ -146,15 +146,15 @@ export function drawLane(
 /** Returns whether the scene has enough nodes for the entry's shape and target, and enough time for it to start. */
 export function fitsRun({ timing, ...entry }: NemesisEntry, dimensions: RunDimensions): boolean {
   const { nodes, time } = dimensions;
-  if (!isPossible(entry.fault, dimensions)) return false;
+  if (!hasEnoughNodes(entry.fault, dimensions)) return false;
   if (entry.fault === 'partition' && shapes[entry.shape].minNodes > nodes) return false;
   const target = 'target' in entry ? entry.target : undefined;
-  if (typeof target === 'string' && (NODES_FOR_TARGET[target] ?? 1) > nodes) return false;
+  if (typeof target === 'string' && (MIN_NODES_BY_TARGET[target] ?? 1) > nodes) return false;
   if (typeof target === 'object' && 'node' in target && Number(target.node.slice(1)) > nodes) return false;
   return timing.kind !== 'clock' || latestStart(timing) < time;
 }
 
-function isPossible(fault: FaultName, { nodes }: RunDimensions): boolean {
+function hasEnoughNodes(fault: FaultName, { nodes }: RunDimensions): boolean {
   return nodes >= (faultDefinitions[fault].exploration.minNodes ?? 1);
 }
 

@@ -1,6 +1,6 @@
 /** Tests the exploration loop with fake runners that respond immediately or on demand. */
 import { describe, expect, test } from 'vitest';
-import { kindOf } from '../findings/finding.ts';
+import { deriveFindingKind } from '../findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
@@ -22,7 +22,7 @@ const judgedSeed = (overrides: Partial<JudgedSeed> = {}): JudgedSeed => ({
   ...overrides,
 });
 const invalidSeed = (summary: string, checker = 'linearizable'): JudgedSeed =>
-  judgedSeed({ verdict: 'invalid', findings: [{ checker, kind: kindOf(summary), summary }] });
+  judgedSeed({ verdict: 'invalid', findings: [{ checker, kind: deriveFindingKind(summary), summary }] });
 
 interface ExplorationSetup {
   readonly plans: Plan[];

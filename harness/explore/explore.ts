@@ -17,10 +17,10 @@ import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { planOnFallbackHost } from './fallback.ts';
 import { VariationCoverage } from './variation-coverage.ts';
-import { withoutPart } from './omissions.ts';
+import { omitPlanPart } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { Search, type MutatorResult } from './search/search.ts';
-import type { Space } from './space.ts';
+import type { SearchSpace } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './tally.ts';
 import { TraitCounts } from './traits/trait-counts.ts';
@@ -112,7 +112,7 @@ interface StartedSeed {
 }
 
 /** Rejects with `UnexplorableError` if a seed has no valid plan. */
-export async function explore(space: Space, options: ExploreOptions): Promise<ExplorationResult> {
+export async function explore(space: SearchSpace, options: ExploreOptions): Promise<ExplorationResult> {
   const {
     runner,
     firstSeed,
@@ -241,7 +241,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     const hosted =
       judgedSeed?.fallback === undefined ? plan : planOnFallbackHost(plan, judgedSeed.fallback.host);
     const executedPlan =
-      judgedSeed?.omitted === undefined ? hosted : withoutPart(hosted, judgedSeed.omitted.part);
+      judgedSeed?.omitted === undefined ? hosted : omitPlanPart(hosted, judgedSeed.omitted.part);
     const isKept = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(executedPlan) : undefined),
       add(knownFailures, triaged.knownFindings),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Failures } from './failures.ts';
 
-function groupOf(restarts: readonly boolean[]) {
+function buildFailureGroup(restarts: readonly boolean[]) {
   const failures = new Failures();
   const kept = restarts.map((hasRestart, seed) =>
     failures.add(
@@ -14,7 +14,7 @@ function groupOf(restarts: readonly boolean[]) {
 }
 
 test('if every saved run of a finding had a node restart, explore also saves the first run without one', () => {
-  const { kept, listed } = groupOf([true, true, false, false]);
+  const { kept, listed } = buildFailureGroup([true, true, false, false]);
   expect(kept).toEqual([true, false, true, false]);
   expect(listed.slice(1)).toEqual([
     { seed: 1 },
@@ -24,5 +24,5 @@ test('if every saved run of a finding had a node restart, explore also saves the
 });
 
 test('if the first run with a finding had no node restart, explore saves only that run', () => {
-  expect(groupOf([false, true, false]).kept).toEqual([true, false, false]);
+  expect(buildFailureGroup([false, true, false]).kept).toEqual([true, false, false]);
 });

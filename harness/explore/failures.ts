@@ -1,5 +1,5 @@
 /** Groups seeds by the signatures of their findings, or by the reason why they have no verdict. */
-import { kindOf, type Finding } from '../findings/finding.ts';
+import { deriveFindingKind, type Finding } from '../findings/finding.ts';
 import type { SeedOutcome } from './outcome.ts';
 
 export interface Failure {
@@ -97,7 +97,11 @@ export class Failures {
 
 /** Describes a seed that ended without a verdict. */
 export function describeSeedError(outcome: Extract<SeedOutcome, { kind: 'crashed' | 'hung' }>): Finding {
-  const cause = (checker: string, summary: string): Finding => ({ checker, kind: kindOf(summary), summary });
+  const cause = (checker: string, summary: string): Finding => ({
+    checker,
+    kind: deriveFindingKind(summary),
+    summary,
+  });
   if (outcome.kind === 'hung') return cause('harness', `timed out after ${outcome.limit} ms of real time`);
   const error = outcome.error.split('\n', 1)[0]!;
   return outcome.isUsers ? cause(USER_CODE_CHECKER, error) : cause('harness', `the run failed: ${error}`);

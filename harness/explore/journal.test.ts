@@ -5,10 +5,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
 import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
-import { Journal, type JournalHead } from './journal.ts';
+import { Journal, type JournalHeader } from './journal.ts';
 import type { SeedOutcome } from './outcome.ts';
 
-const journalHead: JournalHead = { id: 'a', faultline: '1', plan: 'p', seed: 1, steer: true, host: 'sim' };
+const journalHead: JournalHeader = { id: 'a', faultline: '1', plan: 'p', seed: 1, steer: true, host: 'sim' };
 const { signal } = new AbortController();
 
 let parentFolder: string;

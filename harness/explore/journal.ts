@@ -15,7 +15,7 @@ import type { SeedOutcome } from './outcome.ts';
 
 const JOURNAL_FILE = 'campaign.jsonl';
 
-const headSchema = z.object({
+const journalHeaderSchema = z.object({
   id: z.string(),
   faultline: z.string(),
   /** A digest of the plan's text, without its seed. */
@@ -30,14 +30,14 @@ const headSchema = z.object({
   host: z.string(),
 });
 
-export type JournalHead = z.infer<typeof headSchema>;
+export type JournalHeader = z.infer<typeof journalHeaderSchema>;
 
 /** `elapsed` is the campaign's wall time so far in ms, summed across resumes. */
 type JournalEntry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
 
 export class Journal {
   readonly folder: string;
-  readonly head: JournalHead;
+  readonly head: JournalHeader;
   /** Number of seeds in the journal when it was opened. */
   readonly size: number;
   /** Wall ms that those seeds took. */
@@ -46,15 +46,15 @@ export class Journal {
   /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
   readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
 
-  private constructor(folder: string, head: JournalHead, size: number, elapsed: number) {
+  private constructor(folder: string, head: JournalHeader, size: number, elapsed: number) {
     this.folder = folder;
     this.head = head;
     this.size = size;
     this.elapsedMs = elapsed;
-    this.#unreadEntries = entriesOf(join(folder, JOURNAL_FILE), size);
+    this.#unreadEntries = readJournalEntries(join(folder, JOURNAL_FILE), size);
   }
 
-  static begin(folder: string, head: JournalHead): Journal {
+  static begin(folder: string, head: JournalHeader): Journal {
     replaceFile(join(folder, JOURNAL_FILE), `${JSON.stringify(head)}\n`);
     return new Journal(folder, head, 0, 0);
   }
@@ -115,7 +115,7 @@ export class Journal {
     }
     // Drop a partial last line left by a kill. Its seed runs again.
     if (bytes < statSync(file).size) truncateSync(file, bytes);
-    const head = headSchema.safeParse(first ? JSON.parse(first) : undefined);
+    const head = journalHeaderSchema.safeParse(first ? JSON.parse(first) : undefined);
     if (!head.success) return undefined;
     const elapsed = lines > 1 ? (JSON.parse(last) as JournalEntry)[2] : undefined;
     return new Journal(folder, head.data, lines - 1, elapsed ?? 0);
@@ -123,7 +123,7 @@ export class Journal {
 }
 
 /** Yields the first `count` entries after the header, ignoring those appended since. */
-function* entriesOf(file: string, count: number): Generator<JournalEntry> {
+function* readJournalEntries(file: string, count: number): Generator<JournalEntry> {
   let index = 0;
   for (const line of readCompleteLines(file)) {
     if (index > 0) yield JSON.parse(line) as JournalEntry;

@@ -4,10 +4,10 @@
  */
 import type { Losses } from '../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
-import { toMomentFields } from '../faults/moment-fields.ts';
+import { momentToPlanFields } from '../faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../plan/index.ts';
 import type { RunObservations } from './observed.ts';
-import { repetitionOf, type Candidate, type Strategy } from './strategy.ts';
+import { repeatPlanAsSeed, type Candidate, type Strategy } from './strategy.ts';
 
 const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };
 
@@ -41,7 +41,7 @@ export function candidateMoments({ operations, sequences, writes = [] }: RunObse
 export function withPowerLossAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
   const fault = nemesisEntry({
     ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),
-    on: toMomentFields(moment),
+    on: momentToPlanFields(moment),
     for: '100ms',
     every: '1s',
   });
@@ -60,7 +60,7 @@ export function momentStrategy(
       if (seed === originalSeed) return survey;
       // Seeds wrap around at 2^32.
       const moment = moments[((seed - originalSeed) >>> 0) - 1]!;
-      return { ...survey, plan: repetitionOf(withPowerLossAt(survey.plan, moment, loses), seed) };
+      return { ...survey, plan: repeatPlanAsSeed(withPowerLossAt(survey.plan, moment, loses), seed) };
     },
     learn: () => undefined,
   };

@@ -3,10 +3,10 @@
  * which interpreted programs lack.
  */
 import { templateOf } from '../../checkers/run/log-template.ts';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { FaultName } from '../../nemesis/faults.ts';
-import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
+import { mergeOperationKinds, type FileTraces } from '../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../nemesis/moments/moment.ts';
 import { readSummary } from '../hosts/lockstep/comparison.ts';
 import { readFileOperations } from '../store/file-operations.ts';
@@ -51,7 +51,9 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
   return {
     features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
     ...findOperationSequences(traces, time),
-    writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
+    writes: mergeOperationKinds(traces).flatMap((kind) =>
+      kind.operation === 'write' ? operationText(kind) : [],
+    ),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
     hasRestart: history.some(isRestartFault),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
@@ -61,7 +63,7 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
 
 /** The history is used because the schedule omits the faults of `startup`. */
 function isRestartFault({ type, f, value }: Op): boolean {
-  return type !== 'invoke' && RESTART_OPERATIONS.has(f) && memberOf(value, 'skipped') === undefined;
+  return type !== 'invoke' && RESTART_OPERATIONS.has(f) && getOwnProperty(value, 'skipped') === undefined;
 }
 
 function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {
@@ -80,7 +82,10 @@ function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
   const changes = new Set<string>();
   for (const { process, f, node, value } of history) {
     if (process !== 'host' || f !== 'node.status') continue;
-    const [before, role] = [roles.get(node), String(memberOf(value, 'role') ?? memberOf(value, 'state'))];
+    const [before, role] = [
+      roles.get(node),
+      String(getOwnProperty(value, 'role') ?? getOwnProperty(value, 'state')),
+    ];
     roles.set(node, role);
     // Include the other nodes' roles, which distinguish, for example, a second leader from an ordinary election.
     if (before !== undefined && before !== role)

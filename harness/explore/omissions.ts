@@ -9,13 +9,13 @@ type OmittedPart = NonNullable<JudgedSeed['omitted']>['part'];
 const CRASH_PATTERN = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
 
 /** `discard` removes what the abandoned run left. */
-export function withOmissions(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
+export function withReducedPlanRetry(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   return async (plan, signal) => {
     const outcome = await run(plan, signal);
     const part = outcome.kind === 'crashed' ? findPartToOmit(plan, outcome.error) : undefined;
     if (outcome.kind !== 'crashed' || part === undefined) return outcome;
     discard(outcome);
-    const rerun = await run(withoutPart(plan, part), signal);
+    const rerun = await run(omitPlanPart(plan, part), signal);
     return rerun.kind === 'judged'
       ? { ...rerun, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
       : rerun;
@@ -23,7 +23,7 @@ export function withOmissions(run: RunSeed, discard: (outcome: SeedOutcome) => v
 }
 
 /** `functions` also omits `startup`, so that one more run is enough. */
-export function withoutPart({ startup: _, ...plan }: Plan, part: OmittedPart): Plan {
+export function omitPlanPart({ startup: _, ...plan }: Plan, part: OmittedPart): Plan {
   if (part === 'startup') return plan;
   const nemesis = plan.nemesis.filter(
     ({ timing }) => timing.kind !== 'moment' || timing.moment.operation !== 'enter',

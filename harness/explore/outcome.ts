@@ -1,7 +1,7 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
-import { kindOf, type Finding } from '../findings/finding.ts';
+import { deriveFindingKind, type Finding } from '../findings/finding.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
@@ -64,7 +64,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     .filter((check) => check.verdict === 'unknown')
     .map(({ checker, summary }) => ({
       checker,
-      kind: kindOf(summary),
+      kind: deriveFindingKind(summary),
       summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
     }))
     .sort((a, b) => rank(a) - rank(b));

@@ -4,15 +4,15 @@
  */
 import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
-import { keepTracers } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse } from '../hosts/lockstep/index.ts';
 import type { Plan } from '../plan/index.ts';
 import { createCoverageTrialRunner } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
-import { withOmissions } from './omissions.ts';
+import { withReducedPlanRetry } from './omissions.ts';
 import { withBreakpointFallback } from './noticed-breakpoints.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
-import type { Threads } from './threads.ts';
+import type { SeedRunnerPool } from './threads.ts';
 
 export interface ProcessesOptions {
   /** Number of runs at a time. */
@@ -29,15 +29,15 @@ export interface ProcessesOptions {
   readonly reproduce: (folder: string) => readonly string[];
 }
 
-export function seedProcesses(options: ProcessesOptions): Threads {
+export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool {
   const { jobs, limit, fallback, interruption, resultsFolder, reproduce } = options;
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
-  const closeTracers = keepTracers();
+  const closeTracers = enableTracerReuse();
   const covering = createCoverageTrialRunner();
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
-  const runOnHost = withOmissions(withBreakpointFallback(runLimited, discard), discard);
+  const runOnHost = withReducedPlanRetry(withBreakpointFallback(runLimited, discard), discard);
   const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),

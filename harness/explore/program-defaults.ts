@@ -23,7 +23,8 @@ const MAELSTROM_FAULTS: readonly FaultName[] = ['partition'];
 export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry): Exploration {
   const faults = defaultFaults(plan, system).filter((name) => host.available && host.faults.includes(name));
   const { opTimeout } = plan.workload;
-  const variesTimeout = isDense(plan) && !dependsOnTime(plan) && (plan.explore?.faults ?? faults).length > 0;
+  const variesTimeout =
+    usesDenseFaults(plan) && !dependsOnTime(plan) && (plan.explore?.faults ?? faults).length > 0;
   return {
     nodes: [plan.system.nodes],
     rate: DEFAULT_RATE,
@@ -60,11 +61,15 @@ export function programFaults(plan: Plan, system: SystemEntry): NonNullable<Faul
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
     hasBursts: explore.rate === undefined && (plan.workload.operations ?? plan.workload.burst) === undefined,
   };
-  return { hasRoles: system.roles?.length !== 0, isMild: namesNoFaults, ...(isDense(plan) && { dense }) };
+  return {
+    hasRoles: system.roles?.length !== 0,
+    isMild: namesNoFaults,
+    ...(usesDenseFaults(plan) && { dense }),
+  };
 }
 
 /** A system that is already running may need long for each fault, and a goal of availability assumes few faults. */
-function isDense({ explore, host, require }: Plan): boolean {
+function usesDenseFaults({ explore, host, require }: Plan): boolean {
   return explore?.dense ?? (runsPrograms(host) && require.availability === undefined);
 }
 
@@ -88,6 +93,6 @@ function defaultFaults(plan: Plan, { protocol }: SystemEntry): readonly FaultNam
   if (nemesis.length > 0) return [...new Set(nemesis.map(({ fault }) => fault))];
   if (protocol !== undefined) return MAELSTROM_FAULTS;
   // Delays on other machines need a kernel module that they may lack.
-  if (!isDense(plan) || findHost(host)?.needsMachines === true) return SERVER_FAULTS;
+  if (!usesDenseFaults(plan) || findHost(host)?.needsMachines === true) return SERVER_FAULTS;
   return [...SERVER_FAULTS, ...MILD_FAULTS.filter((fault) => fault !== 'clock' || !dependsOnTime(plan))];
 }

@@ -3,7 +3,7 @@ import { isExpected } from '../findings/expectation.ts';
 import { signatureOf } from '../findings/finding.ts';
 import { failureSummaryOf } from '../report/outcome.ts';
 import {
-  findingCase,
+  testCaseForFinding,
   NO_FAILURE,
   type FailureSummary,
   type RunStatus,
@@ -12,7 +12,7 @@ import {
 import { readVerdict } from '../store/read-verdict.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 import { campaignResult, coverageWarnings } from './campaign-result.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
@@ -21,17 +21,17 @@ import type { ExplorationReport } from './report.ts';
 export function campaignCases(report: ExplorationReport, folder: string | undefined): readonly TestCase[] {
   const { plan: suite, file, failures, known = [] } = report;
   const caseOf = (group: FailureGroup, isKnown: boolean): TestCase =>
-    findingCase(group, {
+    testCaseForFinding(group, {
       file,
       suite,
       isKnown,
       seed: group.failures[0]?.seed,
-      failure: isKnown ? NO_FAILURE : failureOf(group, report),
+      failure: isKnown ? NO_FAILURE : summarizeFailureGroup(group, report),
     });
   const fresh = failures.filter(({ checker }) => hasVerdict(checker));
   const signatures = new Set(fresh.map(signatureOf));
   return [
-    seedsCase(report, folder),
+    campaignStatusTestCase(report, folder),
     ...fresh.map((group): TestCase => ({
       ...caseOf(group, false),
       ...(isExpected(group, report) && { status: 'met' }),
@@ -42,7 +42,7 @@ export function campaignCases(report: ExplorationReport, folder: string | undefi
 }
 
 /** This case fails if the campaign does not pass for a reason other than its findings. */
-function seedsCase(report: ExplorationReport, folder: string | undefined): TestCase {
+function campaignStatusTestCase(report: ExplorationReport, folder: string | undefined): TestCase {
   const { plan, file, first, tally, elapsed, failures, unknowns, interrupted } = report;
   const { status, reason } = campaignResult(report);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
@@ -53,7 +53,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
       : status === 'violated' && reason !== undefined
         ? 'violated'
         : 'met';
-  const counts = `${plural(tally.seeds, 'seed')}, ${count(tally.unknown)} unknown`;
+  const counts = `${plural(tally.seeds, 'seed')}, ${formatWithCommas(tally.unknown)} unknown`;
   const headline = [
     (interrupted ? 'interrupted' : reason) ?? errors[0]?.summary ?? counts,
     ...coverageWarnings(report),
@@ -74,7 +74,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
   };
 }
 
-function failureOf(group: FailureGroup, { tally, recorded }: ExplorationReport): FailureSummary {
+function summarizeFailureGroup(group: FailureGroup, { tally, recorded }: ExplorationReport): FailureSummary {
   const [first] = group.failures;
   const folder = recorded.find(({ seed }) => seed === first?.seed)?.folder;
   const read = folder === undefined ? undefined : readVerdict(new RunFolder(folder).verdict);
@@ -85,7 +85,7 @@ function failureOf(group: FailureGroup, { tally, recorded }: ExplorationReport):
   const summary = `${group.checker}: ${group.summary}`;
   return {
     reasons: [
-      `${summary} (${count(group.count)} of ${plural(tally.seeds, 'seed')})`,
+      `${summary} (${formatWithCommas(group.count)} of ${plural(tally.seeds, 'seed')})`,
       ...run.reasons.filter((line) => line !== summary),
     ],
     proof: run.proof,

@@ -84,7 +84,7 @@ export interface CampaignMetadata extends Pick<
   readonly plan: Pick<Plan, 'name' | 'expect' | 'expectedFindings' | 'explore'>;
 }
 
-export function reportOf(
+export function buildExplorationReport(
   {
     tally,
     coverage,

@@ -10,8 +10,8 @@ import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import type { Expectation } from '../findings/expectation.ts';
 import { defaultSupportedWeights } from '../plan/offered.ts';
-import { entryOfSystem } from '../plan/program.ts';
-import { entryOfPlan } from '../plan/workload-entry.ts';
+import { createSystemEntry } from '../plan/program.ts';
+import { planWorkloadEntry } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
 import { clamp, isRange, roundToThreeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
@@ -20,7 +20,7 @@ import { fitsRun } from './draw-faults.ts';
 import { programDefaults, programFaults } from './program-defaults.ts';
 import { revalidate } from './revalidate.ts';
 
-export interface Space {
+export interface SearchSpace {
   readonly base: Plan;
   /** Whether the nodes are an external program. */
   readonly isProgram: boolean;
@@ -49,7 +49,7 @@ export interface Space {
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
-  readonly configure?: (seed: number) => Space;
+  readonly configure?: (seed: number) => SearchSpace;
   /** Returns the variants that `configure` would choose, at less cost. */
   readonly variantsFor?: (seed: number) => readonly string[];
   /** Returns the first error in a generated plan. Only programs need this, since they restrict faults in many ways. */
@@ -73,14 +73,14 @@ export class UnexplorableError extends Error {
 export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
   // As in a plan, `name` is absent from a program's own description and present in an extension.
   const { name, described, extension } = system;
-  return entryOfSystem(
+  return createSystemEntry(
     described ? { ...described, name: undefined } : { ...extension, name },
     systems[name],
   )!;
 }
 
 /** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */
-export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
+export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): SearchSpace {
   const system = systemEntryOf(givenPlan, catalogue);
   const isProgram = system.isProgram === true;
   const hostEntry = catalogue.hosts[host]!;
@@ -111,7 +111,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   return {
     base,
     isProgram,
-    nodes: explore.nodes ?? (faults ? sizes : sizesFor(base, sizes)),
+    nodes: explore.nodes ?? (faults ? sizes : filterClusterSizes(base, sizes)),
     clients: explore.clients ?? { min: Math.min(2, workload.clients), max: 2 * workload.clients },
     rate:
       explore.rate ??
@@ -121,7 +121,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     time,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
-    ops: explore.ops ?? opsOf(plan, system, entryOfPlan(workload, catalogue)),
+    ops: explore.ops ?? operationWeightChoices(plan, system, planWorkloadEntry(workload, catalogue)),
     sim: {
       latency: widenSpan(plan.sim.latency),
       fsync: widenSpan(plan.sim.fsync),
@@ -141,7 +141,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
 }
 
 /** The `sim` section has no effect on programs. */
-function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
+function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): SearchSpace['sim'] {
   return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
 }
 
@@ -193,7 +193,7 @@ function checkOwnFaultsFit({ nemesis, explore, system, time }: Plan): void {
 }
 
 /** Filters cluster sizes to those that support all of the plan's own faults. */
-function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
+function filterClusterSizes(plan: Plan, sizes: readonly number[]): readonly number[] {
   const fittingSizes = sizes.filter((nodes) =>
     plan.nemesis.every((entry) => fitsRun(entry, { nodes, time: plan.time })),
   );
@@ -205,11 +205,11 @@ function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
  * the operations that the system offers and all checks support. Reads never get weight 0, since an error in data that
  * is never read goes undetected.
  */
-function opsOf(
+function operationWeightChoices(
   { workload: { ops }, checks }: Plan,
   system: SystemEntry,
   workload: WorkloadEntry,
-): Space['ops'] {
+): SearchSpace['ops'] {
   const isLeftOpen = haveSameWeights(ops, defaultSupportedWeights(workload, system));
   const more = (f: string): boolean =>
     isLeftOpen &&

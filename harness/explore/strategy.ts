@@ -2,13 +2,13 @@
 import { subSeed } from '../../nemesis/random.ts';
 import type { Plan } from '../plan/index.ts';
 import type { JudgedSeed } from './outcome.ts';
-import { UnexplorableError, type Space } from './space.ts';
+import { UnexplorableError, type SearchSpace } from './space.ts';
 import { drawVariation, planForVariation, type Variation } from './variation.ts';
 
 /** The plan of one seed, with what it was generated from. */
 export interface Candidate {
   /** The parameter space after the seed's choices from `explore.variants` and `explore.subsets` were applied. */
-  readonly space: Space;
+  readonly space: SearchSpace;
   readonly variation: Variation;
   readonly plan: Plan;
   /** The seed for which `freshCandidate` drew it. Equals the plan's seed unless it was derived from another candidate. */
@@ -25,14 +25,14 @@ export interface Strategy {
 const MAX_ATTEMPTS = 50;
 
 /** Returns the candidate that `seed` alone determines. `source` selects other candidates for the same seed. */
-export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
+export function freshCandidate(root: SearchSpace, seed: number, source = seed): Candidate {
   const space = root.configure?.(source) ?? root;
   const vary = (salted: number): Variation => drawVariation(space, salted === seed ? source : salted);
   return { ...validCandidate(space, seed, vary), originSeed: seed };
 }
 
 /** Returns a plan that has the number `seed`, but runs like `plan`. */
-export function repetitionOf(plan: Plan, seed: number): Plan {
+export function repeatPlanAsSeed(plan: Plan, seed: number): Plan {
   const originalSeed = plan.seed;
   const seeds = {
     workload: originalSeed,
@@ -46,7 +46,11 @@ export function repetitionOf(plan: Plan, seed: number): Plan {
 }
 
 /** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `UnexplorableError`. */
-export function validCandidate(space: Space, seed: number, vary: (seed: number) => Variation): Candidate {
+export function validCandidate(
+  space: SearchSpace,
+  seed: number,
+  vary: (seed: number) => Variation,
+): Candidate {
   for (let attempt = 0; ; attempt++) {
     const variation = vary(attempt === 0 ? seed : subSeed(seed, `attempt ${attempt}`));
     const plan = planForVariation(space, variation, seed);

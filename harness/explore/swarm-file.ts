@@ -1,16 +1,16 @@
 /** Builds the parameter space for exploring a plan that was loaded from a file. */
 import { loadPlan, type Catalogue, type Overrides, type Plan } from '../plan/index.ts';
-import { UnexplorableError, type Space } from './space.ts';
+import { UnexplorableError, type SearchSpace } from './space.ts';
 import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
 
 /** `overrides` are those with which `plan` was loaded. */
-export function swarmOfFile(
+export function loadSwarmSpace(
   file: string,
   plan: Plan,
   catalogue: Catalogue,
   { set = [], ...overrides }: Overrides,
   pinnedChoices: SwarmOptions['pinnedChoices'] = {},
-): Space | { readonly problem: string } {
+): SearchSpace | { readonly problem: string } {
   const { host, seed } = plan;
   try {
     return buildSwarmSpace(plan, {

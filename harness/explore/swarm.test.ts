@@ -6,7 +6,7 @@ import { explore, type ExploreOptions } from './explore.ts';
 import { withFallback } from './fallback.ts';
 import { catalogue } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
-import type { Space } from './space.ts';
+import type { SearchSpace } from './space.ts';
 import { freshCandidate } from './strategy.ts';
 import { isRestart } from './draw-faults.ts';
 import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
@@ -28,7 +28,7 @@ function swarmSpaceOf(
   text: string,
   set: readonly string[] = [],
   overrides: Partial<SwarmOptions> = {},
-): Space {
+): SearchSpace {
   const resolve: SwarmOptions['resolve'] = (settings) =>
     resolvePlan(SERVER_PLAN + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
   const resolved = resolve([]);
@@ -36,7 +36,7 @@ function swarmSpaceOf(
   return buildSwarmSpace(resolved.plan, { catalogue, host: 'netns', resolve, ...overrides });
 }
 
-const plansOf = (space: Space, count = 30): Plan[] =>
+const drawPlans = (space: SearchSpace, count = 30): Plan[] =>
   Array.from({ length: count }, (_, seed) => freshCandidate(space, seed).plan);
 const distinctValues = (values: readonly unknown[]): string[] => [...new Set(values.map(String))].sort();
 const faultsOf = (plans: readonly Plan[]): string[] =>
@@ -60,7 +60,7 @@ const invalidSeed = (...kinds: string[]): JudgedSeed =>
   });
 
 function runExploration(
-  space: Space,
+  space: SearchSpace,
   answer: (plan: Plan) => SeedOutcome,
   overrides: Partial<ExploreOptions> = {},
 ) {
@@ -82,7 +82,7 @@ function runExploration(
 
 describe('defaults', () => {
   test('explore gives a plan without faults the default faults that a durable server must survive, at a low rate', () => {
-    const plans = plansOf(swarmSpaceOf(''));
+    const plans = drawPlans(swarmSpaceOf(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
     expect(distinctValues(plans.map(({ system }) => system.nodes))).toEqual(['3']);
@@ -105,13 +105,13 @@ describe('defaults', () => {
         const { target } = entry as { target?: string | { node: string } };
         return typeof target === 'object' ? target.node : target;
       };
-      const targets = plansOf(swarmSpaceOf(''), 200)
+      const targets = drawPlans(swarmSpaceOf(''), 200)
         .filter(hasCatchUp)
         .map(({ nemesis }) => nemesis.slice(0, 3).map((entry) => targetOf(entry)));
       expect(targets.filter(([, restarted]) => restarted === 'all').length).toBeGreaterThanOrEqual(5);
       const spared = targets.filter((three) => three.toSorted().join() === 'n1,n2,n3');
       expect(spared.length).toBeGreaterThanOrEqual(20);
-      expect(faultsOf(plansOf(swarmSpaceOf('explore: { faults: [partition, pause] }')))).toEqual([
+      expect(faultsOf(drawPlans(swarmSpaceOf('explore: { faults: [partition, pause] }')))).toEqual([
         'partition',
         'pause',
       ]);
@@ -119,13 +119,13 @@ describe('defaults', () => {
   );
 
   test("explore keeps the types of a plan's periodic faults, and changes no fault of a plan with a custom action", () => {
-    expect(faultsOf(plansOf(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual([
+    expect(faultsOf(drawPlans(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual([
       'pause',
     ]);
     const scripted = swarmSpaceOf(
       'nemesis: [{ fault: crash, every: 3s, for: 1s }, { fault: do, run: compact, every: 4s }]',
     );
-    for (const { nemesis } of plansOf(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
+    for (const { nemesis } of drawPlans(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
   });
 });
 
@@ -140,7 +140,7 @@ explore:
 `;
 
   test('a configuration variant in explore applies its setting together with its own faults', () => {
-    const plans = plansOf(swarmSpaceOf(VARIANTS), 12);
+    const plans = drawPlans(swarmSpaceOf(VARIANTS), 12);
     expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
       '--no-sync pause',
       '--sync power-loss',
@@ -151,7 +151,7 @@ explore:
     const pinned = swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'fast' } });
     const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixedPaths: ['system.args'] });
     for (const space of [pinned, set])
-      expect(distinctValues(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
+      expect(distinctValues(drawPlans(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
     expect(() => swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'slow' } })).toThrow(
       /has durability=safe, durability=fast/,
     );
@@ -160,7 +160,7 @@ explore:
   test('--variant can select a configuration variant that is nested inside another variant', () => {
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
-    const plans = plansOf(swarmSpaceOf(text, [], { pinnedChoices: { length: 'long' } }));
+    const plans = drawPlans(swarmSpaceOf(text, [], { pinnedChoices: { length: 'long' } }));
     expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
     expect(() => swarmSpaceOf(text, [], { pinnedChoices: { a: 'plain', length: 'long' } })).toThrow(
       /no dimension length/,
@@ -185,7 +185,7 @@ explore:
     'the faults of a configuration variant are in every seed, also with explore.faults: %s',
     (faults, expected) => {
       const choice = '{ nemesis: [{ fault: do, run: compact, every: 2s }] }';
-      const plans = plansOf(
+      const plans = drawPlans(
         swarmSpaceOf(`explore: { faults: ${faults}, variants: { a: { b: ${choice} } } }`),
       );
       expect(faultsOf(plans)).toEqual(expected);
@@ -194,7 +194,7 @@ explore:
   );
 
   test('the random subsets that explore samples are never empty, and optional faults are sometimes left out', () => {
-    const plans = plansOf(
+    const plans = drawPlans(
       swarmSpaceOf(`
 explore:
   faults: []
@@ -244,7 +244,7 @@ test('a seed that its host cannot run moves to the fallback host, and after thre
     'proxies',
     () => undefined,
   );
-  for (const plan of plansOf(swarmSpaceOf(''), 4))
+  for (const plan of drawPlans(swarmSpaceOf(''), 4))
     expect(await runSeed(plan, new AbortController().signal)).toMatchObject({
       verdict: 'valid',
       fallback: { host: 'proxies', why: 'unsupported' },
@@ -261,7 +261,7 @@ test('a seed with a finding is not repeated on the fallback host, even if its ow
     'proxies',
     (one) => discarded.push(one),
   );
-  expect(await runSeed(plansOf(swarmSpaceOf(''), 1)[0]!, new AbortController().signal)).toBe(found);
+  expect(await runSeed(drawPlans(swarmSpaceOf(''), 1)[0]!, new AbortController().signal)).toBe(found);
   expect(discarded).toEqual([]);
 });
 
@@ -274,7 +274,7 @@ test('once a host has completed one seed, every later seed tries it before the f
     () => undefined,
   );
   const outcomes = [];
-  for (const plan of plansOf(swarmSpaceOf(''), 6))
+  for (const plan of drawPlans(swarmSpaceOf(''), 6))
     outcomes.push(await runSeed(plan, new AbortController().signal));
   expect(outcomes.map((outcome) => 'fallback' in outcome)).toEqual([false, true, true, true, true, false]);
 });

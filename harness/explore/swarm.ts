@@ -7,7 +7,7 @@ import { randomStream, type Random } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import type { ResolveResult } from '../plan/resolve.ts';
-import { buildSpace, UnexplorableError, type Space } from './space.ts';
+import { buildSpace, UnexplorableError, type SearchSpace } from './space.ts';
 
 export interface SwarmOptions {
   readonly catalogue: Catalogue;
@@ -21,7 +21,7 @@ export interface SwarmOptions {
 }
 
 type PinnedChoices = { readonly [dimension: string]: string };
-type SpaceOrProblem = Space | { readonly problem: string };
+type SpaceOrProblem = SearchSpace | { readonly problem: string };
 
 /** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
 const MAX_ATTEMPTS = 100;
@@ -34,7 +34,7 @@ export function hasChoices({ explore = {} }: Plan): boolean {
 }
 
 /** Returns the parameter space of a plan. Throws `UnexplorableError` if a choice never gives a valid plan. */
-export function buildSwarmSpace(plan: Plan, options: SwarmOptions): Space {
+export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace {
   const root = buildSpace(plan, options.catalogue, options.host);
   const { variants = {} } = plan.explore ?? {};
   const { pinnedChoices = {} } = options;
@@ -45,15 +45,15 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): Space {
   for (const [dimension, choices] of Object.entries(variants))
     for (const choice of Object.keys(choices)) {
       if ((pinnedChoices[dimension] ?? choice) !== choice) continue;
-      const full = swarm.firstValid(0, { ...pinnedChoices, [dimension]: choice }, true);
+      const full = swarm.drawValidConfiguration(0, { ...pinnedChoices, [dimension]: choice }, true);
       if (!('problem' in full)) allVariants.push(`${dimension}=${choice}`);
       // An invalid choice is an error only if the user changed nothing, because the user's own settings may rule out
       // some choices.
       else if (Object.keys(pinnedChoices).length === 0 && !options.fixedPaths?.length)
         throw new UnexplorableError(full.problem);
     }
-  const spaceFor = (seed: number, isFull = false): Space => {
-    const space = swarm.firstValid(seed, pinnedChoices, isFull);
+  const spaceFor = (seed: number, isFull = false): SearchSpace => {
+    const space = swarm.drawValidConfiguration(seed, pinnedChoices, isFull);
     if ('problem' in space) throw new UnexplorableError(space.problem);
     return space;
   };
@@ -77,7 +77,7 @@ class Swarm {
    * Returns the first valid configuration. With `isFull`, every subset includes all its items, so that validation sees
    * every item.
    */
-  firstValid(seed: number, pinnedChoices: PinnedChoices, isFull: boolean): SpaceOrProblem {
+  drawValidConfiguration(seed: number, pinnedChoices: PinnedChoices, isFull: boolean): SpaceOrProblem {
     for (let attempt = 0; ; attempt++) {
       const random = (part: string): Random => randomStream(seed, 'explore', 'swarm', attempt, part);
       const configured = this.#drawConfiguration(random, pinnedChoices, isFull);
@@ -106,7 +106,7 @@ class Swarm {
       chosen.set(dimension, choice);
       if (!Object.hasOwn(choices, choice)) return invalid(`${dimension} has no choice ${choice}`);
       const changes = Object.entries(choices[choice]!);
-      const overridden = changes.find(([path, value]) => this.#overridesUser(path, value));
+      const overridden = changes.find(([path, value]) => this.#overridesUserSetting(path, value));
       if (overridden !== undefined)
         return invalid(`${overridden[0]} is also given with --set; use --variant instead`);
       settings.push(...changes.map(([path, value]) => formatOverride(path, value)));
@@ -159,7 +159,7 @@ class Swarm {
   }
 
   /** Returns whether a setting changes a field that the user set. */
-  #overridesUser(path: string, value: unknown): boolean {
+  #overridesUserSetting(path: string, value: unknown): boolean {
     if (!this.#options.fixedPaths?.includes(path)) return false;
     const [before, after] = [this.#resolveSettings([]), this.#resolveSettings([formatOverride(path, value)])];
     return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
@@ -175,11 +175,13 @@ class Swarm {
 }
 
 /** Returns each choice of a dimension as `dimension=choice`, including those of the dimensions that it adds. */
-function choicesOf(dimension: string, choices: unknown): readonly string[] {
+function listDimensionChoices(dimension: string, choices: unknown): readonly string[] {
   return Object.entries(choices ?? {}).flatMap(([choice, changes]: [string, unknown]) => [
     `${dimension}=${choice}`,
     ...Object.entries(changes ?? {}).flatMap(([path, value]) =>
-      path.startsWith(VARIANT_PATH_PREFIX) ? choicesOf(path.slice(VARIANT_PATH_PREFIX.length), value) : [],
+      path.startsWith(VARIANT_PATH_PREFIX)
+        ? listDimensionChoices(path.slice(VARIANT_PATH_PREFIX.length), value)
+        : [],
     ),
   ]);
 }
@@ -188,7 +190,9 @@ function checkPinnedChoices(
   pinnedChoices: PinnedChoices,
   variants: { readonly [dimension: string]: object },
 ): void {
-  const all = [...new Set(Object.entries(variants).flatMap(([name, choices]) => choicesOf(name, choices)))];
+  const all = [
+    ...new Set(Object.entries(variants).flatMap(([name, choices]) => listDimensionChoices(name, choices))),
+  ];
   const unknownChoice = Object.entries(pinnedChoices)
     .map((pair) => pair.join('='))
     .find((one) => !all.includes(one));

@@ -9,16 +9,16 @@ import { afterEach, expect, test } from 'vitest';
 import { LOOP_CHANNEL_NAME } from './fixtures/odd-worker.ts';
 import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import type { SeedOutcome } from './outcome.ts';
-import { seedThreads, type Threads } from './threads.ts';
+import { createSeedThreadPool, type SeedRunnerPool } from './threads.ts';
 import { builtModule } from '../built.ts';
 
 const workerModule = builtModule(import.meta.url, 'fixtures/odd-worker');
 const plan = planFrom(SMALL_PLAN);
-let threads: Threads;
+let threads: SeedRunnerPool;
 afterEach(() => threads.close());
 
 const startThreads = (options: { limit?: number; threads?: number } = {}): void => {
-  threads = seedThreads({
+  threads = createSeedThreadPool({
     threads: 2,
     limit: 60_000,
     memory: 64 * 2 ** 20,
@@ -61,7 +61,7 @@ test('an exploration worker thread gets the given memory limit', async () => {
     `data:text/javascript,import { resourceLimits } from 'node:worker_threads';
      export default () => { throw new Error(resourceLimits.maxOldGenerationSizeMb + ' MiB') }`,
   );
-  threads = seedThreads({ threads: 1, limit: 60_000, memory: 64 * 2 ** 20, worker: telling });
+  threads = createSeedThreadPool({ threads: 1, limit: 60_000, memory: 64 * 2 ** 20, worker: telling });
   expect(await runSeed(1)).toMatchObject({ kind: 'crashed', error: expect.stringContaining('64 MiB') });
 });
 

@@ -26,12 +26,17 @@ export interface ThreadsOptions {
   readonly worker?: URL;
 }
 
-export interface Threads extends SeedRunner {
+export interface SeedRunnerPool extends SeedRunner {
   /** Terminates all threads immediately. */
   close(): Promise<void>;
 }
 
-export function seedThreads({ threads, limit, memory, worker = WORKER_MODULE }: ThreadsOptions): Threads {
+export function createSeedThreadPool({
+  threads,
+  limit,
+  memory,
+  worker = WORKER_MODULE,
+}: ThreadsOptions): SeedRunnerPool {
   tuneGarbageCollector(threads);
   const pool = threadPool(worker, threads, memory);
   // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.

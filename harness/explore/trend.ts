@@ -38,7 +38,7 @@ class NoTrend extends Error {
 export function addToTrend(file: string, report: ExplorationReport, now: Date, shard?: string): Trend {
   const { plan, tally, marks } = report;
   const host = isSimulator(report.host) ? undefined : report.host;
-  const text = textOf(file);
+  const text = readUtf8OrEmpty(file);
   const previousLine = parseTrendLines(text, file)
     .filter((line) => line.plan === plan && line.host === host && line.shard === shard)
     .at(-1);
@@ -70,7 +70,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
 
 /** Reads the trend file. Throws `NoTrend` if the file has another format. */
 export function readTrend(file: string): readonly TrendLine[] {
-  return parseTrendLines(textOf(file), file);
+  return parseTrendLines(readUtf8OrEmpty(file), file);
 }
 
 function seedsByName({ marks, met }: ExplorationReport): ReadonlyMap<string, number> {
@@ -80,7 +80,7 @@ function seedsByName({ marks, met }: ExplorationReport): ReadonlyMap<string, num
   ]);
 }
 
-function textOf(file: string): string {
+function readUtf8OrEmpty(file: string): string {
   if (!existsSync(file)) return '';
   const bytes = readFileSync(file);
   if (bytes.includes(0) || /^(fffe|feff)/.test(bytes.toString('hex', 0, 2)))

@@ -1,6 +1,6 @@
 /** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
 import { explainsUnknown, isDocumented, type Expectation } from '../findings/expectation.ts';
-import { isListed, type Finding } from '../findings/finding.ts';
+import { matchesAnySignature, type Finding } from '../findings/finding.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import { describeSeedError } from './failures.ts';
 import type { SeedOutcome } from './outcome.ts';
@@ -25,7 +25,8 @@ export function triage(
     return { status: outcome.kind, failures: [describeSeedError(outcome)], knownFindings: [] };
   const { verdict, findings, undecided } = outcome;
   const isKnown = (finding: Finding): boolean =>
-    isListed(finding, knownSignatures) || (variant !== undefined && isDocumented(finding, variant));
+    matchesAnySignature(finding, knownSignatures) ||
+    (variant !== undefined && isDocumented(finding, variant));
   const divided = {
     failures: findings.filter((finding) => !isKnown(finding)),
     knownFindings: findings.filter(isKnown),

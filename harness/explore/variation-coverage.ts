@@ -7,7 +7,7 @@ import type { OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
 import { formatRate } from '../fields/units.ts';
 import { isRange, roundToThreeDigits } from '../faults/draw.ts';
-import type { Space } from './space.ts';
+import type { SearchSpace } from './space.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 export interface CoveredItem {
@@ -42,7 +42,7 @@ export class VariationCoverage {
   readonly #faults = new Map<string, Omit<CoveredItem, 'seeds'> & { seeds: number }>();
   readonly #values: readonly (ValueBucket & { seeds: number })[];
 
-  constructor(space: Space) {
+  constructor(space: SearchSpace) {
     this.#values = [...bucketsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
     const families = [
       ...(space.faults?.families ?? new Set(space.base.nemesis.map(({ fault }) => fault))),
@@ -90,7 +90,7 @@ export class VariationCoverage {
   }
 }
 
-function variantsOf({ allVariants = [] }: Space): readonly ValueBucket[] {
+function variantsOf({ allVariants = [] }: SearchSpace): readonly ValueBucket[] {
   return allVariants.map((variant) => ({
     name: `variant ${variant}`,
     reach: `--variant ${shellWord(variant)}`,
@@ -109,7 +109,7 @@ interface VariedField {
   readonly isInteger?: boolean;
 }
 
-function bucketsOf(space: Space): readonly ValueBucket[] {
+function bucketsOf(space: SearchSpace): readonly ValueBucket[] {
   const { durations } = space.base.system;
   const duration: FormatValue = (ms) => formatDuration(Number(ms));
   const perSecond: FormatValue = (rate) => formatRate(Number(rate));

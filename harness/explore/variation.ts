@@ -18,7 +18,7 @@ import { endBeforeCalmPeriod } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
-import type { Space } from './space.ts';
+import type { SearchSpace } from './space.ts';
 
 export interface Variation {
   readonly nodes: number;
@@ -45,7 +45,7 @@ const DENSE_AVAILABILITY = 0.25;
 const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch'];
 
 /** Returns the variation that `seed` alone determines. */
-export function drawVariation(space: Space, seed: number): Variation {
+export function drawVariation(space: SearchSpace, seed: number): Variation {
   const nodes = drawInteger(space.nodes, seed, 'nodes');
   const time = drawInteger(space.time, seed, 'time');
   const opTimeout = drawNumber(space.opTimeout, seed, 'opTimeout');
@@ -58,7 +58,7 @@ export function drawVariation(space: Space, seed: number): Variation {
     opTimeout,
     time,
     options: drawOptions(space, seed),
-    ops: withWrites(space, drawOps(space, seed)),
+    ops: ensureWriteOperations(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
     nemesis: drawNemesis(space, seed, scene),
     ...(faults?.program?.dense && {
@@ -69,7 +69,7 @@ export function drawVariation(space: Space, seed: number): Variation {
 }
 
 /** Returns `parent` with one to three parts generated again. */
-export function mutate(space: Space, parent: Variation, seed: number): Variation {
+export function mutate(space: SearchSpace, parent: Variation, seed: number): Variation {
   const random = randomStream(seed, 'explore', 'mutate');
   const fresh = drawVariation(space, seed);
   let child = parent;
@@ -88,7 +88,7 @@ export function mutate(space: Space, parent: Variation, seed: number): Variation
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
 export function planForVariation(
-  { base, faults, isProgram, extraFaults = [] }: Space,
+  { base, faults, isProgram, extraFaults = [] }: SearchSpace,
   variation: Variation,
   seed: number,
 ): Plan {
@@ -121,7 +121,7 @@ export function planForVariation(
   };
 }
 
-function drawOptions({ options, counts }: Space, seed: number): OptionValues {
+function drawOptions({ options, counts }: SearchSpace, seed: number): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, choice]) => {
       const random = randomStream(seed, 'explore', 'option', name);
@@ -130,7 +130,7 @@ function drawOptions({ options, counts }: Space, seed: number): OptionValues {
   );
 }
 
-function drawOps({ ops }: Space, seed: number): Variation['ops'] {
+function drawOps({ ops }: SearchSpace, seed: number): Variation['ops'] {
   const drawnWeights = Object.entries(ops).map(
     ([f, choice]) => [f, drawChoice(choice, randomStream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
@@ -146,14 +146,17 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
  * A compare-and-set expects a written value, so without a function that writes it could never succeed. Any other mix
  * without one only reads and deletes empty keys, which wastes seconds of a program's campaign.
  */
-function withWrites({ ops, isProgram }: Space, drawnWeights: Variation['ops']): Variation['ops'] {
+function ensureWriteOperations(
+  { ops, isProgram }: SearchSpace,
+  drawnWeights: Variation['ops'],
+): Variation['ops'] {
   if (!(isProgram || 'cas' in drawnWeights) || WRITE_FUNCTIONS.some((f) => f in drawnWeights))
     return drawnWeights;
   const write = WRITE_FUNCTIONS.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
   return write === undefined ? drawnWeights : { ...drawnWeights, [write]: maxOfChoice(ops[write]!) };
 }
 
-function drawSim({ sim }: Space, seed: number): SimSettings {
+function drawSim({ sim }: SearchSpace, seed: number): SimSettings {
   const span = ({ min, max }: Span, part: string): Span => {
     const random = randomStream(seed, 'explore', 'sim', part);
     const draw = (): number => clamp(roundToThreeDigits(logUniform(min, max, random)), min, max);
@@ -171,7 +174,7 @@ function drawSim({ sim }: Space, seed: number): SimSettings {
   };
 }
 
-function drawNemesis(space: Space, seed: number, dimensions: RunDimensions): readonly NemesisEntry[] {
+function drawNemesis(space: SearchSpace, seed: number, dimensions: RunDimensions): readonly NemesisEntry[] {
   const { base, faults, lanes } = space;
   if (faults === undefined) return base.nemesis;
   const draw = faults.program?.dense === undefined ? drawFaults : drawDenseFaults;
@@ -180,7 +183,7 @@ function drawNemesis(space: Space, seed: number, dimensions: RunDimensions): rea
 
 /** Replaces the entries that no longer fit the variation. */
 function refitNemesis(
-  space: Space,
+  space: SearchSpace,
   { nemesis, nodes, time }: Variation,
   seed: number,
 ): readonly NemesisEntry[] {

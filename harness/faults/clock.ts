@@ -4,11 +4,17 @@ import { CLOCK_MODES } from '../../nemesis/entry.ts';
 import { faults, type EntryOf } from '../../nemesis/faults.ts';
 import { percent } from '../../nemesis/packet.ts';
 import { chance, logUniform, pick, roundToThreeDigits } from './draw.ts';
-import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
+import {
+  MAX_OFFSET,
+  duration,
+  strictObjectSchema,
+  signedDurationSchema,
+  fractionSchema,
+} from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
-import { collapseSpan, formatDuration, formatShare, toSpan } from '../fields/units.ts';
-import { milliseconds } from '../words/text.ts';
+import { collapseSpan, formatDuration, formatShare, normalizeSpan } from '../fields/units.ts';
+import { formatMilliseconds } from '../words/text.ts';
 import { parseDurationAmount, parseShareAmount, checkAmountRange, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration, type DrawnFields } from './drawing.ts';
@@ -26,12 +32,12 @@ import { describeSpan, describeTarget } from './words.ts';
 
 const { defaults } = faults.clock;
 /** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
-const driftSchema = share({ min: -0.5, max: 1, expected: 'a drift such as 2% or -0.5%' });
+const driftSchema = fractionSchema({ min: -0.5, max: 1, expected: 'a drift such as 2% or -0.5%' });
 /** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
 const MILD_JUMP_MS = 200;
-const RATE_EXPECTATION = 'a positive number: clock ms per real ms';
+const RATE_ERROR_TEXT = 'a positive number: clock ms per real ms';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('clock'),
   target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   mode: z
@@ -40,7 +46,7 @@ const planEntrySchema = fields({
     .describe(
       '`bump` shifts the clock by `offset`, `drift` changes its speed, and `strobe` jumps back and forth by `offset`.',
     ),
-  offset: amountOrRange(offset(MAX_OFFSET))
+  offset: amountOrRange(signedDurationSchema(MAX_OFFSET))
     .optional()
     .describe(
       `Clock offset, such as 500ms, -2s or { min: -1s, max: 1s }, chosen per node. Defaults to ${formatDuration(CLOCK_DEFAULTS.offset.min)}.`,
@@ -56,18 +62,18 @@ const planEntrySchema = fields({
   ...timingFields('clock'),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('clock'),
   skews: z
     .record(
       z.string().regex(GROUP_NAME),
-      fields({
-        offset: offset(MAX_OFFSET)
+      strictObjectSchema({
+        offset: signedDurationSchema(MAX_OFFSET)
           .prefault('0s')
           .describe('Clock offset. Negative values set the clock back.'),
         rate: z
-          .number({ error: RATE_EXPECTATION })
-          .gt(0, { error: RATE_EXPECTATION })
+          .number({ error: RATE_ERROR_TEXT })
+          .gt(0, { error: RATE_ERROR_TEXT })
           .prefault(1)
           .describe('Clock speed, where 1 is real time.'),
       }),
@@ -89,11 +95,11 @@ export const clock: FaultDefinition<
     const common = { fault, target, timing };
     switch (mode) {
       case 'bump':
-        return { ...common, mode, offset: toSpan(offset) };
+        return { ...common, mode, offset: normalizeSpan(offset) };
       case 'drift':
-        return { ...common, mode, drift: toSpan(drift) };
+        return { ...common, mode, drift: normalizeSpan(drift) };
       case 'strobe':
-        return { ...common, mode, offset: toSpan(offset), period };
+        return { ...common, mode, offset: normalizeSpan(offset), period };
     }
   },
   toPlanFields(entry) {
@@ -167,11 +173,11 @@ export const clock: FaultDefinition<
 function describeSkew(entry: EntryOf<'clock'>): string {
   switch (entry.mode) {
     case 'bump':
-      return `off by ${describeSpan(entry.offset, milliseconds)}`;
+      return `off by ${describeSpan(entry.offset, formatMilliseconds)}`;
     case 'drift':
       return `drifts by ${describeSpan(entry.drift, percent)}`;
     case 'strobe':
-      return `jumps by ${describeSpan(entry.offset, milliseconds)} every ${milliseconds(entry.period)}`;
+      return `jumps by ${describeSpan(entry.offset, formatMilliseconds)} every ${formatMilliseconds(entry.period)}`;
   }
 }
 

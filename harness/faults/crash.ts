@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { describeLostWrites, parseLosses } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import type { FaultEvidence, FaultDefinition } from './definition.ts';
 import {
@@ -15,13 +15,16 @@ import {
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { describeTarget } from './words.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('crash'),
   target: targetSchema.prefault(faults.crash.defaults.target).describe(TARGET_HELP),
   ...timingFields('crash', {}),
 });
 
-const scheduleEntrySchema = fields({ ...commonScheduleFields('crash', false), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = strictObjectSchema({
+  ...commonScheduleFields('crash', false),
+  nodes: scheduledNodesSchema,
+});
 
 /** Describes the kind of crash and the data that was lost, on hosts that record this. */
 export function crashEvidence(evidence: FaultEvidence): string {

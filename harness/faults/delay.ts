@@ -3,11 +3,11 @@ import { LINK_SETS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { linkSetText } from '../../nemesis/link-sets.ts';
 import { chance, logUniform } from './draw.ts';
-import { duration, fields } from '../fields/fields.ts';
-import { linksField, pairedLinks } from '../fields/links.ts';
+import { duration, strictObjectSchema } from '../fields/fields.ts';
+import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
-import { formatDuration, nanoseconds } from '../fields/units.ts';
-import { milliseconds, plural } from '../words/text.ts';
+import { formatDuration, roundToNanoseconds } from '../fields/units.ts';
+import { formatMilliseconds, plural } from '../words/text.ts';
 import { parseDurationAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks, formatRoundedDuration as drawnDuration, longestDelay } from './drawing.ts';
@@ -17,7 +17,7 @@ import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 const { defaults } = faults.delay;
 const JITTER_HELP = 'Maximum random delay added on top of `delay`, chosen per message.';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('delay'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   delay: duration().prefault(formatDuration(defaults.delay)).describe('Delay added to every message.'),
@@ -25,7 +25,7 @@ const planEntrySchema = fields({
   ...timingFields('delay'),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('delay'),
   links: linksField.describe('The links to delay.'),
   delay: duration().describe('Delay added to every message.'),
@@ -45,16 +45,16 @@ export const delay: FaultDefinition<
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkAmounts,
   toEffect({ fault, delay, jitter, ...written }) {
-    const links = pairedLinks(written.links).flat();
-    const jitterSuffix = jitter > 0 ? ` to ${formatDuration(nanoseconds(delay + jitter))}` : '';
+    const links = groupBidirectionalLinks(written.links).flat();
+    const jitterSuffix = jitter > 0 ? ` to ${formatDuration(roundToNanoseconds(delay + jitter))}` : '';
     const description = `${plural(links.length, 'link')} +${formatDuration(delay)}${jitterSuffix}`;
     return { fault, about: description, links, delay, jitter };
   },
   toScheduleFields: ({ fault, links, delay, jitter }) => ({ fault, links, delay, jitter }),
 
   describe({ links, delay, jitter }) {
-    const jitterSuffix = jitter > 0 ? ` + 0…${milliseconds(jitter)}` : '';
-    return `delay ${linkSetText(links)} by ${milliseconds(delay)}${jitterSuffix}`;
+    const jitterSuffix = jitter > 0 ? ` + 0…${formatMilliseconds(jitter)}` : '';
+    return `delay ${linkSetText(links)} by ${formatMilliseconds(delay)}${jitterSuffix}`;
   },
   evidence: () => '',
 

@@ -6,12 +6,12 @@ import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { MANUAL_LANE_NAME } from '../../nemesis/index.ts';
 import { definitionOf, faultDefinitions } from './index.ts';
 import { lookup } from '../fields/diagnostic.ts';
-import { milliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../words/text.ts';
 import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
-  const end = entry.timing.until === undefined ? '' : ` until ${milliseconds(entry.timing.until)}`;
+  const end = entry.timing.until === undefined ? '' : ` until ${formatMilliseconds(entry.timing.until)}`;
   return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${describeTiming(entry.timing)}${end}`;
 }
 
@@ -22,14 +22,14 @@ function describeTiming(timing: Timing): string {
     case 'clock':
       return `every ${formatSpan(timing.every)}${timing.for.max === 0 ? '' : ` for ${formatSpan(timing.for)}`}`;
     case 'moment':
-      return `${timing.after ? `${milliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${formatSpan(timing.for)}`;
+      return `${timing.after ? `${formatMilliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${formatSpan(timing.for)}`;
     case 'mark':
-      return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${formatSpan(timing.for)}`;
+      return `${timing.after ? `${formatMilliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${formatSpan(timing.for)}`;
   }
 }
 
 function formatSpan({ min, max }: Span): string {
-  return min === max ? milliseconds(min) : `${milliseconds(min)}…${milliseconds(max)}`;
+  return min === max ? formatMilliseconds(min) : `${formatMilliseconds(min)}…${formatMilliseconds(max)}`;
 }
 
 /** In ns. */

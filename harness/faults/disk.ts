@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { isObject, memberOf } from '../../history/json.ts';
+import { isObject, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { SLOW_DISK } from '../../nemesis/disk.ts';
+import { DEFAULT_SYNC_DELAY_MS } from '../../nemesis/disk.ts';
 import { DISK_FAULT_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { logUniform, pick } from './draw.ts';
-import { duration, fields } from '../fields/fields.ts';
+import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
-import { count, milliseconds } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../words/text.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
@@ -25,9 +25,9 @@ import { describeTarget } from './words.ts';
 
 const { defaults } = faults.disk;
 const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
-const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
+const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(DEFAULT_SYNC_DELAY_MS)}.`;
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('disk'),
   target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   trouble: z.enum(DISK_FAULT_KINDS).prefault(defaults.trouble).describe(KINDS),
@@ -35,7 +35,7 @@ const planEntrySchema = fields({
   ...timingFields('disk'),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('disk'),
   nodes: scheduledNodesSchema,
   trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
@@ -48,14 +48,14 @@ export const disk: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
+  toEntry: ({ fault, target, trouble, delay = DEFAULT_SYNC_DELAY_MS }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
   toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkDelay,
 
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkDelay,
-  toEffect({ fault, nodes, trouble, delay = SLOW_DISK }) {
+  toEffect({ fault, nodes, trouble, delay = DEFAULT_SYNC_DELAY_MS }) {
     const isSlow = trouble === 'slow';
     const description = `${trouble}${isSlow ? ` +${formatDuration(delay)}` : ''} ${nodes.join(' ')}`;
     return {
@@ -74,12 +74,12 @@ export const disk: FaultDefinition<
 
   describe(entry) {
     const faultText = { slow: 'slow', fail: 'fails', full: 'is full' }[entry.trouble];
-    const delaySuffix = entry.trouble === 'slow' ? ` by ${milliseconds(entry.delay)}` : '';
+    const delaySuffix = entry.trouble === 'slow' ? ` by ${formatMilliseconds(entry.delay)}` : '';
     return `disk of ${describeTarget(entry.target)} ${faultText}${delaySuffix}`;
   },
   evidence({ disks }) {
     if (!isObject(disks)) return '';
-    const sum = (name: string): string => count(sumDiskCounter(disks, name));
+    const sum = (name: string): string => formatWithCommas(sumDiskCounter(disks, name));
     return ` (of ${sum('syncs')} syncs ${sum('slowed')} slowed, ${sum('failed')} failed)`;
   },
 
@@ -122,7 +122,7 @@ export const disk: FaultDefinition<
 
 function sumDiskCounter(disks: { readonly [node: string]: Json }, name: string): number {
   return Object.values(disks).reduce<number>((sum, counters) => {
-    const value = memberOf(counters, name);
+    const value = getOwnProperty(counters, name);
     return sum + (typeof value === 'number' ? value : 0);
   }, 0);
 }

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
-import { fields, text } from '../fields/fields.ts';
-import { ownProperty, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
+import { strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
+import { ownProperty, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import {
   faultField,
@@ -13,19 +13,19 @@ import {
 } from './fields.ts';
 import { describeTarget } from './words.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('do'),
-  run: text('the name of an action').describe(
+  run: nonEmptyStringSchema('the name of an action').describe(
     "The action to run: one from the system's README or from `system.actions`.",
   ),
   target: targetSchema.prefault(faults.do.defaults.target).describe(TARGET_HELP),
   ...timingFields('do', {}),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('do', false),
   nodes: scheduledNodesSchema,
-  run: text('the name of an action').describe('The action to run.'),
+  run: nonEmptyStringSchema('the name of an action').describe('The action to run.'),
 });
 
 export const doFault: FaultDefinition<
@@ -55,5 +55,5 @@ function checkAction(entry: object, { path, actions }: ValidationContext): Diagn
   if (typeof run !== 'string' || actions.includes(run)) return [];
   if (actions.length === 0)
     return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];
-  return [unknownWord([...path, 'run'], 'action', run, actions)];
+  return [unknownNameDiagnostic([...path, 'run'], 'action', run, actions)];
 }

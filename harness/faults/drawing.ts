@@ -2,7 +2,7 @@
 import {
   LINK_SETS,
   NAMED_TARGETS,
-  NODES_FOR_TARGET,
+  MIN_NODES_BY_TARGET,
   type LinkSet,
   type NamedTarget,
 } from '../../nemesis/entry.ts';
@@ -66,7 +66,9 @@ export type DrawnFields = {
 export function drawTarget({ dimensions, isTriggered, random }: FaultDrawContext): NamedTarget {
   if (isTriggered && chance(60, random)) return 'trigger';
   return pick(
-    NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= dimensions.nodes),
+    NAMED_TARGETS.filter(
+      (name) => name !== 'trigger' && (MIN_NODES_BY_TARGET[name] ?? 1) <= dimensions.nodes,
+    ),
     random,
   );
 }

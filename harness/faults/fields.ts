@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../nemesis/faults.ts';
-import { NODE_ID, duration, fields, oneOrMore, text } from '../fields/fields.ts';
+import { NODE_ID, duration, strictObjectSchema, oneOrMore, nonEmptyStringSchema } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
@@ -11,7 +11,10 @@ import { momentFields } from './moment-fields.ts';
 
 /** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */
 export function amountOrRange<Amount extends ReturnType<typeof duration>>(amount: Amount) {
-  return z.union([amount, fields({ min: amount, max: amount }).describe('Sampled uniformly each time.')]);
+  return z.union([
+    amount,
+    strictObjectSchema({ min: amount, max: amount }).describe('Sampled uniformly each time.'),
+  ]);
 }
 
 function durationOrRange(limits: DurationLimits) {
@@ -89,7 +92,10 @@ export function timingFields(fault: FaultName, lasts: DurationLimits = { positiv
       .optional()
       .describe('Keeps the fault active for the whole run.'),
     on: z
-      .union([text("the name of a mark, or a moment such as { before: sync, file: '*.wal' }"), momentFields])
+      .union([
+        nonEmptyStringSchema("the name of a mark, or a moment such as { before: sync, file: '*.wal' }"),
+        momentFields,
+      ])
       .optional()
       .describe('Starts the fault when a node reaches this mark or moment, instead of on a timer.'),
   };

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { isObject, memberOf } from '../../history/json.ts';
+import { isObject, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { minorityOf } from '../../nemesis/grudge.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
@@ -16,11 +16,11 @@ import {
 } from './fields.ts';
 import { describeTarget } from './words.ts';
 
-const POSITION_EXPECTATION = 'a number from 0 (inclusive) to 1 (exclusive)';
+const POSITION_ERROR_TEXT = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
 const MIN_NODES = 3;
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('flip'),
   target: targetSchema
     .prefault(faults.flip.defaults.target)
@@ -28,13 +28,13 @@ const planEntrySchema = fields({
   ...timingFields('flip', {}),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('flip', false),
   nodes: scheduledNodesSchema,
   where: z
-    .number({ error: POSITION_EXPECTATION })
-    .min(0, { error: POSITION_EXPECTATION })
-    .lt(1, { error: POSITION_EXPECTATION })
+    .number({ error: POSITION_ERROR_TEXT })
+    .min(0, { error: POSITION_ERROR_TEXT })
+    .lt(1, { error: POSITION_ERROR_TEXT })
     .describe("Position of the bit, as a fraction of the node's stored data."),
 });
 
@@ -63,7 +63,7 @@ export const flip: FaultDefinition<
     const flipTexts = Object.entries(places).map(([node, place]) =>
       place === null
         ? `${node}: nothing stored`
-        : `${node} ${stringOrEmpty(memberOf(place, 'file'))}:${Number(memberOf(place, 'offset'))}, now ${stringOrEmpty(memberOf(after, node))}`,
+        : `${node} ${stringOrEmpty(getOwnProperty(place, 'file'))}:${Number(getOwnProperty(place, 'offset'))}, now ${stringOrEmpty(getOwnProperty(after, node))}`,
     );
     return ` (${flipTexts.join('; ')})`;
   },

@@ -1,19 +1,22 @@
 import { z } from 'zod';
 import { isHarnessMoment } from '../../nemesis/moments/moment.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, scheduledNodesSchema, timingFields, commonScheduleFields } from './fields.ts';
 import { rawOperationOf } from './moment-fields.ts';
 import { nodeFaultEffect } from './node-fault.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('hold'),
   target: z.literal('trigger').prefault('trigger').describe('The node that reached the moment of `on`.'),
   ...timingFields('hold'),
 });
 
-const scheduleEntrySchema = fields({ ...commonScheduleFields('hold'), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = strictObjectSchema({
+  ...commonScheduleFields('hold'),
+  nodes: scheduledNodesSchema,
+});
 
 function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = ownProperty(entry, 'on');

@@ -18,7 +18,7 @@ import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
 import { upgrade } from './upgrade.ts';
 
-const catalogue = {
+const definitionsByFaultName = {
   partition,
   pause,
   crash,
@@ -36,26 +36,26 @@ const catalogue = {
   hold,
 };
 
-type WrittenFault<N extends FaultName> = z.output<(typeof catalogue)[N]['entrySchema']>;
-type ScheduledFields<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduleSchema']>;
-export type WrittenEntry = WrittenFault<FaultName>;
+type PlanFaultFields<N extends FaultName> = z.output<(typeof definitionsByFaultName)[N]['entrySchema']>;
+type ScheduledFields<N extends FaultName> = z.output<(typeof definitionsByFaultName)[N]['scheduleSchema']>;
+export type PlanFaultEntry = PlanFaultFields<FaultName>;
 export type ScheduledEntry = ScheduledFields<FaultName>;
 
 type FaultDefinitions = {
-  readonly [N in FaultName]: FaultDefinition<N, WrittenFault<N>, ScheduledFields<N>>;
+  readonly [N in FaultName]: FaultDefinition<N, PlanFaultFields<N>, ScheduledFields<N>>;
 };
-export const faultDefinitions: FaultDefinitions = catalogue;
+export const faultDefinitions: FaultDefinitions = definitionsByFaultName;
 
 export function definitionOf<N extends FaultName>(
   fault: N,
-): FaultDefinition<N, WrittenFault<N>, ScheduledFields<N>> {
+): FaultDefinition<N, PlanFaultFields<N>, ScheduledFields<N>> {
   return faultDefinitions[fault];
 }
 
-const allDefinitions = Object.values(catalogue);
+const allDefinitions = Object.values(definitionsByFaultName);
 
 /** An entry of a plan's `nemesis`. */
-export const nemesisEntrySchema: z.ZodType<WrittenEntry> = faultUnion(
+export const nemesisEntrySchema: z.ZodType<PlanFaultEntry> = faultUnion(
   allDefinitions.map(({ entrySchema }) => entrySchema),
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );

@@ -4,11 +4,11 @@ import { faults } from '../../nemesis/faults.ts';
 import { linkSetText } from '../../nemesis/link-sets.ts';
 import { probabilitiesText } from '../../nemesis/packet.ts';
 import { chance, logUniform, roundToThreeDigits } from './draw.ts';
-import { fields, share } from '../fields/fields.ts';
-import { linksField, pairedLinks } from '../fields/links.ts';
+import { strictObjectSchema, fractionSchema } from '../fields/fields.ts';
+import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { formatShare } from '../fields/units.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 import { parseShareAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';
@@ -18,8 +18,8 @@ import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 const { defaults } = faults.packet;
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
-const probabilitySchema = share({ min: 0, max: 1, expected: 'a probability such as 5% or 0.05' });
-const planEntrySchema = fields({
+const probabilitySchema = fractionSchema({ min: 0, max: 1, expected: 'a probability such as 5% or 0.05' });
+const planEntrySchema = strictObjectSchema({
   fault: faultField('packet'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   loss: probabilitySchema
@@ -38,10 +38,12 @@ const planEntrySchema = fields({
   ...timingFields('packet'),
 });
 
-const scheduledProbabilitySchema = share({ min: 0, max: 1, expected: 'a probability such as 5%' }).prefault(
-  '0%',
-);
-const scheduleEntrySchema = fields({
+const scheduledProbabilitySchema = fractionSchema({
+  min: 0,
+  max: 1,
+  expected: 'a probability such as 5%',
+}).prefault('0%');
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('packet'),
   links: linksField.describe('The links to affect.'),
   loss: scheduledProbabilitySchema.describe('Probability that a message is lost.'),
@@ -83,7 +85,7 @@ export const packet: FaultDefinition<
       ? [noEffectDiagnostic([...path, 'fault'])]
       : [],
   toEffect({ fault, loss, duplicate, reorder, ...written }) {
-    const links = pairedLinks(written.links).flat();
+    const links = groupBidirectionalLinks(written.links).flat();
     const chances = { loss, duplicate, reorder };
     return {
       fault,
@@ -102,7 +104,8 @@ export const packet: FaultDefinition<
 
   describe: ({ links, loss, duplicate, reorder }) =>
     `packets of ${linkSetText(links)} (${probabilitiesText({ loss, duplicate, reorder })})`,
-  evidence: ({ mangled }) => (typeof mangled === 'number' ? ` (${count(mangled)} messages hit)` : ''),
+  evidence: ({ mangled }) =>
+    typeof mangled === 'number' ? ` (${formatWithCommas(mangled)} messages hit)` : '',
 
   exploration: {
     draw(drawing) {

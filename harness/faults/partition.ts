@@ -1,13 +1,19 @@
 import { z } from 'zod';
 import { describeCut } from '../../nemesis/cut.ts';
-import { DIRECTIONS, CUT_MODES, SHAPES, type PartitionShape } from '../../nemesis/entry.ts';
+import { DIRECTIONS, CUT_MODES, PARTITION_SHAPES, type PartitionShape } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { chance, pick } from './draw.ts';
-import { fields } from '../fields/fields.ts';
-import { linksField, pairedLinks } from '../fields/links.ts';
-import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
-import { count } from '../words/text.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
+import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
+import {
+  lookup,
+  formatAlternatives,
+  ownProperty,
+  inBackticks,
+  type Diagnostic,
+} from '../fields/diagnostic.ts';
+import { formatWithCommas } from '../words/text.ts';
 import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, targetSchema, timingFields, commonScheduleFields } from './fields.ts';
@@ -16,10 +22,10 @@ const { defaults } = faults.partition;
 const MODE_HELP =
   '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages.';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('partition'),
   shape: z
-    .enum(SHAPES)
+    .enum(PARTITION_SHAPES)
     .prefault(defaults.shape)
     .describe('How the network is split. Defaults to `one` if `target` is given.'),
   direction: z
@@ -33,7 +39,7 @@ const planEntrySchema = fields({
   ...timingFields('partition'),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('partition'),
   links: linksField.describe('The links to cut.'),
   mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
@@ -61,7 +67,7 @@ export const partition: FaultDefinition<
 
   scheduleSchema: scheduleEntrySchema,
   toEffect({ fault, links, mode }) {
-    const cut = pairedLinks(links).flat();
+    const cut = groupBidirectionalLinks(links).flat();
     return { fault, ...describeCut(cut), links: cut, mode };
   },
   toScheduleFields: ({ fault, links, mode }) => ({ fault, links, mode }),
@@ -72,7 +78,7 @@ export const partition: FaultDefinition<
   },
   evidence({ offered, delivered }) {
     if (typeof offered !== 'number' || typeof delivered !== 'number') return '';
-    return ` (${count(offered)} bytes offered, ${count(delivered)} delivered during the fault)`;
+    return ` (${formatWithCommas(offered)} bytes offered, ${formatWithCommas(delivered)} delivered during the fault)`;
   },
 
   exploration: {
@@ -83,7 +89,9 @@ export const partition: FaultDefinition<
       const shape = lone
         ? 'one'
         : pick(
-            [...SHAPES, ...PREFERRED_SHAPES].filter((name) => shapes[name].minNodes <= dimensions.nodes),
+            [...PARTITION_SHAPES, ...PREFERRED_SHAPES].filter(
+              (name) => shapes[name].minNodes <= dimensions.nodes,
+            ),
             random,
           );
       const { sided, targeted } = shapes[shape];
@@ -127,7 +135,7 @@ function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): 
     mistakes.push({ path: [...path, field], at, message, expected });
   };
   const fitting = (fits: (other: ValidationContext['shapes']['one']) => boolean): string =>
-    oneOf(Object.entries(shapes).flatMap(([other, spec]) => (fits(spec) ? [other] : [])));
+    formatAlternatives(Object.entries(shapes).flatMap(([other, spec]) => (fits(spec) ? [other] : [])));
   const quotedName = inBackticks(String(name));
 
   if (nodes !== undefined && nodes < shape.minNodes) {

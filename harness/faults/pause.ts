@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
@@ -14,13 +14,16 @@ import {
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { describeTarget } from './words.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('pause'),
   target: targetSchema.prefault(faults.pause.defaults.target).describe(TARGET_HELP),
   ...timingFields('pause'),
 });
 
-const scheduleEntrySchema = fields({ ...commonScheduleFields('pause'), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = strictObjectSchema({
+  ...commonScheduleFields('pause'),
+  nodes: scheduledNodesSchema,
+});
 
 export const pause: FaultDefinition<
   'pause',

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { DATA_LOSS_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { MAX_SEED } from '../../nemesis/power-loss.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
@@ -18,7 +18,7 @@ import {
 import { describeTarget } from './words.ts';
 
 const { defaults } = faults['power-loss'];
-const SEED_EXPECTATION = `an integer from 0 to ${MAX_SEED}`;
+const SEED_ERROR_TEXT = `an integer from 0 to ${MAX_SEED}`;
 
 const lossesSchema = z
   .enum(DATA_LOSS_KINDS)
@@ -27,21 +27,21 @@ const lossesSchema = z
     'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('power-loss'),
   target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   loses: lossesSchema,
   ...timingFields('power-loss', {}),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('power-loss', false),
   nodes: scheduledNodesSchema,
   loses: lossesSchema,
   seed: z
-    .int({ error: SEED_EXPECTATION })
-    .min(0, { error: SEED_EXPECTATION })
-    .max(MAX_SEED, { error: SEED_EXPECTATION })
+    .int({ error: SEED_ERROR_TEXT })
+    .min(0, { error: SEED_ERROR_TEXT })
+    .max(MAX_SEED, { error: SEED_ERROR_TEXT })
     .prefault(0)
     .describe('Chooses the pages and names that survive.'),
 });

@@ -1,12 +1,12 @@
 import type { z } from 'zod';
 import { QUIET_EFFECT } from '../../nemesis/quiet.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
-const planEntrySchema = fields({ fault: faultField('quiet'), ...timingFields('quiet') });
-const scheduleEntrySchema = fields(commonScheduleFields('quiet'));
+const planEntrySchema = strictObjectSchema({ fault: faultField('quiet'), ...timingFields('quiet') });
+const scheduleEntrySchema = strictObjectSchema(commonScheduleFields('quiet'));
 
 export const quiet: FaultDefinition<
   'quiet',

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
-import { fields } from '../fields/fields.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
   faultField,
@@ -13,13 +13,13 @@ import {
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { describeTarget } from './words.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('shutdown'),
   target: targetSchema.prefault(faults.shutdown.defaults.target).describe(TARGET_HELP),
   ...timingFields('shutdown', {}),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('shutdown', false),
   nodes: scheduledNodesSchema,
 });

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { stallEffect } from '../../nemesis/stall.ts';
-import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
+import { MAX_CLIENTS, boundedIntegerSchema, strictObjectSchema } from '../fields/fields.ts';
 import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('stall'),
   target: z
     .enum(['clients', 'all', 'one', 'random'])
@@ -14,10 +14,10 @@ const planEntrySchema = fields({
   ...timingFields('stall'),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('stall'),
   clients: z
-    .array(count(0, MAX_CLIENTS - 1), { error: 'a list of client numbers' })
+    .array(boundedIntegerSchema(0, MAX_CLIENTS - 1), { error: 'a list of client numbers' })
     .min(1, { error: 'at least one client' })
     .describe('The clients to stall, numbered from 0.'),
 });

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { faults } from '../../nemesis/faults.ts';
-import { fields, text } from '../fields/fields.ts';
+import { strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
@@ -14,18 +14,18 @@ import {
 } from './fields.ts';
 import { describeTarget } from './words.ts';
 
-const releaseFolderSchema = text('a folder').describe(
+const releaseFolderSchema = nonEmptyStringSchema('a folder').describe(
   'Folder that holds the executables of the other release, as in `system.bin`. Relative to the plan.',
 );
 
-const planEntrySchema = fields({
+const planEntrySchema = strictObjectSchema({
   fault: faultField('upgrade'),
   to: releaseFolderSchema,
   target: targetSchema.prefault(faults.upgrade.defaults.target).describe(TARGET_HELP),
   ...timingFields('upgrade', {}),
 });
 
-const scheduleEntrySchema = fields({
+const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('upgrade', false),
   nodes: scheduledNodesSchema,
   to: releaseFolderSchema,
@@ -60,7 +60,7 @@ export const upgrade: FaultDefinition<
     const [change] = Object.values(versions ?? {});
     return change === undefined
       ? ''
-      : ` (from ${String(memberOf(change, 'from'))} to ${String(memberOf(change, 'to'))})`;
+      : ` (from ${String(getOwnProperty(change, 'from'))} to ${String(getOwnProperty(change, 'to'))})`;
   },
 
   exploration: { isNeverDrawn: true, draw: () => ({}) },

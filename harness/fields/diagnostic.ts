@@ -1,6 +1,6 @@
 /** A plan error without a source position, and helpers for building error messages. */
 import { printableLine } from '../words/printable.ts';
-import { nearest } from './nearest.ts';
+import { findClosestWord } from './nearest.ts';
 
 /** A location in a plan: field names and list indexes. */
 export type Path = readonly (string | number)[];
@@ -31,17 +31,17 @@ export function describeFoundValue(value: unknown): string {
   return `${typeof value === 'number' ? 'the number ' : ''}${String(value)}`;
 }
 
-export function oneOf(words: readonly string[]): string {
+export function formatAlternatives(words: readonly string[]): string {
   return words.length === 1 ? words[0]! : `one of ${words.join(', ')}`;
 }
 
 export function didYouMean(word: string, candidates: readonly string[]): { hint?: string } {
-  const found = nearest(word, candidates);
+  const found = findClosestWord(word, candidates);
   return found === undefined ? {} : { hint: `did you mean \`${found}\`?` };
 }
 
 /** Returns an "unknown X" error with a suggestion. `noun` is the kind of name, such as "shape" or "bug". */
-export function unknownWord(
+export function unknownNameDiagnostic(
   path: Path,
   noun: string,
   word: string,
@@ -51,7 +51,8 @@ export function unknownWord(
     path,
     at: 'value',
     message: `unknown ${noun} ${inBackticks(word)}`,
-    expected: knownNames.length === 0 ? `none, because no ${noun} is available` : oneOf(knownNames),
+    expected:
+      knownNames.length === 0 ? `none, because no ${noun} is available` : formatAlternatives(knownNames),
     ...didYouMean(word, knownNames),
   };
 }

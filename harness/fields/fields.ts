@@ -34,13 +34,19 @@ export const ROLE_PATTERN = /^[a-z][a-z-]{0,99}$/;
 
 /** One name, or a list of names. */
 export function oneOrMore(expectation: string) {
-  return z.union([text(expectation), z.array(text(expectation)).min(1, { error: 'at least one name' })], {
-    error: `${expectation}, or a list of them`,
-  });
+  return z.union(
+    [
+      nonEmptyStringSchema(expectation),
+      z.array(nonEmptyStringSchema(expectation)).min(1, { error: 'at least one name' }),
+    ],
+    {
+      error: `${expectation}, or a list of them`,
+    },
+  );
 }
 
 /** An object schema that rejects unknown fields. */
-export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
+export function strictObjectSchema<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   const fieldList = Object.keys(shape).join(', ');
   return z.strictObject(shape, {
     error: ({ code }) => (code === 'unrecognized_keys' ? fieldList : `a mapping of ${fieldList}`),
@@ -71,33 +77,33 @@ function quantitySchema(
 export const duration = (limits: DurationLimits = {}) =>
   quantitySchema(DURATION_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
 /** A duration that may be negative. */
-export const offset = (limit: number) => {
+export const signedDurationSchema = (limit: number) => {
   const limits = { min: -limit, max: limit, negative: true };
   return quantitySchema(OFFSET_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
 };
 /** A fraction, written as a percentage or a number. */
-export const share = (limits: ShareLimits) => {
+export const fractionSchema = (limits: ShareLimits) => {
   const percent = { type: 'string', pattern: `^\\s*${limits.min < 0 ? '-?' : ''}\\d+(\\.\\d+)?\\s*%\\s*$` };
   const number = { type: 'number', minimum: limits.min, maximum: limits.max };
   return quantitySchema({ anyOf: [percent, number] }, (input) => parseShare(input, limits), formatShare);
 };
 export const rate = quantitySchema(RATE_SCHEMA, parseRate, formatRate);
 
-export function count(min: number, max: number) {
+export function boundedIntegerSchema(min: number, max: number) {
   const error = `an integer from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });
 }
 
-export const text = (error: string) => z.string({ error }).min(1, { error });
+export const nonEmptyStringSchema = (error: string) => z.string({ error }).min(1, { error });
 
 /** The value of a system option. Its type is checked later against the system's declaration. */
 export const optionValue = z.union([z.string(), z.number(), z.boolean()], {
   error: 'a duration, number, string or boolean',
 });
 
-const PATTERN_EXPECTATION = 'a regular expression such as "panic|fatal"';
+const PATTERN_ERROR_TEXT = 'a regular expression such as "panic|fatal"';
 
-export const regularExpression = text(PATTERN_EXPECTATION).refine(
+export const regularExpression = nonEmptyStringSchema(PATTERN_ERROR_TEXT).refine(
   (source) => {
     try {
       return new RegExp(source) instanceof RegExp;
@@ -105,5 +111,5 @@ export const regularExpression = text(PATTERN_EXPECTATION).refine(
       return false;
     }
   },
-  { error: PATTERN_EXPECTATION },
+  { error: PATTERN_ERROR_TEXT },
 );

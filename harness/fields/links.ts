@@ -8,7 +8,7 @@ import type { Endpoint, Link } from '../../nemesis/host.ts';
 const ENDPOINT_PATTERN = '[A-Za-z0-9][\\w-]*';
 /** Matches a link. A two-way link between names that contain `-` must be written with `<>`. */
 const LINK_PATTERN = new RegExp(`^(?:(${ENDPOINT_PATTERN})(>|<>)(${ENDPOINT_PATTERN})|(\\w+)(-)(\\w+))$`);
-const LINK_EXPECTATION = 'a link such as n1>n2, or n1-n2 for both ways';
+const LINK_ERROR_TEXT = 'a link such as n1>n2, or n1-n2 for both ways';
 
 function splitLink(text: string): readonly string[] {
   return (LINK_PATTERN.exec(text) ?? []).slice(1).filter((part) => part !== undefined);
@@ -20,14 +20,14 @@ export function parseLinkEnds(text: string): readonly string[] | undefined {
   return from === undefined || to === undefined ? undefined : [from, to];
 }
 
-const link = z.codec(
+const linkCodec = z.codec(
   z.unknown().meta({ type: 'string', pattern: LINK_PATTERN.source }),
   z.custom<readonly Link[]>(),
   {
     decode: (input, { issues }): readonly Link[] => {
       const [from, arrow, to] = typeof input === 'string' ? splitLink(input) : [];
       if (from === undefined || to === undefined || from === to) {
-        issues.push({ code: 'custom', input, message: LINK_EXPECTATION });
+        issues.push({ code: 'custom', input, message: LINK_ERROR_TEXT });
         return [];
       }
       return arrow === '>'
@@ -46,13 +46,13 @@ const link = z.codec(
 
 /** A list of links, without duplicates. */
 export const linksField = z.codec(
-  z.array(link, { error: 'a list of links' }).min(1, { error: 'at least one link' }),
+  z.array(linkCodec, { error: 'a list of links' }).min(1, { error: 'at least one link' }),
   z.custom<readonly Link[]>(),
-  { decode: (written) => uniqueLinks(written.flat()), encode: pairedLinks },
+  { decode: (written) => uniqueLinks(written.flat()), encode: groupBidirectionalLinks },
 );
 
 /** Groups each link with its reverse, if present, so that the pair can be written as `n1-n2`. */
-export function pairedLinks(links: readonly Link[]): (readonly Link[])[] {
+export function groupBidirectionalLinks(links: readonly Link[]): (readonly Link[])[] {
   const has = (from: Endpoint, to: Endpoint): Link | undefined =>
     links.find((other) => other.from === from && other.to === to);
   return uniqueLinks(links).flatMap(({ from, to }, index, all) => {

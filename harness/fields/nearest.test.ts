@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { SHAPES } from '../../nemesis/entry.ts';
-import { nearest } from './nearest.ts';
+import { PARTITION_SHAPES } from '../../nemesis/entry.ts';
+import { findClosestWord } from './nearest.ts';
 
 test.each([
   ['majority-ring', 'majorities-ring'],
@@ -12,10 +12,10 @@ test.each([
   ['majority', 'majority-minority'],
   ['on', 'one'],
 ])('the spelling suggestion for %s is %s', (word, suggestion) =>
-  expect(nearest(word, SHAPES)).toBe(suggestion),
+  expect(findClosestWord(word, PARTITION_SHAPES)).toBe(suggestion),
 );
 
 test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])(
   'no spelling suggestion is made for %.20s',
-  (word) => expect(nearest(word, SHAPES)).toBeUndefined(),
+  (word) => expect(findClosestWord(word, PARTITION_SHAPES)).toBeUndefined(),
 );

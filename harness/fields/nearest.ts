@@ -7,7 +7,7 @@ const MAX_WORD_LENGTH = 60;
  * Returns the candidate with the smallest Damerau-Levenshtein distance, if at most a third of the letters differ.
  * Otherwise returns the only candidate that contains `word`, if there is exactly one.
  */
-export function nearest(word: string, candidates: readonly string[]): string | undefined {
+export function findClosestWord(word: string, candidates: readonly string[]): string | undefined {
   if (word.length === 0 || word.length > MAX_WORD_LENGTH) return undefined;
   const lower = word.toLowerCase();
   let best: string | undefined;

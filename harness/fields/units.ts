@@ -60,7 +60,7 @@ export interface ShareLimits {
 /** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
 export function parseDuration(input: unknown, limits: DurationLimits = {}): ParseResult {
   const { min = 0, max = MAX_DURATION_MS, positive = false, negative = false } = limits;
-  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const reject = (expected: string, hint?: string): ParseResult => failedParseResult(input, expected, hint);
   const expectation = negative ? 'a duration such as 500ms or -2s' : 'a duration such as 1s or 150ms';
   if (typeof input === 'number') {
     if (input !== 0) return reject(expectation, unitHint(input, negative));
@@ -91,7 +91,7 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
         : `units are ${Object.keys(MS_PER_UNIT).join(', ')}`,
     );
   }
-  const size = nanoseconds(
+  const size = roundToNanoseconds(
     unitlessNumber ??
       parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS_PER_UNIT[unit as Unit], 0),
   );
@@ -104,7 +104,7 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
 }
 
 /** Rounds `ms` to nanoseconds, the precision of a plan. */
-export function nanoseconds(ms: number): number {
+export function roundToNanoseconds(ms: number): number {
   return Math.round(ms * 1e6) / 1e6;
 }
 
@@ -121,7 +121,7 @@ export function formatDuration(ms: number): string {
 /** Parses a rate (`500/s`, `10/m`, `max`) to operations per second. `max` becomes Infinity. */
 export function parseRate(input: unknown): ParseResult {
   const expectation = 'a rate such as 500/s, or max';
-  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const reject = (expected: string, hint?: string): ParseResult => failedParseResult(input, expected, hint);
   if (typeof input === 'number') {
     if (input === Infinity) return reject(expectation, 'did you mean `max`?');
     return reject(expectation, input > 0 ? `did you mean \`${input}/s\`?` : undefined);
@@ -158,7 +158,7 @@ export function formatRate(perSecond: number): string {
 
 /** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
 export function parseShare(input: unknown, { min, max, expected: such }: ShareLimits): ParseResult {
-  const reject = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
+  const reject = (expected: string, hint?: string): ParseResult => failedParseResult(input, expected, hint);
   let value: number;
   if (typeof input === 'number') value = input;
   else {
@@ -183,7 +183,7 @@ export function formatShare(share: number): string | number {
   return percent / 100 === share && !String(percent).includes('e') ? `${percent}%` : share;
 }
 
-function parseFailure(input: unknown, expected: string, hint: string | undefined): ParseResult {
+function failedParseResult(input: unknown, expected: string, hint: string | undefined): ParseResult {
   const problem = `expected ${expected}, found ${describeFoundValue(input)}`;
   return { problem, expected, ...(hint !== undefined && { hint }) };
 }
@@ -199,7 +199,7 @@ function unitHint(unitlessNumber: number, negative: boolean): string {
   return `did you mean \`${unitlessNumber}${Math.abs(unitlessNumber) >= 500 ? 'ms' : 's'}\`?`;
 }
 
-export function toSpan(length: number | Span): Span {
+export function normalizeSpan(length: number | Span): Span {
   return typeof length === 'number' ? { min: length, max: length } : length;
 }
 

@@ -1,6 +1,6 @@
 /** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
 import { CRASH_PREFIX } from '../../checkers/run/exits.ts';
-import { isListed, type Finding } from './finding.ts';
+import { matchesAnySignature, type Finding } from './finding.ts';
 
 export interface Expectation {
   readonly expect: 'valid' | 'invalid';
@@ -15,7 +15,7 @@ const PREREQUISITE_CHECKS = ['nodes', 'recovery', 'unreadable'];
 
 /** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
 export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
-  if (expectedFindings !== undefined) return isListed(finding, new Set(expectedFindings));
+  if (expectedFindings !== undefined) return matchesAnySignature(finding, new Set(expectedFindings));
   return expect === 'invalid' && !(finding.checker === 'nodes' && finding.kind.startsWith(CRASH_PREFIX));
 }
 

@@ -23,14 +23,14 @@ export function quotedSignature(finding: Pick<Finding, 'checker' | 'kind'>): str
   return `'${signatureOf(finding).replaceAll("'", "''")}'`;
 }
 
-export function isListed(finding: Finding, signatures: ReadonlySet<string>): boolean {
+export function matchesAnySignature(finding: Finding, signatures: ReadonlySet<string>): boolean {
   return (
     signatures.has(signatureOf(finding)) || (finding.aliases ?? []).some((alias) => signatures.has(alias))
   );
 }
 
 /** Derives a kind from a summary, by removing its values, ids, counts and times. */
-export function kindOf(summary: string): string {
+export function deriveFindingKind(summary: string): string {
   return summary
     .replaceAll(/"(?:[^"\\]|\\.)*"/g, '…')
     .replaceAll(/, and \d+ more.*$/gs, '')

@@ -1,6 +1,6 @@
 /** Decides the verdict of many seeds. `explore`, `merge`, `exec` and `go-test` derive their exit codes from it. */
 import type { Verdict } from '../../checkers/types.ts';
-import { count, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../words/text.ts';
 
 /** The share of unknown seeds that is tolerated by default. */
 export const MAX_UNKNOWN_FRACTION = 0.2;
@@ -29,5 +29,5 @@ export function whyInconclusive(
   if (unknown === seeds) return 'every seed was unknown, so nothing was tested';
   if (unknown / seeds <= maxUnknown) return undefined;
   const limit = Number((100 * maxUnknown).toFixed(2));
-  return `${count(unknown)} of ${plural(seeds, 'seed')} ${unknown === 1 ? 'was' : 'were'} unknown, and at most ${limit}% may be`;
+  return `${formatWithCommas(unknown)} of ${plural(seeds, 'seed')} ${unknown === 1 ? 'was' : 'were'} unknown, and at most ${limit}% may be`;
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { quotedSignature } from './finding.ts';
 import { addKnownFindings, readKnownSignatures } from './known.ts';
 
-function fileWith(content: string | Buffer): string {
+function writeKnownFindingsFile(content: string | Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-known-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'known.yaml'), content);
@@ -22,7 +22,9 @@ test.each([
   ['with CR line ends', `# reviewed\r- signature: ${quotedSignature(CRASH_FINDING)}\r  note: tracked\r`],
   ['in UTF-16', Buffer.from(`\ufeff- signature: ${quotedSignature(CRASH_FINDING)}\r\n`, 'utf16le')],
 ])('the known-findings file accepts a failure signature that is written %s', (_, content) => {
-  expect(readKnownSignatures(fileWith(content))).toEqual({ knownSignatures: new Set([SIGNATURE]) });
+  expect(readKnownSignatures(writeKnownFindingsFile(content))).toEqual({
+    knownSignatures: new Set([SIGNATURE]),
+  });
 });
 
 test.each([
@@ -30,13 +32,15 @@ test.each([
   ['- "set: a"\n- note: only', /entry 2 has no signature/],
   ['- signature: "set: a"\n  note: see: here', /put text that contains ": " in quotes/],
 ])('the known-findings file %j is rejected with the cause', (content, message) => {
-  expect(readKnownSignatures(fileWith(content))).toEqual({ problem: expect.stringMatching(message) });
+  expect(readKnownSignatures(writeKnownFindingsFile(content))).toEqual({
+    problem: expect.stringMatching(message),
+  });
 });
 
 test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n', '# reviewed\n- signature: set: a\n'])(
   'a new finding is added to the known-findings file %j, which keeps its comment',
   (text) => {
-    const file = fileWith(text);
+    const file = writeKnownFindingsFile(text);
     addKnownFindings(file, [CRASH_FINDING]);
     expect(readKnownSignatures(file)).toEqual({ knownSignatures: new Set(['set: a', SIGNATURE]) });
     expect(readFileSync(file, 'utf8')).toContain('# reviewed');

@@ -51,11 +51,11 @@ export function splitPattern(pattern: string): readonly [string, string] {
   return [top, pattern.slice(top.length)];
 }
 
-export const listArguments = ({ pattern }: EngineOptions): string[] => [
+export const testListingArguments = ({ pattern }: EngineOptions): string[] => [
   `-test.list=${splitPattern(pattern)[0] || '.'}`,
 ];
 
-export const listedTests = (output: string): string[] =>
+export const parseTestList = (output: string): string[] =>
   output.match(/^(Test|Example|Fuzz)[\p{L}\p{N}_]*$/gmu) ?? [];
 
 export function testArguments(test: string, { pattern, settings }: EngineOptions): string[] {

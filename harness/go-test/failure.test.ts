@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { messagePattern } from '../seeds/message-pattern.ts';
 import { splitPattern } from './engine.ts';
-import { failureOf } from './failure.ts';
+import { extractTestFailure } from './failure.ts';
 
 const PANIC_STACK =
   '\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:9 +0x1\n' +
@@ -26,7 +26,7 @@ test.each([
   ['log.Fatalf', '=== RUN   TestA\n2024/01/02 03:04:05 apply error: 5\n', { message: 'apply error: 5' }],
   ['os.Exit', '=== RUN   TestA\n', { message: 'exited without a message' }],
 ])('the reason for a failed Go test is taken from %s', (_, output, failure) => {
-  expect(failureOf({ status: 'failed', output })).toEqual(failure);
+  expect(extractTestFailure({ status: 'failed', output })).toEqual(failure);
 });
 
 test('failure messages that differ only in values share one pattern', () => {

@@ -12,7 +12,7 @@ const MAX_MESSAGE_LENGTH = 200;
 const CRASH_LINE = /^(?:panic|fatal error): .*/m;
 const TIMEOUT_PATTERN = /^panic: test timed out after (\S+)/m;
 /** Matches a message that `t.Fatalf` or `t.Errorf` printed. */
-const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
+const TEST_MESSAGE_PATTERN = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
 /** The failure message that the course's test framework prints since 2025, followed by the call stack. */
 const TESTER_FATAL_PATTERN = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
 const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
@@ -21,7 +21,7 @@ const STACK_FRAME = /^(\S+)\(.*\)\n\t.*?([\w.-]+\.go:\d+)/gm;
 const STANDARD_FUNCTION =
   /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
 
-export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
+export function extractTestFailure({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
   const { message, place } = status === 'hung' ? describeHang(output) : reportedFailure(output);
   return { message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
 }
@@ -51,7 +51,7 @@ function reportedFailure(output: string): FailureMessage {
   const crash = CRASH_LINE.exec(output);
   // A failed test often crashes or hangs while it cleans up, so an explicit failure takes precedence.
   const fatal = TESTER_FATAL_PATTERN.exec(output);
-  const logged = [...output.matchAll(TEST_LOG)].at(-1);
+  const logged = [...output.matchAll(TEST_MESSAGE_PATTERN)].at(-1);
   if (fatal !== null && fatal[1] !== undefined && fatal[2] !== undefined)
     return { message: fatal[1], place: fatal[2] };
   if (timeout !== null) {

@@ -12,7 +12,7 @@ const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule
 /** The result of running a previously failing seed again after the code changed. */
 export type Recurrence = 'same schedule' | 'same message' | 'other message' | 'passes';
 
-const patternOf = ({ findings }: TestRun): string => messagePattern(findings[0]?.summary ?? '');
+const failureMessagePattern = ({ findings }: TestRun): string => messagePattern(findings[0]?.summary ?? '');
 
 export class KeptFailures {
   readonly #folder: string;
@@ -35,7 +35,7 @@ export class KeptFailures {
     if (run.findings.length === 0) return;
     const record = {
       build: this.#build,
-      pattern: patternOf(run),
+      pattern: failureMessagePattern(run),
       schedule: run.schedule,
     };
     writeFileSync(`${stem}.json`, `${JSON.stringify(record)}\n`);
@@ -52,7 +52,7 @@ export class KeptFailures {
     if (earlier === undefined || earlier.build === this.#build) return undefined;
     if (run.status === 'passed') return 'passes';
     if (run.findings.length === 0) return undefined;
-    if (patternOf(run) !== earlier.pattern) return 'other message';
+    if (failureMessagePattern(run) !== earlier.pattern) return 'other message';
     return run.schedule !== undefined && run.schedule === earlier.schedule ? 'same schedule' : 'same message';
   }
 

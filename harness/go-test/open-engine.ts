@@ -1,6 +1,6 @@
 /** Compiles a package's tests for the engine that can run them. */
 import { hosts } from '../hosts/registry.ts';
-import { holdsThreads } from '../seeds/hold-settings.ts';
+import { shouldHoldThreads } from '../seeds/hold-settings.ts';
 import type { EngineOptions, GoEngine } from './engine.ts';
 import { describeProcessUse, type GoPackage } from './go-package.ts';
 import { testFilesOf } from './test-files.ts';
@@ -33,7 +33,7 @@ export async function openEngine(
       onNote(`${reason}, so they run as in "faultline exec"`);
       const { execEngine } = await import('./exec/engine.ts');
       return {
-        ...(native.isAnyBuilt ? await execEngine(goPackage, options) : NO_TESTS),
+        ...(native.isAnyBuilt ? await execEngine(goPackage, options) : ENGINE_WITHOUT_TESTS),
         excludedFiles: native.excludedFiles,
       };
     }
@@ -44,20 +44,20 @@ export async function openEngine(
   }
   if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
   return {
-    ...(wasm.isAnyBuilt ? await wasmEngine(goPackage, options) : NO_TESTS),
+    ...(wasm.isAnyBuilt ? await wasmEngine(goPackage, options) : ENGINE_WITHOUT_TESTS),
     excludedFiles: wasm.excludedFiles,
   };
 }
 
 /** Returns why no test of the package can run as WebAssembly. */
 async function whyNativeOnly(goPackage: GoPackage, { settings }: EngineOptions): Promise<string | undefined> {
-  if (holdsThreads(settings)) return 'the threads of these tests are held';
+  if (shouldHoldThreads(settings)) return 'the threads of these tests are held';
   const use = await describeProcessUse(goPackage);
   return use && `these tests start processes (${use})`;
 }
 
 /** Go builds no program for a package whose test files are all excluded. */
-const NO_TESTS: GoEngine = {
+const ENGINE_WITHOUT_TESTS: GoEngine = {
   name: 'wasm',
   build: '',
   tests: [],

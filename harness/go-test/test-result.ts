@@ -5,7 +5,7 @@
 import type { SeedFinding } from '../seeds/engine.ts';
 import { kindOfMessage } from '../seeds/message-pattern.ts';
 import type { GoFinding, TestRun } from './engine.ts';
-import { failureOf, hasCrashed, type Failure } from './failure.ts';
+import { extractTestFailure, hasCrashed, type Failure } from './failure.ts';
 
 export interface ProcessOutcome {
   readonly status: 'exited' | 'failed' | 'hung';
@@ -33,7 +33,10 @@ export function testResult(
   );
   const leaves = [...results.keys()].filter((name) => !parents.has(name));
   const having = (result: string): string[] => leaves.filter((name) => results.get(name) === result);
-  const skips = having('SKIP').map((name) => ({ test: name, reason: skipReason(logOf(name, output)) }));
+  const skips = having('SKIP').map((name) => ({
+    test: name,
+    reason: skipReason(extractTestOutput(name, output)),
+  }));
   const asserted = assertions.map((finding) => ({ ...finding, test }));
   const ownResult = results.get(test);
   const hasStarted = ownResult !== undefined || output.includes('=== RUN');
@@ -44,11 +47,14 @@ export function testResult(
     const isFatal = failed === 'hung' || subtests.length === 0 || hasCrashed(output);
     const ofSubtests = subtests
       .map((name) =>
-        findingOf(name, failureOf({ status: 'failed', output: `${logOf(name, output)}\n--- FAIL` })),
+        findingOf(
+          name,
+          extractTestFailure({ status: 'failed', output: `${extractTestOutput(name, output)}\n--- FAIL` }),
+        ),
       )
       // A subtest that panics is reported by the finding of the whole test.
       .filter(({ place }) => !isFatal || place !== undefined);
-    const fatalFindings = isFatal ? [findingOf(test, failureOf({ status: failed, output }))] : [];
+    const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }))] : [];
     return { status: failed, findings: [...fatalFindings, ...ofSubtests, ...asserted], skips };
   }
   if (asserted.length > 0) return { status: 'failed', findings: asserted, skips };
@@ -57,7 +63,11 @@ export function testResult(
     return { status: 'skipped', findings: [], skips: [{ test, reason }] };
   }
   if (ownResult === 'SKIP')
-    return { status: 'skipped', findings: [], skips: [{ test, reason: skipReason(logOf(test, output)) }] };
+    return {
+      status: 'skipped',
+      findings: [],
+      skips: [{ test, reason: skipReason(extractTestOutput(test, output)) }],
+    };
   return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
 }
 
@@ -68,7 +78,7 @@ function findingOf(test: string, { message, place }: Failure): GoFinding {
 }
 
 /** Returns the output of one test or subtest. */
-function logOf(name: string, output: string): string {
+function extractTestOutput(name: string, output: string): string {
   const parts = output.split(SECTION_LINE);
   return parts.filter((_, at) => at % 2 === 0 && parts[at - 1] === name).join('');
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { executionOf, type ExecutionFields } from './execution.ts';
+import { resolveExecutionMode, type ExecutionFields } from './execution.ts';
 
 test.each<[ExecutionFields, string, string]>([
   [{ host: 'sim' }, 'isVirtual isDeterministic', 'thread'],
@@ -14,7 +14,7 @@ test.each<[ExecutionFields, string, string]>([
 ])(
   'a plan\'s host settings determine whether its run is deterministic, traced and in virtual time (%j: "%s")',
   (plan, properties, cost) => {
-    const execution = executionOf(plan);
+    const execution = resolveExecutionMode(plan);
     const trueFlags = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
     expect([trueFlags.join(' '), execution.cost]).toEqual([properties, cost]);
   },

@@ -5,7 +5,7 @@
 import type { HostDefinition } from './definition.ts';
 import { hosts, type HostName } from './registry.ts';
 
-export interface Execution extends Pick<HostDefinition, 'isVirtual' | 'isDeterministic' | 'start'> {
+export interface ExecutionMode extends Pick<HostDefinition, 'isVirtual' | 'isDeterministic' | 'start'> {
   /** Whether the nodes run under the tracer. Maelstrom nodes do without it on a machine that has none. */
   readonly isTraced: boolean;
   /** Whether Maelstrom messages are delivered in lockstep, so that two runs can be compared message by message. */
@@ -20,7 +20,7 @@ export interface ExecutionFields {
   readonly network?: { readonly lockstep?: boolean | undefined } | undefined;
 }
 
-export function executionOf({ host, network }: ExecutionFields): Execution {
+export function resolveExecutionMode({ host, network }: ExecutionFields): ExecutionMode {
   const ordersMessages = network?.lockstep === true;
   const definition = ordersMessages ? hosts.lockstep : hosts[host];
   const { isVirtual, isDeterministic, start } = definition;

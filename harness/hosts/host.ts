@@ -72,10 +72,10 @@ export interface HostEvent {
 }
 
 /** Outcome of sending a message. `down` means that the receiver was down. */
-export type Fate = 'ok' | 'cut' | 'lost' | 'down';
+export type DeliveryOutcome = 'ok' | 'cut' | 'lost' | 'down';
 
 export interface ObservedMessage {
-  readonly fate: Fate;
+  readonly fate: DeliveryOutcome;
   /** Send time, and in `at` the time of delivery or loss. Both are `performance.now()` values. */
   readonly sent: number;
   readonly at: number;

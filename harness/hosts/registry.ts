@@ -10,7 +10,7 @@ import { ssh } from './ssh/definition.ts';
 import { stdio } from './stdio/definition.ts';
 
 /** A plan without `host` gets the first host that is available and can run its system. */
-const registry = {
+const hostDefinitions = {
   process: processHost,
   sim,
   netns,
@@ -21,9 +21,9 @@ const registry = {
   ssh,
 };
 
-export type HostName = keyof typeof registry;
-export const hosts: Readonly<Record<HostName, HostDefinition>> = registry;
-export const HOSTS = Object.keys(registry) as [HostName, ...HostName[]];
+export type HostName = keyof typeof hostDefinitions;
+export const hosts: Readonly<Record<HostName, HostDefinition>> = hostDefinitions;
+export const HOST_NAMES = Object.keys(hostDefinitions) as [HostName, ...HostName[]];
 
 /** Returns undefined for a name that this release does not know, as in an unvalidated plan or a stored verdict. */
 export function findHost(name: string | undefined): HostDefinition | undefined {

@@ -3,11 +3,15 @@ import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
-const stringList = z.array(z.string({ error: 'expected a string' }), { error: 'expected a list of strings' });
-const descriptionMap = z.record(z.string(), z.string({ error: 'expected a string' }), {
+const stringListSchema = z.array(z.string({ error: 'expected a string' }), {
+  error: 'expected a list of strings',
+});
+const descriptionMapSchema = z.record(z.string(), z.string({ error: 'expected a string' }), {
   error: 'expected a mapping of names to one-line descriptions',
 });
-const count = z.int({ error: 'expected a whole number' }).min(1, { error: 'expected 1 or more' });
+const positiveIntegerSchema = z
+  .int({ error: 'expected a whole number' })
+  .min(1, { error: 'expected 1 or more' });
 const functionSchema = z.custom<unknown>((value) => typeof value === 'function', {
   error: 'expected a function',
 });
@@ -36,18 +40,18 @@ const optionShape = z.discriminatedUnion(
       kind: z.literal('flag'),
       default: z.boolean({ error: 'expected true or false' }),
     }),
-    z.object({ ...aboutField, kind: z.literal('choice'), default: z.string(), values: stringList }),
+    z.object({ ...aboutField, kind: z.literal('choice'), default: z.string(), values: stringListSchema }),
     z.object({ ...aboutField, kind: z.literal('text'), default: z.string() }),
   ],
   { error: "expected an option of kind 'duration', 'count', 'flag', 'choice' or 'text'" },
 );
 
-const INVARIANT_EXPECTATION = 'expected a function that makes a new { name, about, observe } each time';
+const INVARIANT_ERROR_TEXT = 'expected a function that makes a new { name, about, observe } each time';
 const invariantShape = z.unknown().superRefine((make, context) => {
   try {
-    if (!checkInvariantFactory(make)) context.addIssue(INVARIANT_EXPECTATION);
+    if (!checkInvariantFactory(make)) context.addIssue(INVARIANT_ERROR_TEXT);
   } catch (error) {
-    context.addIssue(`${INVARIANT_EXPECTATION}, but it threw: ${thrownText(error)}`);
+    context.addIssue(`${INVARIANT_ERROR_TEXT}, but it threw: ${thrownText(error)}`);
   }
 });
 
@@ -70,7 +74,16 @@ const programShape = z
       command: functionSchema.optional(),
       processes: z.record(z.string(), functionSchema).optional(),
       kinds: z
-        .record(z.string(), z.object({ nodes: z.object({ default: count, min: count, max: count }) }))
+        .record(
+          z.string(),
+          z.object({
+            nodes: z.object({
+              default: positiveIntegerSchema,
+              min: positiveIntegerSchema,
+              max: positiveIntegerSchema,
+            }),
+          }),
+        )
         .optional(),
       ready: functionSchema.optional(),
     },
@@ -85,17 +98,20 @@ const traitsShape = z.object(
   {
     name: z.string({ error: 'expected a string' }),
     ...aboutField,
-    roles: stringList,
+    roles: stringListSchema,
     leaderRole: z.string({ error: 'expected one of the roles' }),
     nodes: z
-      .object({ default: count, min: count, max: count }, { error: 'expected { default, min, max }' })
+      .object(
+        { default: positiveIntegerSchema, min: positiveIntegerSchema, max: positiveIntegerSchema },
+        { error: 'expected { default, min, max }' },
+      )
       .refine(({ default: usual, min, max }) => min <= usual && usual <= max, {
         error: 'expected min ≤ default ≤ max',
       }),
-    operations: stringList,
-    bugs: descriptionMap,
+    operations: stringListSchema,
+    bugs: descriptionMapSchema,
     options: z.record(z.string(), optionShape, { error: 'expected a mapping of options' }),
-    marks: descriptionMap.optional(),
+    marks: descriptionMapSchema.optional(),
     invariants: z.array(invariantShape, { error: 'expected a list of functions' }).optional(),
     createClient: functionSchema,
   },

@@ -19,15 +19,15 @@ const INDEX_FILES = ['index.js', 'index.mjs', 'index.ts'];
 const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts'];
 
 /** Matches a path (`./…`, `../…`, `/…`) or a `file:` URL. */
-export const SYSTEM_PATH = /^\.{0,2}[\\/]|^[A-Za-z]:[\\/]|^file:/;
+export const SYSTEM_PATH_PATTERN = /^\.{0,2}[\\/]|^[A-Za-z]:[\\/]|^file:/;
 
 /** Whether a plan's `system.name` is a path rather than a name. */
 export function isSystemPath(name: string): boolean {
-  return SYSTEM_PATH.test(name);
+  return SYSTEM_PATH_PATTERN.test(name);
 }
 
 /** Resolves a system path against `folder`. Returns the name of a built-in system unchanged. */
-export function absoluteSystem(name: string, folder: string): string {
+export function resolveSystemPath(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
   try {
     return name.startsWith('file:') ? fileURLToPath(name) : resolve(realFolder(folder), name);
@@ -71,7 +71,7 @@ const builtInCache = new Map<string, AnySystem>();
  */
 export async function loadSystem(name: string): Promise<AnySystem> {
   if (isSystemPath(name))
-    return (await importUserExport(absoluteSystem(name, process.cwd()), 'system')) as AnySystem;
+    return (await importUserExport(resolveSystemPath(name, process.cwd()), 'system')) as AnySystem;
   const cached = builtInCache.get(name);
   if (cached !== undefined) return cached;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
@@ -93,7 +93,7 @@ export async function importUserModule(
   path: string,
   name: string,
 ): Promise<{ readonly [name: string]: unknown }> {
-  const file = fileOf(path, name);
+  const file = resolveModuleFile(path, name);
   try {
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
@@ -106,7 +106,7 @@ export async function importUserModule(
 /** Returns the export `name` of a user's module. Rejects with `SetupError`. */
 export async function importUserExport(path: string, name: 'system' | 'workload'): Promise<unknown> {
   const module = await importUserModule(path, name);
-  const displayPath = systemDisplayPath(fileOf(path, name));
+  const displayPath = systemDisplayPath(resolveModuleFile(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" creates an example' : '';
@@ -118,7 +118,7 @@ export async function importUserExport(path: string, name: 'system' | 'workload'
 }
 
 /** Resolves a module path: a folder's index file, or a file with or without its extension. */
-function fileOf(path: string, name: string): string {
+function resolveModuleFile(path: string, name: string): string {
   const candidatePaths = [path, ...MODULE_EXTENSIONS.map((ending) => path + ending)];
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   const candidates = isFolder ? INDEX_FILES.map((name) => join(path, name)) : candidatePaths;

@@ -16,7 +16,7 @@ type Case = readonly [name: string, check: CheckerName, plan: (isBuggy: boolean)
 
 const nodeExecutable = JSON.stringify(process.execPath);
 
-const storePlan =
+const storePlanFactory =
   (workload: string, more: Fields = {}) =>
   (isBuggy: boolean): Fields => ({
     system: { name: './store.js', bugs: isBuggy ? ['forgets'] : [], options: { workload } },
@@ -96,25 +96,25 @@ const PROGRAM_CASES: readonly Case[] = [
 ];
 
 const CASES: readonly Case[] = [
-  ['own-model', 'linearizable', storePlan('./own-model.js')],
-  ['own-model-sequential', 'sequential', storePlan('./own-model.js')],
-  ['own-workload', 'linearizable', storePlan('./own-workload.js')],
-  ['own-check', 'workload', storePlan('./own-check.js')],
-  ['own-invariant', 'invariants', storePlan('set')],
-  ['linearizable', 'linearizable', storePlan('kv')],
-  ['sequential', 'sequential', storePlan('kv', { keys: 1 })],
-  ['set', 'set', storePlan('set')],
-  ['set-full', 'set-full', storePlan('set')],
-  ['total-queue', 'total-queue', storePlan('queue')],
-  ['counter', 'counter', storePlan('counter')],
-  ['unique-ids', 'unique-ids', storePlan('unique-ids')],
-  ['bank', 'bank', storePlan('bank')],
-  ['ticks', 'ticks', storePlan('tick')],
-  ['watch', 'watch', storePlan('watch', { ops: { put: 2, poll: 1 } })],
-  ['lease', 'lease', storePlan('lease', { ops: { release: 1 } })],
-  ['log-pattern', 'log-pattern', storePlan('set')],
+  ['own-model', 'linearizable', storePlanFactory('./own-model.js')],
+  ['own-model-sequential', 'sequential', storePlanFactory('./own-model.js')],
+  ['own-workload', 'linearizable', storePlanFactory('./own-workload.js')],
+  ['own-check', 'workload', storePlanFactory('./own-check.js')],
+  ['own-invariant', 'invariants', storePlanFactory('set')],
+  ['linearizable', 'linearizable', storePlanFactory('kv')],
+  ['sequential', 'sequential', storePlanFactory('kv', { keys: 1 })],
+  ['set', 'set', storePlanFactory('set')],
+  ['set-full', 'set-full', storePlanFactory('set')],
+  ['total-queue', 'total-queue', storePlanFactory('queue')],
+  ['counter', 'counter', storePlanFactory('counter')],
+  ['unique-ids', 'unique-ids', storePlanFactory('unique-ids')],
+  ['bank', 'bank', storePlanFactory('bank')],
+  ['ticks', 'ticks', storePlanFactory('tick')],
+  ['watch', 'watch', storePlanFactory('watch', { ops: { put: 2, poll: 1 } })],
+  ['lease', 'lease', storePlanFactory('lease', { ops: { release: 1 } })],
+  ['log-pattern', 'log-pattern', storePlanFactory('set')],
   ['gfs-regions', 'gfs-regions', seededBugPlan('gfs/no-checksum', { time: '20s' })],
-  ['record-append', 'record-append', storePlan('gfs-append')],
+  ['record-append', 'record-append', storePlanFactory('gfs-append')],
   ['mapreduce-output', 'mapreduce-output', seededBugPlan('mapreduce/unstable-partitioner')],
   ['draws', 'draws', seededBugPlan('primary-backup/nondeterminism-not-logged', { time: '6s' })],
   ['transactions', 'transactions', seededBugPlan('txn-kv/dirty-reads', { time: '5s' })],

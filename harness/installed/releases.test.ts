@@ -19,12 +19,12 @@ interface Release {
 const ARCHIVES = join(import.meta.dirname, 'releases');
 
 /** Returns the paths of all fields, such as `checks[].verdict`. The `details` of a check are not covered. */
-function fieldsOf(value: unknown, path = ''): readonly string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
+function listFieldPaths(value: unknown, path = ''): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => listFieldPaths(item, `${path}[]`));
   if (typeof value !== 'object' || value === null || path.endsWith('.details')) return [];
   return Object.entries(value).flatMap(([name, field]) => [
     `${path}.${name}`,
-    ...fieldsOf(field, `${path}.${name}`),
+    ...listFieldPaths(field, `${path}.${name}`),
   ]);
 }
 
@@ -79,9 +79,9 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     expect(release.outputs.length).toBeGreaterThan(3);
     for (const { command, status, json } of release.outputs) {
       const stdout = await outputOf(`${command} --json`, status);
-      const fields = new Set(fieldsOf(JSON.parse(/^.*[}\]]\n/.exec(stdout)?.[0] ?? stdout)));
+      const fields = new Set(listFieldPaths(JSON.parse(/^.*[}\]]\n/.exec(stdout)?.[0] ?? stdout)));
       expect(
-        [...new Set(fieldsOf(json))].filter((field) => !fields.has(field)),
+        [...new Set(listFieldPaths(json))].filter((field) => !fields.has(field)),
         command,
       ).toEqual([]);
     }

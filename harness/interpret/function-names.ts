@@ -42,7 +42,7 @@ export function needsArgument(f: string): boolean {
 }
 
 /** Like `needsArgument`, but also recognizes synonyms. */
-export function asksForArgument(f: string): boolean {
+export function nameOrSynonymNeedsArgument(f: string): boolean {
   return matchingFunction(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
 }
 

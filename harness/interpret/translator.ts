@@ -58,7 +58,7 @@ export class Translator {
         return undefined;
       }
       if (op.value === false) this.#processesWritingFalse.add(op.process);
-      return this.#check(op);
+      return this.#validateAndEmit(op);
     }
     const at = this.#bufferIndexByProcess.size === 0 ? undefined : this.#bufferIndexByProcess.get(op.process);
     const problem = at === undefined ? undefined : this.#completeBufferedInvocation(at, op);
@@ -69,7 +69,7 @@ export class Translator {
   end(): string | undefined {
     for (const at of this.#bufferIndexByProcess.values()) {
       const op = this.#bufferedOps[at]!;
-      const problem = this.#unknownArgument(op);
+      const problem = this.#checkMissingArgument(op);
       if (problem !== undefined) return `op ${op.index}: ${problem}`;
     }
     this.#bufferIndexByProcess.clear();
@@ -95,7 +95,7 @@ export class Translator {
       (value === undefined || value === null) &&
       completion.type !== 'fail'
     ) {
-      const problem = this.#unknownArgument(invocation);
+      const problem = this.#checkMissingArgument(invocation);
       if (problem !== undefined) return problem;
     }
     const problem =
@@ -109,7 +109,7 @@ export class Translator {
   }
 
   /** Validates an invocation whose argument was never supplied by a completion. */
-  #unknownArgument({ f, value }: Op): string | undefined {
+  #checkMissingArgument({ f, value }: Op): string | undefined {
     if (!needsArgument(f)) return undefined;
     if (value === undefined) return `expected a value for ${f}, but found none`;
     return this.#settings.hasLateArguments
@@ -121,18 +121,19 @@ export class Translator {
     const { type, f, value } = op;
     const hasWrittenFalse =
       this.#processesWritingFalse.size > 0 && this.#processesWritingFalse.delete(op.process);
-    if (type !== 'ok' || (value !== false && f !== 'cas')) return this.#check(op);
+    if (type !== 'ok' || (value !== false && f !== 'cas')) return this.#validateAndEmit(op);
     if (f === 'cas') {
-      if (value === false) return this.#check(asFailure(op, CAS_MISMATCH_ERROR));
-      if (value === undefined || value === null || value === true || isList(value)) return this.#check(op);
+      if (value === false) return this.#validateAndEmit(markOpFailed(op, CAS_MISMATCH_ERROR));
+      if (value === undefined || value === null || value === true || isList(value))
+        return this.#validateAndEmit(op);
       return `expected true or false from cas, or nothing, but found ${excerpt(value)}`;
     }
-    if (f === 'acquire' || f === 'release') return this.#check(asFailure(op, 'refused'));
-    if (hasWrittenFalse || !needsArgument(f) || f === 'contains') return this.#check(op);
+    if (f === 'acquire' || f === 'release') return this.#validateAndEmit(markOpFailed(op, 'refused'));
+    if (hasWrittenFalse || !needsArgument(f) || f === 'contains') return this.#validateAndEmit(op);
     return `expected ${f} to be ok, but it returned false: use fail if it had no effect, or info if that is unknown`;
   }
 
-  #check(op: Op): string | undefined {
+  #validateAndEmit(op: Op): string | undefined {
     const problem = this.#settings.problemOf?.(op);
     if (problem !== undefined) return problem;
     this.#emitOrBuffer(this.#settings.convertOp?.(op) ?? op);
@@ -155,13 +156,13 @@ export class Translator {
   /** Returns the op with the model's function name and key, or an error message. */
   #translate(read: Op): Op | string {
     const { functions, keys } = this.#settings;
-    const op = keys === 'in steps' ? this.#fromSingleStep(read) : read;
+    const op = keys === 'in steps' ? this.#unwrapSingleStep(read) : read;
     if (typeof op === 'string') return op;
     const renamedOp = { ...op, f: functions?.get(op.f) ?? op.f };
-    return keys === 'in values' ? this.#withKey(renamedOp) : renamedOp;
+    return keys === 'in values' ? this.#extractKey(renamedOp) : renamedOp;
   }
 
-  #withKey({ value, ...op }: Op): Op | string {
+  #extractKey({ value, ...op }: Op): Op | string {
     if (op.key !== undefined) return value === undefined ? op : extendObject(op, { value });
     if (value === undefined || value === null) return op;
     const pair = asKeyValuePair(value) ?? (op.f === 'cas' ? casTripleToKeyValue(value) : undefined);
@@ -176,7 +177,7 @@ export class Translator {
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 
-  #fromSingleStep({ value, ...op }: Op): Op | string {
+  #unwrapSingleStep({ value, ...op }: Op): Op | string {
     const [step, ...otherSteps] = stepsOf(value) ?? [];
     if (step === undefined && op.type !== 'invoke')
       return extendObject(op, this.#currentSteps.get(op.process) ?? {});
@@ -189,6 +190,6 @@ export class Translator {
   }
 }
 
-function asFailure({ value: _, ...op }: Op, error: string): Op {
+function markOpFailed({ value: _, ...op }: Op, error: string): Op {
   return extendObject(op, { type: 'fail' as const, error });
 }

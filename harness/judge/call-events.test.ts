@@ -17,7 +17,7 @@ const eventsWithRead = (read: number) => [
 ];
 type Events = ReturnType<typeof eventsWithRead>;
 
-const withKindNames = (events: Events, call = 'call', answer = 'return') =>
+const addKindsAndTimes = (events: Events, call = 'call', answer = 'return') =>
   events.map(({ isCall, ...rest }, at) => ({
     ...rest,
     kind: isCall ? call : answer,
@@ -25,21 +25,21 @@ const withKindNames = (events: Events, call = 'call', answer = 'return') =>
   }));
 
 describe.each<[string, (events: Events) => string]>([
-  ['call and return', (all) => toJsonLines(...withKindNames(all))],
-  ['invoke and return', (all) => toJsonLines(...withKindNames(all, 'invoke'))],
-  ['call and ok', (all) => toJsonLines(...withKindNames(all, 'call', 'ok'))],
-  ['START and END', (all) => toJsonLines(...withKindNames(all, 'START', 'END'))],
-  ['lines out of order', (all) => toJsonLines(...withKindNames(all).reverse())],
-  ['no times', (all) => toJsonLines(...withKindNames(all).map(({ time_ns: _, ...rest }) => rest))],
+  ['call and return', (all) => toJsonLines(...addKindsAndTimes(all))],
+  ['invoke and return', (all) => toJsonLines(...addKindsAndTimes(all, 'invoke'))],
+  ['call and ok', (all) => toJsonLines(...addKindsAndTimes(all, 'call', 'ok'))],
+  ['START and END', (all) => toJsonLines(...addKindsAndTimes(all, 'START', 'END'))],
+  ['lines out of order', (all) => toJsonLines(...addKindsAndTimes(all).reverse())],
+  ['no times', (all) => toJsonLines(...addKindsAndTimes(all).map(({ time_ns: _, ...rest }) => rest))],
   [
     'a placeholder outcome in each call',
-    (all) => toJsonLines(...withKindNames(all).map((one) => ({ ...one, ok: one.kind === 'return' }))),
+    (all) => toJsonLines(...addKindsAndTimes(all).map((one) => ({ ...one, ok: one.kind === 'return' }))),
   ],
   [
     'returns that hold only the ID and the result',
     (all) =>
       toJsonLines(
-        ...withKindNames(all).map((one) =>
+        ...addKindsAndTimes(all).map((one) =>
           one.kind === 'call'
             ? one
             : {
@@ -53,14 +53,15 @@ describe.each<[string, (events: Events) => string]>([
   ],
   [
     'IDs that each client counts separately',
-    (all) => toJsonLines(...withKindNames(all).map((one) => ({ ...one, id: one.id % 3 }))),
+    (all) => toJsonLines(...addKindsAndTimes(all).map((one) => ({ ...one, id: one.id % 3 }))),
   ],
   [
     'a table',
     (all) =>
-      ['id,client,op,value,kind,time_ns', ...withKindNames(all).map((one) => Object.values(one).join())].join(
-        '\n',
-      ),
+      [
+        'id,client,op,value,kind,time_ns',
+        ...addKindsAndTimes(all).map((one) => Object.values(one).join()),
+      ].join('\n'),
   ],
   [
     "Porcupine's events",
@@ -89,19 +90,23 @@ describe.each<[string, (events: Events) => string]>([
 
 test('a return with the status fail means that the call had no effect', async () => {
   const failed = { id: 1, client: 0, kind: 'return', time_ns: 350, status: 'fail' };
-  expect(await checkText(toJsonLines(...withKindNames(eventsWithRead(2)), failed))).toMatch(/^invalid/);
+  expect(await checkText(toJsonLines(...addKindsAndTimes(eventsWithRead(2)), failed))).toMatch(/^invalid/);
 });
 
 test.each([
-  ['a return without a call', withKindNames(eventsWithRead(3)).slice(1), 'expected a call for this return'],
+  [
+    'a return without a call',
+    addKindsAndTimes(eventsWithRead(3)).slice(1),
+    'expected a call for this return',
+  ],
   [
     'an ID of two open calls',
-    withKindNames(eventsWithRead(3)).map((one) => ({ ...one, id: 0 })),
+    addKindsAndTimes(eventsWithRead(3)).map((one) => ({ ...one, id: 0 })),
     'expected one call with the id 0',
   ],
   [
     'two open calls without IDs',
-    withKindNames(eventsWithRead(3)).map(({ id: _, ...rest }) => rest),
+    addKindsAndTimes(eventsWithRead(3)).map(({ id: _, ...rest }) => rest),
     'add a field id',
   ],
 ])('a history with %s is rejected', async (_, records, message) => {

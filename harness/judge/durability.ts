@@ -1,12 +1,12 @@
 /** Adds the `durability` check if a history of list transactions has a `final-reads` entry. */
-import { Durability } from '../../checkers/transactions/durability.ts';
+import { DurabilityChecker } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { JudgeResult } from './judge.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
-export async function withDurability(
+export async function addDurabilityCheck(
   judgeResult: JudgeResult,
   file: string,
   translatedReadOptions?: TranslatedReadOptions,
@@ -15,7 +15,7 @@ export async function withDurability(
   const details =
     first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
   if (details?.finalReads == null) return judgeResult;
-  const checker = new Durability();
+  const checker = new DurabilityChecker();
   await readTranslatedOps(file, (op) => checker.push(op), translatedReadOptions);
   const checks = judgeResult.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);
   return { ...judgeResult, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };

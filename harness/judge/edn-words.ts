@@ -4,7 +4,7 @@
  * EDN sets, maps and keywords are stored as tagged objects so that distinct values stay distinct. They are unwrapped
  * only where they are structure (the result of a set's read, the name of a step), never where they are stored data.
  */
-import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import { ednMapEntries, formatAsName } from '../../history/edn-json.ts';
 import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 
@@ -53,33 +53,33 @@ function unwrapSet(value: Json): Json {
 
 /** Older tests read a list of balances. SQL client libraries return decimals, and null for a missing row. */
 function balancesOf(value: Json): Json {
-  const entries = isList(value) ? [...value.entries()] : entriesOf(value);
+  const entries = isList(value) ? [...value.entries()] : ednMapEntries(value);
   if (entries === undefined) return value;
   return Object.fromEntries(
     entries.map(([account, balance]) => {
       const digits = unwrapTag(balance, '#decimal') ?? unwrapTag(balance, '#float') ?? balance;
       const isInteger = typeof digits === 'string' && /^-?\d+(?:\.0*)?$/.test(digits);
-      return [nameOf(account), isInteger ? Number(digits) : (balance ?? 0)];
+      return [formatAsName(account), isInteger ? Number(digits) : (balance ?? 0)];
     }),
   );
 }
 
 /** Maelstrom records the whole reply, not only its `echo` field. */
 function extractEcho(value: Json): Json {
-  const reply = new Map(entriesOf(value)?.map(([name, field]) => [nameOf(name), field]));
+  const reply = new Map(ednMapEntries(value)?.map(([name, field]) => [formatAsName(name), field]));
   return reply.has('echo') && (reply.has('type') || reply.has('in_reply_to')) ? reply.get('echo')! : value;
 }
 
 function convertStepsOrRegisters(value: Json): Json {
-  const entries = entriesOf(value);
+  const entries = ednMapEntries(value);
   if (entries !== undefined)
-    return Object.fromEntries(entries.map(([key, memberValue]) => [nameOf(key), memberValue]));
+    return Object.fromEntries(entries.map(([key, memberValue]) => [formatAsName(key), memberValue]));
   if (!isList(value)) return value;
   return value.map((step) =>
     isList(step)
       ? step.map((part, i) =>
-          i === 0 ? (unwrapTag(part, '#keyword') ?? part) : i === 1 ? nameOf(part) : part,
+          i === 0 ? (unwrapTag(part, '#keyword') ?? part) : i === 1 ? formatAsName(part) : part,
         )
-      : nameOf(step),
+      : formatAsName(step),
   );
 }

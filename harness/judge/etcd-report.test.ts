@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { checkOperations, type Operation } from 'porcupine-ts';
 import { expect, test } from 'vitest';
-import { modelNamed } from '../../checkers/linearizable/models.ts';
+import { createModelByName } from '../../checkers/linearizable/models.ts';
 import { parseExchange, type RequestWithResponse } from '../../history/formats/etcd/records.ts';
-import { withRevisions } from '../../history/formats/etcd/revisions.ts';
+import { inferRevisions } from '../../history/formats/etcd/revisions.ts';
 import type { Json } from '../../history/op.ts';
 import { checkText } from './testing/check-text.ts';
 
@@ -282,7 +282,7 @@ test(
         });
         const verdict = verdictOf(exchanges);
         verdicts.add(verdict);
-        expect(verdictOf(withRevisions(exchanges, []))).toBe(verdict);
+        expect(verdictOf(inferRevisions(exchanges, []))).toBe(verdict);
         if (requests.every(({ outcome }) => outcome !== 'forgotten')) expect(verdict).toBe('valid');
       }),
       { numRuns: 500 },
@@ -301,5 +301,5 @@ function verdictOf(exchanges: readonly RequestWithResponse[]): string {
     call: id,
     return: response === undefined ? Infinity : id + 1,
   }));
-  return checkOperations(modelNamed('etcd')!, operations).verdict;
+  return checkOperations(createModelByName('etcd')!, operations).verdict;
 }

@@ -3,7 +3,7 @@
  * the whole history and may say more: a lost write, for example, shows only in the final reads.
  */
 import type { Model } from 'porcupine-ts';
-import { Linearizable } from '../../checkers/linearizable/linearizable.ts';
+import { LinearizabilityChecker } from '../../checkers/linearizable/linearizable.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import { isClientOp } from '../../history/op.ts';
@@ -25,7 +25,7 @@ export async function explainOnlineViolation(
 ): Promise<Explanation | undefined> {
   const { model, system } = options;
   if (checker !== 'linearizable' || model === undefined) return undefined;
-  const check = new Linearizable(model, { timeout: TIMEOUT_MS });
+  const check = new LinearizabilityChecker(model, { timeout: TIMEOUT_MS });
   // Stop after the violating operation completes, because later ops may contain unrelated violations.
   let isOver = false;
   let process: unknown;

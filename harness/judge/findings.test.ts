@@ -4,7 +4,7 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
-import { isListed, signatureOf } from '../findings/finding.ts';
+import { matchesAnySignature, signatureOf } from '../findings/finding.ts';
 import { findingsOf, meetsExpectation } from './findings.ts';
 import { RunningCheck } from './judge.ts';
 
@@ -109,7 +109,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
     const findings = await findingsIn(check, steps);
     expect(
       findings.map((finding) =>
-        isListed(finding, new Set([signature, `${signature}; and # more invalid key`])),
+        matchesAnySignature(finding, new Set([signature, `${signature}; and # more invalid key`])),
       ),
     ).toEqual(listed);
   },
@@ -119,7 +119,7 @@ test('a verdict saved by an earlier release is read as having the finding that i
   const checks = [{ checker: 'linearizable', verdict: 'invalid' as const, summary: 'not linearizable' }];
   const [finding] = findingsOf({ checks, explanation: { pattern: 'split brain: stale read' } });
   expect(signatureOf(finding!)).toBe('linearizable: stale read');
-  expect(isListed(finding!, new Set(['linearizable: split brain: stale read']))).toBe(true);
+  expect(matchesAnySignature(finding!, new Set(['linearizable: split brain: stale read']))).toBe(true);
 });
 
 test('a run passes only if all of its findings are known and its other checks are decided', () => {

@@ -3,7 +3,7 @@ import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
 import { explainsUnknown, fulfilsExpectation, type Expectation } from '../findings/expectation.ts';
-import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
+import { matchesAnySignature, deriveFindingKind, signatureOf, type Finding } from '../findings/finding.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
@@ -15,7 +15,7 @@ export interface CheckedRun {
 }
 
 /** Checks whose summary quotes the program's output. */
-const QUOTING_CHECKS = ['nodes', 'log-pattern', 'assertions'];
+const CHECKS_QUOTING_OUTPUT = ['nodes', 'log-pattern', 'assertions'];
 
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
 export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {
@@ -24,18 +24,19 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
     .flatMap((check, index) => {
       const { checker, summary } = check;
       // The explanation describes only the first invalid check.
-      const pattern = index === 0 && !QUOTING_CHECKS.includes(checker) ? explanation?.pattern : undefined;
+      const pattern =
+        index === 0 && !CHECKS_QUOTING_OUTPUT.includes(checker) ? explanation?.pattern : undefined;
       const anomalies = check.anomalies?.length
         ? check.anomalies
-        : [{ kind: singleKindOf(check, pattern), summary }];
+        : [{ kind: fallbackAnomalyKind(check, pattern), summary }];
       return anomalies.map((anomaly, place) => {
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
-          ...formerGeneralKinds(check),
-          ...(isNamed ? [kindOf(summaryInReleasedWording(summary))] : []),
+          ...legacyCatchAllKinds(check),
+          ...(isNamed ? [deriveFindingKind(restoreLegacyWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
-          ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
+          ...(['watch', 'lease', 'assertions'].includes(checker) ? [deriveFindingKind(anomaly.summary)] : []),
         ];
         const aliases = [...new Set(former)].map((kind) => signatureOf({ checker, kind }));
         return { checker, ...anomaly, aliases };
@@ -44,29 +45,31 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
 }
 
 /** Returns a summary in the words of the releases that derived signatures from it. */
-function summaryInReleasedWording(summary: string): string {
+function restoreLegacyWording(summary: string): string {
   return summary
     .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
     .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
 }
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
-function singleKindOf({ checker, summary }: CheckSummary, pattern: string | undefined): string {
-  if (QUOTING_CHECKS.includes(checker))
+function fallbackAnomalyKind({ checker, summary }: CheckSummary, pattern: string | undefined): string {
+  if (CHECKS_QUOTING_OUTPUT.includes(checker))
     return anomalyKindFromOutput(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
-  if (checker === 'workload') return kindOf(summary);
+  if (checker === 'workload') return deriveFindingKind(summary);
   const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;
-  return entry?.anomaly ?? pattern ?? kindOf(summary);
+  return entry?.anomaly ?? pattern ?? deriveFindingKind(summary);
 }
 
 /** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
-function formerGeneralKinds({ checker, summary }: CheckSummary): readonly string[] {
+function legacyCatchAllKinds({ checker, summary }: CheckSummary): readonly string[] {
   if (checker === 'linearizable')
-    return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
+    return [/^not linearizable( on key …)?/.exec(deriveFindingKind(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];
   const general = GENERAL_PATTERNS[checker];
-  return general === undefined || QUOTING_CHECKS.includes(checker) || checker === 'recovery' ? [] : [general];
+  return general === undefined || CHECKS_QUOTING_OUTPUT.includes(checker) || checker === 'recovery'
+    ? []
+    : [general];
 }
 
 /** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones. */
@@ -76,7 +79,7 @@ export function meetsExpectation(
   knownSignatures: KnownSignatures = new Set(),
 ): boolean {
   const findings = findingsOf(run);
-  const fresh = findings.filter((finding) => !isListed(finding, knownSignatures));
+  const fresh = findings.filter((finding) => !matchesAnySignature(finding, knownSignatures));
   if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
   const isConclusive = run.checks.every(({ verdict }) => verdict !== 'unknown') || explainsUnknown(findings);
   return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
@@ -90,6 +93,6 @@ export function storedFindings(
   return findingsOf(run).map((finding) => ({
     signature: signatureOf(finding),
     summary: finding.summary,
-    ...(isListed(finding, knownSignatures) && { known: true as const }),
+    ...(matchesAnySignature(finding, knownSignatures) && { known: true as const }),
   }));
 }

@@ -1,7 +1,7 @@
 /** Rejects a history that does not fit in memory, before Node aborts with an unhelpful out-of-memory error. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 export interface Heap {
@@ -36,7 +36,7 @@ export class HeapMonitor {
     if (share >= MAX_HEAP_SHARE) {
       const [megabytes, suggestedMegabytes] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
       throw new AmbiguousHistoryError(
-        `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${suggestedMegabytes}), or check fewer keys at a time`,
+        `${history}: exceeded Node’s heap limit of ${formatWithCommas(megabytes!)} MB after reading ${formatWithCommas(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${suggestedMegabytes}), or check fewer keys at a time`,
       );
     }
     this.#nextCheckShare = Math.max(MAX_HEAP_SHARE, share + GC_GROWTH_SHARE);

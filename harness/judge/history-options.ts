@@ -1,9 +1,9 @@
 /** Builds the check options from the interpretation of a history. */
 import { extendObject } from '../../history/extend-object.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
-import { modelNamed } from '../../checkers/linearizable/models.ts';
+import { createModelByName } from '../../checkers/linearizable/models.ts';
 import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
-import { KEY_MEMBER } from '../../history/reader.ts';
+import { DEFAULT_KEY_SOURCE } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
@@ -52,7 +52,7 @@ export function historyJudgeOptions(
     linearizable: { modelOptions },
     readOptions: {
       aliases: interpretation.aliases,
-      key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
+      key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : DEFAULT_KEY_SOURCE,
       // A history that Faultline recorded already uses the function names that its checks expect.
       translation:
         plan !== undefined && interpretation.model === undefined
@@ -81,7 +81,7 @@ function translationSettingsOf(
   const isAddition = model === undefined ? name === 'counter' : hasAmounts;
   const words = isAddition
     ? incDecToAdd
-    : (conversionFor(name) ?? (readsHaveValues ? withoutArgument : undefined));
+    : (conversionFor(name) ?? (readsHaveValues ? dropReadArgument : undefined));
   // Models ignore reads of nil themselves.
   const nil = isNilZero
     ? nilAsZero
@@ -93,7 +93,7 @@ function translationSettingsOf(
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
-    convertOp: [failedCasOf(failedCas.value), nil, words].reduce(chainConversions),
+    convertOp: [failedCasConversion(failedCas.value), nil, words].reduce(chainConversions),
     problemOf:
       !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unsupportedOpDetector(name) : undefined,
   };
@@ -107,14 +107,14 @@ function chainConversions(
 }
 
 /** Removes the value from a register read's invocation, where it is the result filled in afterwards. */
-function withoutArgument(op: Op): Op {
+function dropReadArgument(op: Op): Op {
   if (op.type !== 'invoke' || op.value === undefined || (op.f !== 'read' && op.f !== 'get')) return op;
   const { value: _, ...rest } = op;
   return rest;
 }
 
 /** Returns the conversion that applies `--failed-cas`, if one is needed. */
-function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
+function failedCasConversion(failedCas: FailedCas): ((op: Op) => Op) | undefined {
   const isFailedCas = ({ type, f }: Op): boolean => type === 'fail' && f === 'cas';
   switch (failedCas) {
     case 'mismatch':
@@ -130,7 +130,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
 /** Returns the model called `name`, or else the model of the workload called `name`. */
 function findModel(name: string, options: ModelOptions): Model | undefined {
   try {
-    return modelNamed(name, options) ?? workloads[name]?.model;
+    return createModelByName(name, options) ?? workloads[name]?.model;
   } catch (error) {
     if (error instanceof TypeError) throw new AmbiguousHistoryError(`--init: ${error.message}`);
     throw error;

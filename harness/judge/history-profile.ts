@@ -2,7 +2,7 @@
 import { isFaultlineFault } from '../../checkers/run/faults.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { asksForArgument, matchingFunction } from '../interpret/function-names.ts';
+import { nameOrSynonymNeedsArgument, matchingFunction } from '../interpret/function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { casTripleToKeyValue, asKeyValuePair, shapeOf, type Shape } from '../interpret/shapes.ts';
 
@@ -49,11 +49,11 @@ export class HistoryProfiler {
   #areAllValuesPairs = true;
   /**
    * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas.
-   * `#hasCounterEvidence`: a pair appears as a result or as an unneeded argument. `#hasEmptyInvocation`: an
+   * `#hasWeakKeyEvidence`: a pair appears as a result or as an unneeded argument. `#hasEmptyInvocation`: an
    * invocation has no value.
    */
   #hasKeyEvidence = false;
-  #hasCounterEvidence = false;
+  #hasWeakKeyEvidence = false;
   #hasEmptyInvocation = false;
   #transactions: HistoryProfile['transactions'] = 'none';
   #hasAppends = false;
@@ -64,14 +64,14 @@ export class HistoryProfiler {
   #hasUnansweredReads = false;
   #isFaultlineRun = false;
   /** The number of client ops so far. */
-  ops = 0;
+  clientOpCount = 0;
 
   push(op: Op): void {
     if (!isClientOp(op)) {
       this.#isFaultlineRun ||= isFaultlineFault(op);
       return;
     }
-    this.ops++;
+    this.clientOpCount++;
     this.#hasKeys ||= op.key !== undefined;
     const { type, process, value } = op;
     const steps = stepsOf(value);
@@ -101,7 +101,7 @@ export class HistoryProfiler {
     const pair = asKeyValuePair(value);
     if (pair !== undefined) {
       use.pairedResultShapes.add(shapeOf(pair[1]));
-      this.#hasCounterEvidence = true;
+      this.#hasWeakKeyEvidence = true;
     } else if (value !== undefined && value !== null) this.#areAllValuesPairs = false;
   }
 
@@ -124,7 +124,7 @@ export class HistoryProfiler {
   #keysInValues(): HistoryProfile['keysInValues'] {
     if (!this.#areAllValuesPairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
     if (this.#hasKeyEvidence && !this.#hasEmptyInvocation) return 'yes';
-    return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
+    return this.#hasWeakKeyEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
   #shapesOf(f: string): ShapeSets {
@@ -147,7 +147,7 @@ export class HistoryProfiler {
       else this.#areAllValuesPairs = false;
     } else if (isCas && !isList(pair[1])) this.#areAllValuesPairs = false;
     else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
-    else if (!asksForArgument(f)) this.#hasCounterEvidence = true;
+    else if (!nameOrSynonymNeedsArgument(f)) this.#hasWeakKeyEvidence = true;
   }
 }
 

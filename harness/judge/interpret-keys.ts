@@ -1,5 +1,5 @@
 /** Decides where the ops of a history have their keys, and rejects a history in which that is ambiguous. */
-import { KEY_MEMBER, type KeySource } from '../../history/reader.ts';
+import { DEFAULT_KEY_SOURCE, type KeySource } from '../../history/reader.ts';
 import type { FunctionNames } from '../interpret/function-names.ts';
 import type { SourcedSetting, KeyInterpretation, UserOptions } from './interpretation.ts';
 import { isPresent } from '../interpret/shapes.ts';
@@ -20,7 +20,7 @@ export function interpretKeys(
   const isKeyless = [...profile.functions.keys()].every((f) =>
     ['generate', 'echo'].includes(names.get(f) ?? f),
   );
-  if (profile.keysInValues === 'perhaps' && isKeyless) return { value: KEY_MEMBER, from: 'history' };
+  if (profile.keysInValues === 'perhaps' && isKeyless) return { value: DEFAULT_KEY_SOURCE, from: 'history' };
   if (profile.keysInValues === 'yes') return { value: { from: 'value' }, from: 'history' };
   if (profile.keysInValues === 'perhaps') {
     throw new AmbiguousHistoryError(

@@ -1,19 +1,23 @@
 /** Chooses the model of a history: from an option, from the plan, or from the history's functions and values. */
 import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
-import { entriesOf } from '../../history/edn-json.ts';
+import { ednMapEntries } from '../../history/edn-json.ts';
 import { ETCD_MODEL, isEtcdFunction } from '../../history/etcd.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { asksForArgument, matchingFunction, type FunctionNames } from '../interpret/function-names.ts';
+import {
+  nameOrSynonymNeedsArgument,
+  matchingFunction,
+  type FunctionNames,
+} from '../interpret/function-names.ts';
 import type { SourcedSetting, UserOptions } from './interpretation.ts';
-import { MODELS, modelsFor } from './models.ts';
+import { MODELS, findSupportingModels } from './models.ts';
 import { isPresent, type Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 /** Switches to the model that checks results if the updates of a counter return numbers. */
-export function withResultCheckingModel(
+export function preferResultCheckingModel(
   model: SourcedSetting<string>,
   { functionsReturningNumbers: returnNumbers }: HistoryProfile,
   { map, ownModel }: UserOptions,
@@ -60,11 +64,11 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   if (functions.size === 0) throw new AmbiguousHistoryError('there is no client operation in this history');
   if (transactions === 'many') throw new AmbiguousHistoryError(UNSUPPORTED_STEPS_MESSAGE);
   // Only `multi-register` supports per-key initial values.
-  if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
+  if (transactions === 'single') return ednMapEntries(init) !== undefined ? 'multi-register' : 'register';
   const shapes = (has: 'argumentShapes' | 'resultShapes', wantedShape: Shape): boolean =>
     [...functions.values()].some((use) => use[has].has(wantedShape));
   const names = [...functions.keys()].map((f) => map.get(f) ?? f);
-  const fits = modelsFor(names);
+  const fits = findSupportingModels(names);
   const listed = `functions: ${[...functions.keys()].join(', ')}`;
   const isRegister = fits.length === 1 && (fits[0] === 'register' || fits[0] === 'kv');
   // Map values are ambiguous: several registers accessed at once, or one register that holds maps.
@@ -80,7 +84,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   }
   if (isRegister && readsDifferFromWrites(functions, map)) {
     throw new AmbiguousHistoryError(
-      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(asksForArgument) ?? 'write')} for rows that are read together, or --model register`,
+      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(nameOrSynonymNeedsArgument) ?? 'write')} for rows that are read together, or --model register`,
     );
   }
   if (fits.length === 1) return fits[0]!;
@@ -100,7 +104,7 @@ function readsDifferFromWrites(functions: HistoryProfile['functions'], map: Func
   for (const [f, { argumentShapes, resultShapes }] of functions) {
     const name = map.get(f) ?? f;
     if (matchingFunction(name, ['cas']) !== undefined) continue;
-    const needs = asksForArgument(name);
+    const needs = nameOrSynonymNeedsArgument(name);
     for (const shape of needs ? [...argumentShapes, ...resultShapes] : resultShapes)
       (needs ? written : read).add(shape);
   }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { prepare, type CheckRequest } from './prepare.ts';
+import { prepareHistory, type CheckRequest } from './prepare.ts';
 import { judgePreparedHistory } from './judged.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
@@ -39,7 +39,7 @@ async function verdictOf(
   const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28, ...userOptions };
   try {
     const { judged, preparedHistory, otherChoice } = await judgePreparedHistory(
-      await prepare(file, checkRequest, false, silentProgress),
+      await prepareHistory(file, checkRequest, false, silentProgress),
       checkRequest,
       silentProgress,
     );
@@ -480,7 +480,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
     const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
-    await expect(prepare(file, checkRequest, false, silentProgress)).rejects.toThrow(
+    await expect(prepareHistory(file, checkRequest, false, silentProgress)).rejects.toThrow(
       new RegExp(`"${name}".*--key ${name}`),
     );
   },
@@ -502,9 +502,11 @@ test("a run whose plan cannot be fully read is still checked with the plan's che
     `${completedOperation(0, 'write', '1').map(line).join('\n')}\n`,
   );
   const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
-  await expect(prepare(folder, checkRequest, false, silentProgress)).rejects.toThrow(/--checker and --model/);
+  await expect(prepareHistory(folder, checkRequest, false, silentProgress)).rejects.toThrow(
+    /--checker and --model/,
+  );
   const said: CheckRequest = { ...checkRequest, checker: 'linearizable', model: 'register' };
-  expect((await prepare(folder, said, false, silentProgress)).model).toBe('register');
+  expect((await prepareHistory(folder, said, false, silentProgress)).model).toBe('register');
 });
 
 test('a run of a transactional workload is checked as transactions', async () => {

@@ -6,7 +6,7 @@
 import { refuseUnusedOptions } from './unused-options.ts';
 import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
-import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import { ednMapEntries, formatAsName } from '../../history/edn-json.ts';
 import type { Json } from '../../history/op.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
@@ -14,7 +14,7 @@ import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
 import {
-  asksForArgument,
+  nameOrSynonymNeedsArgument,
   needsArgument,
   resolveFunctionNames,
   type FunctionNames,
@@ -25,11 +25,11 @@ import { isPresent } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { withResultCheckingModel, selectModel } from './interpret-model.ts';
+import { preferResultCheckingModel, selectModel } from './interpret-model.ts';
 import { interpretKeys } from './interpret-keys.ts';
 
 /** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
-export function interpretationOf(
+export function interpretHistory(
   profile: HistoryProfile,
   format: FormatName,
   plan: Plan | undefined,
@@ -39,7 +39,7 @@ export function interpretationOf(
     [...(userOptions.map ?? [])].filter(([, canonicalName]) => !OUTCOME_ALIASES.has(canonicalName)),
   );
   const { map: _, ...rest } = userOptions;
-  const meaning = interpret(
+  const meaning = interpretWithoutAliases(
     profile,
     format,
     plan,
@@ -50,7 +50,7 @@ export function interpretationOf(
   return withAliases;
 }
 
-function interpret(
+function interpretWithoutAliases(
   profile: HistoryProfile,
   format: FormatName,
   plan: Plan | undefined,
@@ -60,7 +60,7 @@ function interpret(
   const isTransactional = checks.includes('transactions');
   const needsModel = checks.some((check) => checkersByName[check].functions === undefined);
   const model = needsModel
-    ? withResultCheckingModel(selectModel(profile, plan, userOptions), profile, userOptions)
+    ? preferResultCheckingModel(selectModel(profile, plan, userOptions), profile, userOptions)
     : undefined;
   const knownFunctions =
     userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
@@ -119,7 +119,7 @@ function interpret(
       ['register', 'cas-register', 'kv'].includes(model?.value ?? '') &&
       [...profile.functions].some(
         ([f, { argumentShapes }]) =>
-          !asksForArgument(names.get(f) ?? f) && [...argumentShapes].some(isPresent),
+          !nameOrSynonymNeedsArgument(names.get(f) ?? f) && [...argumentShapes].some(isPresent),
       ),
     isFaultlineRun: plan !== undefined || profile.isFaultlineRun,
     mayNilBeUnknown: (format === 'edn' || format === 'jepsen-log') && !profile.hasUnansweredReads,
@@ -168,10 +168,10 @@ function selectChecks(
 
 /** Converts an EDN map of initial values to an object. Any other value is returned as it is. */
 function initialValuesByKey(init: Json): Json {
-  const entries = entriesOf(init);
+  const entries = ednMapEntries(init);
   return entries === undefined
     ? init
-    : Object.fromEntries(entries.map(([key, value]) => [nameOf(key), value]));
+    : Object.fromEntries(entries.map(([key, value]) => [formatAsName(key), value]));
 }
 
 function optionOrDefault<T>(userOptions: T | undefined, defaultValue: T): SourcedSetting<T> {

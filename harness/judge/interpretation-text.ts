@@ -1,6 +1,6 @@
 /** Describes how a history was interpreted, such as `register from null, one object`, and the source of each choice. */
 import { isAbsolute, relative } from 'node:path';
-import { startsWithValue } from './models.ts';
+import { acceptsInitialValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { SourcedSetting, KeyInterpretation, Interpretation, SettingSource } from './interpretation.ts';
 
@@ -82,5 +82,5 @@ function describeKeys({
 
 /** Returns whether the title omits the initial value. A semaphore's initial value is shown only if the user set it. */
 function startsEmpty({ model, initial }: Interpretation): boolean {
-  return initial.from !== 'option' && (model?.value === 'semaphore' || !startsWithValue(model?.value));
+  return initial.from !== 'option' && (model?.value === 'semaphore' || !acceptsInitialValue(model?.value));
 }

@@ -5,28 +5,28 @@
 import type { Guard } from '../../checkers/leases/guard.ts';
 import type { Delivery } from '../../checkers/streams/stream.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
-import { Availability } from '../../checkers/run/availability.ts';
+import { AvailabilityChecker } from '../../checkers/run/availability.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { CheckerSet } from '../../checkers/compose.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
 import type { LongHistoryOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
-import { Assertions } from '../../checkers/run/assertions.ts';
+import { AssertionsChecker } from '../../checkers/run/assertions.ts';
 import type { LogLines } from '../../checkers/run/log-lines.ts';
 import { PANIC_PATTERN } from '../../checkers/run/log-pattern.ts';
 import { adjustForEarlyEnd } from '../../checkers/run/early-end.ts';
 import { GoalsChecker, type Goals } from '../../checkers/run/goals.ts';
-import { Nodes } from '../../checkers/run/nodes.ts';
-import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
-import { Recovery } from '../../checkers/run/recovery.ts';
+import { NodeCrashChecker } from '../../checkers/run/nodes.ts';
+import { NonVacuityChecker, type Requirements } from '../../checkers/run/non-vacuity.ts';
+import { RecoveryChecker } from '../../checkers/run/recovery.ts';
 import { UnreadableKeysChecker } from '../../checkers/run/unreadable.ts';
-import { Stats } from '../../checkers/run/stats.ts';
+import { StatsChecker } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
 import { readRunLogs, readSdkOutputs } from './logs.ts';
-import { canSegment, LongHistory, looksLong } from './long-history.ts';
+import { canSegment, LongHistory, isLikelyLongHistory } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../thread-pool.ts';
 import type { Workload } from '../../workloads/types.ts';
@@ -118,7 +118,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   const maySegment =
     canSegment(optionsWithLogs.checks, optionsWithLogs.workload.model) &&
     !optionsWithLogs.linearizable?.witness;
-  if (maySegment && looksLong(file)) return judgeInSegments(file, optionsWithLogs);
+  if (maySegment && isLikelyLongHistory(file)) return judgeInSegments(file, optionsWithLogs);
   const judgement = new RunningCheck(optionsWithLogs);
   const notes = new HistoryReadNotices();
   let isLong = false;
@@ -290,25 +290,25 @@ function checkersFor(
               }),
         ]),
     ),
-    ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
-    'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }, logs),
+    ...(assertions.length > 0 && { assertions: new AssertionsChecker(assertions) }),
+    'non-vacuity': new NonVacuityChecker(require ?? { okOps: 1, faults: 0 }, logs),
     ...(require && finalPhaseCheckers(expect === 'invalid')),
     ...(goals && { goals: new GoalsChecker(goals) }),
-    nodes: new Nodes({
+    nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
       reportedPattern: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
     }),
-    ...(includesMeasurements && { availability: new Availability(), stats: new Stats() }),
+    ...(includesMeasurements && { availability: new AvailabilityChecker(), stats: new StatsChecker() }),
   };
 }
 
 function finalPhaseCheckers(isViolationExpected: boolean): {
-  recovery: Recovery;
+  recovery: RecoveryChecker;
   unreadable: UnreadableKeysChecker;
 } {
   const unreadableKeysChecker = new UnreadableKeysChecker();
   return {
-    recovery: new Recovery({ isViolationExpected, unreadableKeysChecker }),
+    recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker }),
     unreadable: unreadableKeysChecker,
   };
 }

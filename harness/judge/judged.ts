@@ -4,8 +4,8 @@ import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
-import { withDurability } from './durability.ts';
-import { prepare, type PreparedHistory, type CheckRequest } from './prepare.ts';
+import { addDurabilityCheck } from './durability.ts';
+import { prepareHistory, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
 import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './recheck.ts';
 
@@ -51,7 +51,7 @@ export async function judgePreparedHistory(
     const mayLoseAppends = isImplied && preparedHistory.meaning.transactionsOn === 'lists';
     if (mayLoseAppends) supervisor?.onPartial(preparedHistory, baseResult, ['durability']);
     const judgeResult = mayLoseAppends
-      ? await withDurability(baseResult, preparedHistory.history, judgeOptions.readOptions)
+      ? await addDurabilityCheck(baseResult, preparedHistory.history, judgeOptions.readOptions)
       : baseResult;
     if (judgeResult.verdict === 'invalid') supervisor?.onPartial(preparedHistory, judgeResult, []);
     const explanation = await explainFile(
@@ -68,7 +68,7 @@ export async function judgePreparedHistory(
         isTimeoutDefault: false,
       };
       const { linearizable, ...recheckOptions } = (
-        await prepare(preparedHistory.history, recheckRequest, false, progress)
+        await prepareHistory(preparedHistory.history, recheckRequest, false, progress)
       ).judgeOptions(progress);
       const hinted = await judge(preparedHistory.history, {
         ...recheckOptions,
@@ -82,7 +82,7 @@ export async function judgePreparedHistory(
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
     if (!(error instanceof HistoryFormatError) || preparedHistory.isBasedOnAllOps) throw error;
     return judgePreparedHistory(
-      await prepare(preparedHistory.history, checkRequest, true, progress),
+      await prepareHistory(preparedHistory.history, checkRequest, true, progress),
       checkRequest,
       progress,
       supervisor,

@@ -3,9 +3,9 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/log-lines.ts';
-import { SDK_OUTPUT } from '../hosts/program/sdk-output.ts';
+import { SDK_OUTPUT_FOLDER } from '../hosts/program/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
-import { isSafeFile, whyUnsafe } from '../store/run-files.ts';
+import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
 
 /** The output of a node's process. A node with several processes has one file for each. */
 const OUTPUT_FILE_NAME = /^output(\..+)?\.log$/;
@@ -29,7 +29,7 @@ export function* readRunLogs(history: string): Generator<LogLines> {
 export function readSdkOutputs(history: string): readonly LogLines[] {
   const run = dirname(history);
   return listNodes(join(run, 'nodes')).flatMap((node) => {
-    const folder = join(run, 'nodes', node, SDK_OUTPUT);
+    const folder = join(run, 'nodes', node, SDK_OUTPUT_FOLDER);
     const files = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
     return files
       .filter((file) => isSafeFile(run, join(folder, file)))
@@ -39,7 +39,7 @@ export function readSdkOutputs(history: string): readonly LogLines[] {
 
 /** Reads a file inside the folder `run`. */
 export function* readLogLines(run: string, path: string): Generator<string> {
-  const unsafe = whyUnsafe(run, path);
+  const unsafe = unsafeFileReason(run, path);
   if (unsafe !== undefined) throw new Error(`it ${unsafe}`);
   const fd = openSync(path, 'r');
   try {

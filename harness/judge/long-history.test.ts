@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { kv, type Model } from 'porcupine-ts';
 import { afterAll, expect, test } from 'vitest';
 import { simulate } from '../../bench/check/simulate.ts';
-import { withStaleRead } from '../../bench/check/stale-read.ts';
+import { injectStaleRead } from '../../bench/check/stale-read.ts';
 import { writeHistory } from '../../bench/check/write-history.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { Excerpt } from '../explain/excerpt.ts';
@@ -38,7 +38,7 @@ const firstPutValue = (isSameKey: boolean): string =>
   validHistory.find(({ f, key }) => f === 'put' && (key === lateRead.key) === isSameKey)!.value as string;
 
 test.each([
-  ['a stale read', [...withStaleRead(validHistory, 5000)]],
+  ['a stale read', [...injectStaleRead(validHistory, 5000)]],
   ['a value from the start of the history', withLateReadValue(firstPutValue(true))],
   ['a value of another key', withLateReadValue(firstPutValue(false))],
 ])('%s gets the same explanation whether it is checked in segments or in memory', async (_, history) => {

@@ -19,7 +19,7 @@ export function canSegment(checks: readonly CheckerName[], model: Model | undefi
  * Estimates from the file size whether a history is long. A compressed file or a pipe can still turn out to be long
  * while it is read.
  */
-export function looksLong(file: string): boolean {
+export function isLikelyLongHistory(file: string): boolean {
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   return size * (/\.(?:gz|zst)$/.test(file) ? 4 : 1) > LONG_HISTORY_BYTES;
 }
@@ -30,9 +30,9 @@ export class LongHistory implements LongHistoryOptions {
   readonly #readOptions: TranslatedReadOptions;
   readonly #timeout: number;
   readonly #shouldScaleTimeout: boolean;
-  readonly #start: number;
+  readonly #startTime: number;
   /** Bytes read so far, in all passes. */
-  #bytes = 0;
+  #bytesRead = 0;
 
   /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
   constructor(
@@ -46,13 +46,14 @@ export class LongHistory implements LongHistoryOptions {
     this.#readOptions = readOptions;
     this.#timeout = timeout;
     this.#shouldScaleTimeout = grows;
-    this.#start = deadline === undefined ? performance.now() : deadline - timeout;
+    this.#startTime = deadline === undefined ? performance.now() : deadline - timeout;
   }
 
   readonly timeLimit = (): number =>
-    this.#timeout * (this.#shouldScaleTimeout ? Math.max(1, Math.ceil(this.#bytes / LONG_HISTORY_BYTES)) : 1);
+    this.#timeout *
+    (this.#shouldScaleTimeout ? Math.max(1, Math.ceil(this.#bytesRead / LONG_HISTORY_BYTES)) : 1);
 
-  readonly timeLeft = (): number => Math.max(0, this.timeLimit() - (performance.now() - this.#start));
+  readonly timeLeft = (): number => Math.max(0, this.timeLimit() - (performance.now() - this.#startTime));
 
   get isTimedOut(): boolean {
     return this.timeLeft() === 0;
@@ -63,12 +64,12 @@ export class LongHistory implements LongHistoryOptions {
     isDone: () => boolean,
     listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},
   ): ReturnType<typeof readTranslatedOps> => {
-    const before = this.#bytes;
+    const before = this.#bytesRead;
     return readTranslatedOps(this.#file, push, {
       ...this.#readOptions,
       ...listeners,
       onProgress: (bytes) => {
-        this.#bytes = before + bytes;
+        this.#bytesRead = before + bytes;
         return this.#readOptions.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
       },
     });

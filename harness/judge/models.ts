@@ -38,7 +38,7 @@ export const MODELS: { readonly [name: string]: ArgumentTypes } = {
  * Returns the first common model that supports all of `functions`, or else every model that does. Synonyms are tried
  * only if no model matches the exact names.
  */
-export function modelsFor(functions: readonly string[]): readonly string[] {
+export function findSupportingModels(functions: readonly string[]): readonly string[] {
   const having = (
     names: readonly string[],
     has: (knownFunctions: readonly string[], f: string) => boolean,
@@ -59,7 +59,7 @@ export function modelsFor(functions: readonly string[]): readonly string[] {
 }
 
 /** Whether `--init` applies to the model. */
-export function startsWithValue(name: string | undefined): boolean {
+export function acceptsInitialValue(name: string | undefined): boolean {
   return [
     'register',
     'cas-register',
@@ -75,7 +75,8 @@ export function startsWithValue(name: string | undefined): boolean {
 export function unsupportedOpDetector(name: string): (op: Op) => string | undefined {
   const argumentTypes = new Map(Object.entries(MODELS[name]!));
   const argumentOf = new FunctionNameMap((f) => argumentTypes.get(f));
-  const probe = Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : modelProbe(name);
+  const probe =
+    Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : createOpValidator(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
     const argument = argumentOf.getOrCreate(op.f);
@@ -97,7 +98,7 @@ export function unsupportedOpDetector(name: string): (op: Op) => string | undefi
  * Returns a function that applies an op to the model's initial state. Models throw a `TypeError` for a value of the
  * wrong type, so a malformed op is found while its line number is still known.
  */
-function modelProbe(name: string): (op: Op) => string | undefined {
+function createOpValidator(name: string): (op: Op) => string | undefined {
   const entry = models[name]!;
   const model = entry.make();
   const initial = model.init();

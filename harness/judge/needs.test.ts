@@ -7,7 +7,7 @@ const GB = 2 ** 30;
 const PLAN_PATH = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
 const SOAK_OVERRIDES = ['time=8h', 'workload.rate=5000/s'];
 
-async function needsWith(
+async function estimateNeedsWithOverrides(
   set: readonly string[],
   available: Partial<AvailableResources> = {},
 ): Promise<ResourceNeeds | undefined> {
@@ -17,23 +17,29 @@ async function needsWith(
 }
 
 test('a short run gets no warning about memory or disk space', async () => {
-  expect(await needsWith([])).toBeUndefined();
+  expect(await estimateNeedsWithOverrides([])).toBeUndefined();
 });
 
 test('a long kv run is estimated to need much disk space, but bounded memory', async () => {
-  expect(await needsWith(SOAK_OVERRIDES)).toMatchObject({ operations: 144e6, bounded: true, fits: true });
-  expect((await needsWith(SOAK_OVERRIDES, { disk: GB }))!.lines.at(-1)).toMatch(
+  expect(await estimateNeedsWithOverrides(SOAK_OVERRIDES)).toMatchObject({
+    operations: 144e6,
+    bounded: true,
+    fits: true,
+  });
+  expect((await estimateNeedsWithOverrides(SOAK_OVERRIDES, { disk: GB }))!.lines.at(-1)).toMatch(
     /^warning: .* disk, which has 1.0 GB free/,
   );
 });
 
 test('the memory estimate of a check that holds the whole history is compared with the memory and heap limits', async () => {
   const held = [...SOAK_OVERRIDES, 'checks=[linearizable,sequential]'];
-  const { lines, fits } = (await needsWith(held))!;
+  const { lines, fits } = (await estimateNeedsWithOverrides(held))!;
   expect(fits).toBe(false);
   expect(lines[1]).toBe(
     'the check sequential of workload kv holds the whole history, in about 53.6 GB of memory',
   );
   expect(lines[2]).toContain("will not fit in this machine's 16.0 GB");
-  expect((await needsWith(held, { memory: 128 * GB }))!.lines[2]).toContain('--max-old-space-size=54932');
+  expect((await estimateNeedsWithOverrides(held, { memory: 128 * GB }))!.lines[2]).toContain(
+    '--max-old-space-size=54932',
+  );
 });

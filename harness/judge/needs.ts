@@ -9,7 +9,7 @@ import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { workloadOf } from '../../workloads/index.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 
 /** The machine's resources, in bytes. */
 export interface AvailableResources {
@@ -66,8 +66,8 @@ export function estimateNeeds(plan: Plan, available: () => AvailableResources): 
   const warnings = resourceWarnings({ disk, memory, bounded }, available());
   const amount =
     workload.rate === Infinity
-      ? `${count(operations)} operations if the system serves ${count(rate)} per second`
-      : `up to ${count(operations)} operations`;
+      ? `${formatWithCommas(operations)} operations if the system serves ${formatWithCommas(rate)} per second`
+      : `up to ${formatWithCommas(operations)} operations`;
   const lines = [
     `a long run: ${amount}, and a history of about ${formatBytes(operations * COMPRESSED_BYTES_PER_OPERATION)} (compressed)`,
     bounded
@@ -108,7 +108,7 @@ export function tooLongToShrink(
 ): string | undefined {
   const needed = operations * SHRINK_BYTES_PER_OPERATION;
   if (needed <= heap) return undefined;
-  return `shrinking holds the run's ${count(operations)} operations in about ${formatBytes(needed)} of memory, but Node's heap has ${formatBytes(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
+  return `shrinking holds the run's ${formatWithCommas(operations)} operations in about ${formatBytes(needed)} of memory, but Node's heap has ${formatBytes(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }
 
 /** Returns the disk space and memory available to a run under the folder `resultsFolder`, which need not exist yet. */

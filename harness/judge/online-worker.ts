@@ -5,7 +5,7 @@ import { onlineChecks } from '../../checkers/online-checks.ts';
 import { AppendedLines, type AppendedRange } from '../../history/history-file.ts';
 import type { Op } from '../../history/op.ts';
 import { loadSystem } from '../hosts/system.ts';
-import { workloadNamed } from '../plan/workload-named.ts';
+import { loadPlanWorkload } from '../plan/workload-named.ts';
 import { connect } from '../rpc.ts';
 import { explainOnlineViolation } from './explain-so-far.ts';
 import type {
@@ -28,7 +28,7 @@ const {
   tells = false,
   leaderRole,
 } = workerData as OnlineThreadOptions;
-const { model } = await workloadNamed(workload);
+const { model } = await loadPlanWorkload(workload);
 const invariants = checks.includes('invariants') ? (await loadSystem(system)).invariants : undefined;
 const checker = onlineChecks({ checks, model, invariants, isolation });
 if (checker === undefined) throw new Error('this plan has no check that can run online');

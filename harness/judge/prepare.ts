@@ -15,7 +15,7 @@ import type { JudgeOptions } from './judge.ts';
 import { describeInterpretation } from './interpretation-text.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf } from './interpret-keys.ts';
-import { interpretationOf } from './interpret.ts';
+import { interpretHistory } from './interpret.ts';
 import { readTranslatedOps } from '../interpret/read-translated.ts';
 import { HeapMonitor } from './heap-monitor.ts';
 import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
@@ -53,7 +53,7 @@ export interface PreparedHistory {
 const MIN_SAMPLED_OPS = 1000;
 
 /** Samples the start of the history. With `readsWholeHistory`, reads and validates all of it. */
-export async function prepare(
+export async function prepareHistory(
   path: string,
   checkRequest: CheckRequest,
   readsWholeHistory: boolean,
@@ -94,7 +94,7 @@ export async function prepare(
     judgeOptions: (progress) => ({
       ...judgeOptions,
       isTimeoutDefault: checkRequest.isTimeoutDefault === true,
-      limits: limitsOf(checkRequest, interpretation),
+      limits: requestedCheckLimits(checkRequest, interpretation),
       linearizable: {
         ...judgeOptions.linearizable,
         memory,
@@ -115,7 +115,7 @@ export async function prepare(
 }
 
 /** Returns the limits that the user set, starting now. With a model, `memory` limits the search of each key instead. */
-export function limitsOf(
+export function requestedCheckLimits(
   { timeout, isTimeoutDefault, memory, isMemoryDefault }: CheckRequest,
   { model }: Pick<Interpretation, 'model'>,
 ): JudgeOptions['limits'] {
@@ -152,7 +152,7 @@ async function interpretFile(
       return {
         format,
         isBasedOnAllOps: coversWholeHistory,
-        interpretation: interpretationOf(profile, format, plan, checkRequest),
+        interpretation: interpretHistory(profile, format, plan, checkRequest),
       };
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
@@ -182,7 +182,7 @@ async function profileHistory(
     aliases: map,
     onProgress: (bytes) => {
       progress.read(history, bytes);
-      if (readsWholeHistory || surveyor.ops < MIN_SAMPLED_OPS) return undefined;
+      if (readsWholeHistory || surveyor.clientOpCount < MIN_SAMPLED_OPS) return undefined;
       coversWholeHistory = false;
       return 'stop';
     },

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { Invariants } from '../../checkers/invariants/invariants.ts';
+import { InvariantsChecker } from '../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { CheckExplainer } from '../explain/checks/index.ts';
@@ -12,14 +12,14 @@ import { loadCatalogue } from '../plan/load-catalogue.ts';
 import type { Plan } from '../plan/plan.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { stringifyPlan } from '../plan/stringify.ts';
-import { pathsRead } from '../programs/invariant-fields.ts';
-import { lineReader } from '../programs/status-lines.ts';
+import { pathsReadByRules } from '../programs/invariant-fields.ts';
+import { createStatusLineParser } from '../programs/status-lines.ts';
 import { parseStatus } from '../programs/status.ts';
 import { programInvariants } from './program-invariants.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
 const RAFT_FIELDS = { role: 'role', term: 'term', commit: 'commit' };
 const POLLED_STATUS = { http: 'GET :80/status', ...RAFT_FIELDS };
@@ -36,7 +36,7 @@ function resolveSystem(system: object, rest: object = {}) {
     workload: { name: 'kv' },
     ...rest,
   });
-  return resolvePlan(text, join(folder, 'plan.yaml'), {}, catalogue);
+  return resolvePlan(text, join(folder, 'plan.yaml'), {}, componentCatalogue);
 }
 
 function planOf(system: object, rest?: object): Plan {
@@ -61,7 +61,7 @@ const repeatTwice = (step: Step): Step[] => [step, step];
 async function checkInvariants(system: object, steps: readonly Step[]): Promise<CheckResult> {
   const plan = planOf(system);
   const { status = {}, invariants } = plan.system.described!;
-  const checker = new Invariants(await programInvariants(plan));
+  const checker = new InvariantsChecker(await programInvariants(plan));
   let index = 0;
   const record = (node: string, value: object): void =>
     checker.push({
@@ -84,13 +84,13 @@ async function checkInvariants(system: object, steps: readonly Step[]): Promise<
       leaderRole: 'leader',
       plainRole: 'up',
       nodeAt: () => undefined,
-      factPaths: pathsRead(invariants),
+      factPaths: pathsReadByRules(invariants),
     };
     if (event === 'restart') incarnations.set(node, incarnation + 1);
     else if (typeof event === 'object')
       record(node, { ...parseStatus(JSON.stringify(event), status, context), incarnation });
     else {
-      const read = lineReader(status)(event, () => context);
+      const read = createStatusLineParser(status)(event, () => context);
       if (read !== undefined) lines.add(node, read, incarnation);
     }
   }
@@ -415,7 +415,9 @@ describe('a declared rule', () => {
       ...withRule({ unique: 'x', when: { role: 'leader' } }),
       replicaGroups: [['n1', 'n2']],
     });
-    expect(resolvePlan(stringifyPlan(plan), join(folder, 'plan.yaml'), {}, catalogue)).toEqual({ plan });
+    expect(resolvePlan(stringifyPlan(plan), join(folder, 'plan.yaml'), {}, componentCatalogue)).toEqual({
+      plan,
+    });
   });
 
   test.each<[object, string]>([

@@ -16,7 +16,7 @@ import {
 import type { PlanProgramFields } from '../programs/extended.ts';
 import { declaredRules, type RuleFields } from '../programs/invariant-fields.ts';
 import { loadSystem } from '../hosts/system.ts';
-import { isUserModule, ruleInModule } from './rule-module.ts';
+import { isUserModule, loadRuleFromModule } from './rule-module.ts';
 
 /**
  * Returns undefined if the plan neither describes nor extends a program. Rejects with `SetupError` if a module cannot
@@ -54,7 +54,9 @@ export async function programInvariants(
       continue;
     }
     const createRule =
-      module === undefined ? () => fieldRule(rule) : await ruleInModule(name, module, fields.folder);
+      module === undefined
+        ? () => createRuleFromFields(rule)
+        : await loadRuleFromModule(name, module, fields.folder);
     declaredInvariants.push(
       () =>
         new PerGroupInvariant({ name, createRule, groupOf: (one) => groups.groupOf(one), isDefault: false }),
@@ -68,7 +70,7 @@ export async function programInvariants(
   };
 }
 
-function fieldRule({
+function createRuleFromFields({
   neverDecreases,
   unique,
   equal,

@@ -14,7 +14,11 @@ export function isUserModule(module: string): boolean {
 }
 
 /** Rejects with `SetupError` if the module cannot be loaded or lacks the rule. */
-export async function ruleInModule(name: string, module: string, folder: string): Promise<() => GroupRule> {
+export async function loadRuleFromModule(
+  name: string,
+  module: string,
+  folder: string,
+): Promise<() => GroupRule> {
   const exported: { readonly [name: string]: unknown } = isUserModule(module)
     ? await importUserModule(resolve(folder, module), 'invariant')
     : { system: await loadSystem(module) };

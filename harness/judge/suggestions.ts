@@ -1,7 +1,7 @@
 /** Finds the models and checks that can read a history, for messages that ask the user to choose. */
 import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { matchingFunction, type FunctionNames } from '../interpret/function-names.ts';
-import { modelsFor } from './models.ts';
+import { findSupportingModels } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 
@@ -41,7 +41,7 @@ export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new
       names.every((f) => matchingFunction(f, [...functions, ...importedFunctions]) !== undefined)
     );
   });
-  const models = modelsFor(names).filter(fitsReads);
+  const models = findSupportingModels(names).filter(fitsReads);
   const options = [...models.map((name) => `--model ${name}`), ...checks.map((name) => `--checker ${name}`)];
   const last = options.pop();
   return options.length === 0 ? last : `${options.join(', ')} or ${last}`;

@@ -5,7 +5,7 @@ import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
-import { startsWithValue } from './models.ts';
+import { acceptsInitialValue } from './models.ts';
 import { KEYLESS_CHECKS } from './suggestions.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
@@ -60,7 +60,8 @@ export function refuseUnusedOptions(
     const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
-    if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);
+    if (!takesInteger && !acceptsInitialValue(name))
+      refuse('--init', `${subject} has no initial value to set`);
   }
   for (const option of ['algorithm', 'witness', 'counterexample'] as const) {
     if (userOptions[option] !== undefined && !checks.includes('linearizable'))

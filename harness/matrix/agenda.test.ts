@@ -4,10 +4,10 @@ import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { shippedPlans } from '../plan/bug-plans.ts';
 import { loadCatalogue, loadPlan, type Catalogue } from '../plan/index.ts';
-import { catalogue as small } from '../plan/test-catalogue.ts';
+import { componentCatalogue as small } from '../plan/test-catalogue.ts';
 import { listMatrixTargets, BadPlan } from './agenda.ts';
 
-const catalogue: Catalogue = {
+const componentCatalogue: Catalogue = {
   ...small,
   hosts: { ...small.hosts, sim: { available: true, faults: ['pause'], modes: ['stall'] } },
 };
@@ -23,9 +23,9 @@ function writePlans(files: { readonly [path: string]: string }): string {
   return folder;
 }
 
-function agendaFor(files: { readonly [path: string]: string }) {
+function listTargetsOfPlans(files: { readonly [path: string]: string }) {
   const folder = writePlans(files);
-  const { targets, swarms } = listMatrixTargets(folder, catalogue);
+  const { targets, swarms } = listMatrixTargets(folder, componentCatalogue);
   const short = (file: string | undefined) => file && relative(folder, file);
   return {
     aims: targets.map(({ bug, ownPlan, swarmPlan, host }) => [bug, short(ownPlan), short(swarmPlan), host]),
@@ -35,7 +35,7 @@ function agendaFor(files: { readonly [path: string]: string }) {
 
 test("the bug matrix searches for each seeded bug with its own plan and with its system's randomized (swarm) plan", () => {
   expect(
-    agendaFor({
+    listTargetsOfPlans({
       'bugs/raft-kv/stale-read.yaml': 'host: sim\n',
       'bugs/raft-kv/vote-not-persisted.yaml': '',
       'explore/raft-kv.yaml': 'host: sim\n',
@@ -51,7 +51,7 @@ test("the bug matrix searches for each seeded bug with its own plan and with its
 
 test("the bug matrix uses the randomized plan that names a bug in `finds`, or the bug's own plan if that is randomized", () => {
   expect(
-    agendaFor({
+    listTargetsOfPlans({
       'bugs/raft-kv/stale-read.yaml': 'explore: { nodes: [3, 5] }\n',
       'explore/elections.yaml': 'explore: { finds: [stale-read, vote-not-persisted] }\n',
       'explore/raft-kv.yaml': '',
@@ -63,7 +63,7 @@ test("the bug matrix uses the randomized plan that names a bug in `finds`, or th
 });
 
 test('a seeded bug without its own plan is still listed in the bug matrix', () => {
-  expect(agendaFor({}).aims).toEqual([
+  expect(listTargetsOfPlans({}).aims).toEqual([
     ['stale-read', undefined, undefined, undefined],
     ['vote-not-persisted', undefined, undefined, undefined],
   ]);
@@ -71,7 +71,7 @@ test('a seeded bug without its own plan is still listed in the bug matrix', () =
 
 test('the bug matrix does not test a correct system with a randomized plan that expects a violation or enables a bug', () => {
   expect(
-    agendaFor({
+    listTargetsOfPlans({
       'explore/a.yaml': 'expect: invalid\n',
       'explore/b.yaml': 'expect: valid\n',
     }).swarms,
@@ -80,7 +80,7 @@ test('the bug matrix does not test a correct system with a randomized plan that 
 
 test('`faultline matrix` rejects an invalid plan', () => {
   const folder = writePlans({ 'explore/a.yaml': 'seed: none\n' });
-  expect(() => listMatrixTargets(folder, catalogue)).toThrow(BadPlan);
+  expect(() => listMatrixTargets(folder, componentCatalogue)).toThrow(BadPlan);
 });
 
 test(

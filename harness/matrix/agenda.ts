@@ -46,7 +46,7 @@ export function listMatrixTargets(plans: string, catalogue: Catalogue): MatrixTa
     Object.keys(bugs).map((bug): BugTarget => {
       const ownPlan = bugPlan(system, bug, plans);
       const plan = ownPlan === undefined ? undefined : readPlanFile(ownPlan, catalogue);
-      const swarm = plan?.explore ? ownPlan : swarmFor(system, bug, explored, plans);
+      const swarm = plan?.explore ? ownPlan : findSwarmPlanForBug(system, bug, explored, plans);
       return { system, bug, ownPlan, swarmPlan: swarm, host: plan?.host };
     }),
   );
@@ -68,7 +68,7 @@ function readSwarmFiles(folder: string, catalogue: Catalogue): readonly SwarmFil
   });
 }
 
-function swarmFor(
+function findSwarmPlanForBug(
   system: string,
   bug: string,
   swarmFiles: readonly SwarmFile[],

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { catalogue } from '../plan/test-catalogue.ts';
-import { argumentsFrom, BadArguments } from './arguments.ts';
+import { componentCatalogue } from '../plan/test-catalogue.ts';
+import { parseMatrixArguments, BadArguments } from './arguments.ts';
 
 const parseArguments = (text: string) =>
-  argumentsFrom(
+  parseMatrixArguments(
     text.split(' ').filter((word) => word !== ''),
-    catalogue,
+    componentCatalogue,
   );
 
 test('by default, `faultline matrix` runs every bug search, but does not test the correct systems', () => {

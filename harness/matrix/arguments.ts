@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parseDuration, type Catalogue } from '../plan/index.ts';
-import { nearest } from '../fields/nearest.ts';
+import { findClosestWord } from '../fields/nearest.ts';
 import type { BugTarget } from './agenda.ts';
 
 export const HELP_TEXT = `npm run matrix -- [options]
@@ -50,10 +50,13 @@ export class BadArguments extends Error {
   override readonly name = 'BadArguments';
 }
 
-const CORRECT_SEEDS = '2000';
+const DEFAULT_CORRECT_SYSTEM_SEEDS = '2000';
 
 /** Parses the command line. Throws `BadArguments` if it is invalid. */
-export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalogue, 'systems'>): Arguments {
+export function parseMatrixArguments(
+  argv: readonly string[],
+  { systems }: Pick<Catalogue, 'systems'>,
+): Arguments {
   const { values } = parseArguments(argv);
   const bugs = Object.values(systems).flatMap((system) => Object.keys(system.bugs));
   const requireKnown = (
@@ -63,7 +66,7 @@ export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalog
   ): readonly string[] => {
     for (const name of names) {
       if (all.includes(name)) continue;
-      const suggestion = nearest(name, all);
+      const suggestion = findClosestWord(name, all);
       throw new BadArguments(
         `--${flag}: unknown ${flag} ${name}; ${suggestion === undefined ? `expected one of ${all.join(', ')}` : `did you mean ${suggestion}?`}`,
       );
@@ -87,7 +90,7 @@ export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalog
       (onlyBugs.length === 0 || onlyBugs.includes(bug)),
     systems: onlySystems.length > 0 ? onlySystems : Object.keys(systems),
     sections,
-    correct: parseInteger('correct', values.correct ?? CORRECT_SEEDS),
+    correct: parseInteger('correct', values.correct ?? DEFAULT_CORRECT_SYSTEM_SEEDS),
     seed: values.seed === undefined ? randomInt(2 ** 31) : parseInteger('seed', values.seed, 0),
     seeds: parseInteger('seeds', values.seeds),
     tries: parseInteger('tries', values.tries),

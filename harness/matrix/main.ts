@@ -5,21 +5,21 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { interruption } from '../cli/interruption.ts';
+import { listenForInterruption } from '../cli/interruption.ts';
 import { stderr } from '../cli/output.ts';
 import { printable } from '../words/printable.ts';
 import { statusLine } from '../words/status-line.ts';
-import { count, milliseconds } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../words/text.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
-import { seedThreads, THREAD_MEMORY_BYTES } from '../explore/threads.ts';
+import { createSeedThreadPool, THREAD_MEMORY_BYTES } from '../explore/threads.ts';
 import { shippedPlans } from '../plan/bug-plans.ts';
 import { loadCatalogue } from '../plan/index.ts';
-import { environment } from '../runner/environment.ts';
+import { describeEnvironment } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { listMatrixTargets, BadPlan, type MatrixTargets } from './agenda.ts';
-import { argumentsFrom, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
+import { parseMatrixArguments, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
 import { exploreCorrectSystem } from './correct.ts';
-import { matrixPasses, isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
+import { hasMatrixPassed, isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
 
@@ -42,7 +42,7 @@ try {
 
 async function main(argv: readonly string[]): Promise<number> {
   const catalogue = await loadCatalogue();
-  const args = argumentsFrom(argv, catalogue);
+  const args = parseMatrixArguments(argv, catalogue);
   if (args.help) {
     process.stdout.write(`${HELP_TEXT}\n`);
     return 0;
@@ -51,9 +51,13 @@ async function main(argv: readonly string[]): Promise<number> {
   if (plans === undefined) throw new BadPlan('no folder plans/ beside this program');
   const agenda = listMatrixTargets(plans, catalogue);
   const writeLine = args.json ? console.error : console.log;
-  const interrupt = interruption(console.error);
+  const interrupt = listenForInterruption(console.error);
   const start = new Date();
-  const threads = seedThreads({ threads: args.jobs, limit: SEED_LIMIT_MS, memory: THREAD_MEMORY_BYTES });
+  const threads = createSeedThreadPool({
+    threads: args.jobs,
+    limit: SEED_LIMIT_MS,
+    memory: THREAD_MEMORY_BYTES,
+  });
   try {
     const { jobs, seed, seeds, tries, duration, out } = args;
     const folder = new ExplorationFolder(out, 'plans', seed, start);
@@ -76,7 +80,7 @@ async function main(argv: readonly string[]): Promise<number> {
       seed,
       jobs,
       interrupted: signal.aborted,
-      environment: environment(),
+      environment: describeEnvironment(),
       ...rows,
     };
     const file = write(matrix, out, start);
@@ -84,7 +88,7 @@ async function main(argv: readonly string[]): Promise<number> {
     writeLine(`${found} of ${rows.bugs.length} found; ${relative(process.cwd(), file)}`);
     if (args.json) process.stdout.write(`${JSON.stringify(matrix, null, 2)}\n`);
     if (signal.aborted) return 130;
-    return matrixPasses(matrix) && rows.bugs.length + rows.correct.length > 0 ? 0 : 1;
+    return hasMatrixPassed(matrix) && rows.bugs.length + rows.correct.length > 0 ? 0 : 1;
   } finally {
     await threads.close();
     interrupt.dispose();
@@ -112,7 +116,8 @@ async function runSearches(
   for (const { aim, way, host } of searches) {
     const name = `${aim.system} ${aim.bug}`;
     const doing = `[${found.length + 1}/${total}] ${name}, ${way} on ${host}`;
-    const onSeeds = (seeds: number): void => progress.show(() => `${doing}: ${count(seeds)} seeds`);
+    const onSeeds = (seeds: number): void =>
+      progress.show(() => `${doing}: ${formatWithCommas(seeds)} seeds`);
     onSeeds(0);
     const row = await searchForBug(aim, way, host, { ...options, onSeeds });
     progress.clear();
@@ -124,7 +129,7 @@ async function runSearches(
   for (const swarm of clean) {
     const at = found.length + rows.length + 1;
     const onSeeds = (seeds: number): void =>
-      progress.show(() => `[${at}/${total}] ${swarm.system}, correct: ${count(seeds)} seeds`);
+      progress.show(() => `[${at}/${total}] ${swarm.system}, correct: ${formatWithCommas(seeds)} seeds`);
     const row = await exploreCorrectSystem(swarm, { ...options, seeds: correct, onSeeds });
     progress.clear();
     if (options.signal.aborted) break;
@@ -138,13 +143,13 @@ async function runSearches(
 function formatRow({ system, bug, way, host, plan, found, seeds, wall, checkers }: Row): string {
   const methodText = (way === 'swarm' ? 'swarm' : host).padEnd(7);
   const resultText = plan === null ? 'NO PLAN' : found ? checkers.join(' and ') : 'NOT FOUND';
-  return `${system.padEnd(14)} ${bug.padEnd(28)} ${methodText} ${count(seeds).padStart(6)} seeds ${milliseconds(wall).padStart(8)}  ${resultText}`;
+  return `${system.padEnd(14)} ${bug.padEnd(28)} ${methodText} ${formatWithCommas(seeds).padStart(6)} seeds ${formatMilliseconds(wall).padStart(8)}  ${resultText}`;
 }
 
 function formatCorrectRow(row: CorrectRow): string {
   const { system, plan, seeds, valid, unknown, invalid, failed, wall } = row;
   const verdictText = isClean(row) ? 'clean' : 'NOT CLEAN';
-  return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} inconclusive, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${verdictText}`;
+  return `${system.padEnd(14)} ${plan}: ${formatWithCommas(seeds)} seeds in ${formatMilliseconds(wall)}, ${formatWithCommas(valid)} valid, ${formatWithCommas(unknown)} inconclusive, ${formatWithCommas(invalid)} violations, ${formatWithCommas(failed)} crashed or hung: ${verdictText}`;
 }
 
 /** Writes the JSON file and the Markdown table, and returns the path of the JSON file. */

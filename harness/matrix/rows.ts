@@ -55,7 +55,7 @@ export interface MatrixResult {
 }
 
 /** Returns whether every bug was found and every correct system passed. */
-export function matrixPasses({ bugs, correct }: Pick<MatrixResult, 'bugs' | 'correct'>): boolean {
+export function hasMatrixPassed({ bugs, correct }: Pick<MatrixResult, 'bugs' | 'correct'>): boolean {
   return bugs.every(({ found }) => found) && correct.every(isClean);
 }
 

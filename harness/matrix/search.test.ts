@@ -8,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
-import { seedThreads } from '../explore/threads.ts';
+import { createSeedThreadPool } from '../explore/threads.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
 import type { BugTarget } from './agenda.ts';
 import { exploreCorrectSystem } from './correct.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 
-const catalogue = await loadCatalogue();
-const threads = seedThreads({ threads: 1, limit: 60_000, memory: 2 ** 30 });
+const componentCatalogue = await loadCatalogue();
+const threads = createSeedThreadPool({ threads: 1, limit: 60_000, memory: 2 ** 30 });
 afterAll(() => threads.close());
 
 /** A plan whose bug is found quickly: the leader acknowledges a write before another node has it. */
@@ -43,7 +43,7 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
     file,
     target: { system: 'raft-kv', bug: 'ack-before-commit', ownPlan: file, swarmPlan: file, host: 'sim' },
     options: {
-      catalogue,
+      catalogue: componentCatalogue,
       threads,
       jobs: 1,
       seed: 5,
@@ -67,7 +67,7 @@ test.each(['plan', 'swarm'] as const)(
     expect(row).toMatchObject({ bug: 'ack-before-commit', way: method, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
     expect(row.seeds).toBeGreaterThan(0);
-    const loaded = loadPlan(row.saved!, {}, catalogue);
+    const loaded = loadPlan(row.saved!, {}, componentCatalogue);
     if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
     expect((await simulate(loaded.plan)).verdict).toBe('invalid');
   },

@@ -10,7 +10,7 @@ import { explore } from '../explore/explore.ts';
 import { hasVerdict } from '../explore/failures.ts';
 import type { JudgedSeed } from '../explore/outcome.ts';
 import { buildSpace } from '../explore/space.ts';
-import type { Threads } from '../explore/threads.ts';
+import type { SeedRunnerPool } from '../explore/threads.ts';
 import type { Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { runPlan } from '../runner/run.ts';
@@ -21,7 +21,7 @@ import { shellWord } from '../words/shell-words.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;
-  readonly threads: Threads;
+  readonly threads: SeedRunnerPool;
   readonly jobs: number;
   /** Base seed from which each search derives its first seed. */
   readonly seed: number;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matrixPasses, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
+import { hasMatrixPassed, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { matrixTable } from './table.ts';
 
 const bugRow = (part: Partial<Row>): Row => ({
@@ -88,6 +88,6 @@ test.each<[string, readonly Row[], readonly CorrectRow[], boolean]>([
 ])(
   '`faultline matrix` passes only if all bugs are found and correct systems are valid: %s',
   (_, bugs, clean, is) => {
-    expect(matrixPasses({ bugs, correct: clean })).toBe(is);
+    expect(hasMatrixPassed({ bugs, correct: clean })).toBe(is);
   },
 );

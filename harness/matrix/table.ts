@@ -3,7 +3,7 @@
  * shows the number of seeds, the wall time and the checks that found the bug.
  */
 import { basename } from 'node:path';
-import { count, milliseconds } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../words/text.ts';
 import { isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 
 export function matrixTable({ bugs, correct, seed, jobs }: MatrixResult): string {
@@ -15,7 +15,7 @@ export function matrixTable({ bugs, correct, seed, jobs }: MatrixResult): string
         bugs.filter((row) => row.system === system),
       ),
     ),
-    ...(correct.length > 0 ? [correctTable(correct)] : []),
+    ...(correct.length > 0 ? [formatCorrectSystemsTable(correct)] : []),
     `From seed ${seed}, simulations on ${jobs} ${jobs === 1 ? 'thread' : 'threads'}.`,
   ];
   return `${parts.join('\n\n')}\n`;
@@ -38,33 +38,33 @@ function systemTable(system: string, rows: readonly Row[]): string {
     );
     return [`\`${bug}\``, ...cells];
   });
-  return table([`bug of ${system}`, ...columns.map(([title]) => title)], lines);
+  return formatMarkdownTable([`bug of ${system}`, ...columns.map(([title]) => title)], lines);
 }
 
 function formatCell(row: Row | undefined): string {
   if (row === undefined) return '';
   if (row.plan === null) return '**no plan**';
-  const effort = `${count(row.seeds)} ${row.seeds === 1 ? 'seed' : 'seeds'}, ${milliseconds(row.wall)}`;
+  const effort = `${formatWithCommas(row.seeds)} ${row.seeds === 1 ? 'seed' : 'seeds'}, ${formatMilliseconds(row.wall)}`;
   if (!row.found) return `**not found**: ${effort}`;
   const swarm = row.way === 'swarm' ? ` (${basename(row.plan, '.yaml')})` : '';
   return `${effort}, ${row.checkers.join(' and ')}${swarm}`;
 }
 
-function correctTable(rows: readonly CorrectRow[]): string {
-  return table(
+function formatCorrectSystemsTable(rows: readonly CorrectRow[]): string {
+  return formatMarkdownTable(
     ['correct system', 'swarm', 'seeds', 'valid', 'inconclusive', 'violations', 'crashed or hung', 'wall'],
     rows.map((row) => [
       row.system,
       basename(row.plan, '.yaml'),
-      ...[row.seeds, row.valid, row.unknown].map(count),
-      isClean(row) ? count(row.invalid) : `**${count(row.invalid)}**`,
-      count(row.failed),
-      milliseconds(row.wall),
+      ...[row.seeds, row.valid, row.unknown].map(formatWithCommas),
+      isClean(row) ? formatWithCommas(row.invalid) : `**${formatWithCommas(row.invalid)}**`,
+      formatWithCommas(row.failed),
+      formatMilliseconds(row.wall),
     ]),
   );
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+function formatMarkdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((text) => text.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');

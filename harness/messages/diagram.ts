@@ -5,7 +5,7 @@ import { identityKey } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
-import { milliseconds, formatRunTime, plural } from '../words/text.ts';
+import { formatMilliseconds, formatRunTime, plural } from '../words/text.ts';
 import { leafValues } from './payload-matcher.ts';
 import { isClient, isService } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';
@@ -29,7 +29,7 @@ export function drawTrace(messageTrace: MessageTrace, width: number): readonly D
   const lifelines = new Lifelines(shownHops, width - TIME_WIDTH - MIN_TEXT_WIDTH);
   const room = width - TIME_WIDTH - lifelines.width - 4;
   const lines = shownHops.map((hop): DrawnLine => {
-    const time = milliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
+    const time = formatMilliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
     const text = `${time}  ${lifelines.arrow(hop)}  ${messageLabel(hop, messageTrace.words, room)}`;
     return { text: text.trimEnd(), kind: hop.fate === 'ok' ? 'message' : 'lost' };
   });
@@ -55,7 +55,7 @@ class Lifelines {
   readonly #lifelineWidth: number | undefined;
 
   constructor(hops: readonly TracedMessage[], room: number) {
-    const names = new Set(hops.flatMap(({ message }) => [nameOf(message.src), nameOf(message.dest)]));
+    const names = new Set(hops.flatMap(({ message }) => [columnName(message.src), columnName(message.dest)]));
     this.#names = [...names].sort(
       (a, b) => columnRank(a) - columnRank(b) || a.localeCompare(b, 'en', { numeric: true }),
     );
@@ -75,7 +75,7 @@ class Lifelines {
   }
 
   arrow({ fate, message }: TracedMessage): string {
-    const [src, dest] = [nameOf(message.src), nameOf(message.dest)];
+    const [src, dest] = [columnName(message.src), columnName(message.dest)];
     const lifeline = this.#lifelineWidth;
     if (lifeline === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
     const at = (name: string): number => this.#names.indexOf(name) * lifeline + Math.ceil(lifeline / 2);
@@ -99,7 +99,7 @@ function columnRank(name: string): number {
 
 const CLIENT_COLUMN = 'client';
 
-function nameOf(name: string): string {
+function columnName(name: string): string {
   return isClient(name) ? CLIENT_COLUMN : name;
 }
 
@@ -118,7 +118,7 @@ function messageLabel(hop: TracedMessage, words: ReadonlySet<number | string>, r
 function describeDelivery({ sent, at, fate, again, message }: TracedMessage): string {
   const transitMs = (at - sent) / 1e6;
   if (fate === 'ok')
-    return transitMs < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(transitMs)} in transit)`;
+    return transitMs < MIN_SHOWN_TRANSIT_MS ? '' : ` (${formatMilliseconds(transitMs)} in transit)`;
   const fateText = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
   const repeatSuffix =
     again === undefined ? '' : `, and ${again.times} more until ${formatRunTime(again.last / 1e6)}`;
@@ -134,12 +134,12 @@ export function bodyText(body: Json, words: ReadonlySet<number | string> = new S
     [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identityKey(leaf)));
   const parts = Object.entries(payload)
     .filter(([name]) => name !== kind)
-    .map(([name, value]) => ({ text: `${name} ${textOf(value)}`, isAbout: isAbout(value) }))
+    .map(([name, value]) => ({ text: `${name} ${formatValue(value)}`, isAbout: isAbout(value) }))
     .sort((a, b) => Number(b.isAbout) - Number(a.isAbout));
   const rest = parts.map(({ text }) => text).join(', ');
-  return kind === undefined ? rest : `${textOf(payload[kind]!)} ${rest}`.trimEnd();
+  return kind === undefined ? rest : `${formatValue(payload[kind]!)} ${rest}`.trimEnd();
 }
 
-function textOf(value: Json): string {
+function formatValue(value: Json): string {
   return typeof value === 'string' ? value : jsonText(value);
 }

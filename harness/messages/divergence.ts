@@ -16,7 +16,11 @@ export async function firstDifferentMessage(recorded: string, now: string): Prom
   try {
     for (let matchingLength = 0; ; matchingLength++) {
       const [first, second] = [(await one.next()).value, (await other.next()).value];
-      if (first === undefined || second === undefined || textOf(first) !== textOf(second))
+      if (
+        first === undefined ||
+        second === undefined ||
+        messageComparisonKey(first) !== messageComparisonKey(second)
+      )
         return { same: matchingLength, recorded: first, now: second };
     }
   } finally {
@@ -37,7 +41,7 @@ async function* messagesAfterStartup(file: string): AsyncGenerator<RecordedMessa
 }
 
 /** Returns a comparison key without message ids, because a node's threads may assign ids in any order. */
-function textOf({ message, ...rest }: RecordedMessage): string {
+function messageComparisonKey({ message, ...rest }: RecordedMessage): string {
   const { body } = message;
   const { msg_id: _, in_reply_to: __, ...payload } = isObject(body) ? body : { body };
   return JSON.stringify([rest, message.src, message.dest, payload]);

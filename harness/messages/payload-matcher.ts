@@ -20,7 +20,7 @@ export class PayloadMatcher {
     this.#elements = elements;
   }
 
-  /** Learns which fields hold non-elements. Call this for every message before calling `elementsIn`. */
+  /** Learns which fields hold non-elements. Call this for every message before calling `findCarriedElements`. */
   learnFields(body: Json): void {
     for (const [member, value] of leafValues(body, '')) {
       if (typeof value === 'number' && !this.#elements.has(value)) this.#nonElementFields.add(member);
@@ -28,7 +28,7 @@ export class PayloadMatcher {
   }
 
   /** Returns the elements that `body` carries. */
-  elementsIn(body: Json): ReadonlySet<MessageId> {
+  findCarriedElements(body: Json): ReadonlySet<MessageId> {
     const found = new Set<MessageId>();
     for (const [member, value] of leafValues(body, '')) {
       if (!this.#nonElementFields.has(member) && this.#elements.has(identityKey(value)))

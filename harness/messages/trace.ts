@@ -48,7 +48,7 @@ export async function traceOperation(
   const concurrentMessages = await collectMessages(readMessages(file, invocation.time, until));
   const client =
     recordedClientName(concurrentMessages, invocation) ??
-    clientOf(concurrentMessages, invocation, until, completion?.type === 'ok');
+    inferClientName(concurrentMessages, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
   const words = new Set([...primitiveValuesIn(value), ...(key === undefined ? [] : [identityKey(key)])]);
@@ -82,7 +82,7 @@ export async function traceOperation(
     if (hops.some(({ message }) => message.src !== client && message.dest !== client))
       return { hops, words, isSure: true, missing: [] };
   }
-  return { hops: causallyRelevant(concurrentMessages, client), words, isSure: false, missing: [] };
+  return { hops: causallyRelevantMessages(concurrentMessages, client), words, isSure: false, missing: [] };
 }
 
 async function collectMessages(messages: AsyncIterable<RecordedMessage>): Promise<RecordedMessage[]> {
@@ -100,7 +100,7 @@ function recordedClientName(messages: readonly RecordedMessage[], { process }: O
  * Infers the name of the operation's client from timing: the client whose first request is closest to the invocation
  * and whose last response is closest to the completion. If the operation succeeded, its client must have got a response.
  */
-function clientOf(
+function inferClientName(
   messages: readonly RecordedMessage[],
   { time }: Op,
   until: number,
@@ -164,11 +164,15 @@ async function tracePropagation(
       elements.add(element);
     } else if (!isClient(dest)) {
       payloadMatcher.learnFields(said);
-      if (one.sent >= request.sent && found.length < MAX_MESSAGES && payloadMatcher.elementsIn(said).has(id))
+      if (
+        one.sent >= request.sent &&
+        found.length < MAX_MESSAGES &&
+        payloadMatcher.findCarriedElements(said).has(id)
+      )
         found.push(one);
     }
   }
-  const messages = found.filter(({ message }) => payloadMatcher.elementsIn(message.body).has(id));
+  const messages = found.filter(({ message }) => payloadMatcher.findCarriedElements(message.body).has(id));
   return messages.length === 0 ? undefined : { messages, nodes: [...nodes].sort() };
 }
 
@@ -241,7 +245,10 @@ function isAnswer(body: Json, request: Json): boolean {
 }
 
 /** Returns the messages that the request could have caused and that could have affected the response, if any. */
-function causallyRelevant(messages: readonly RecordedMessage[], client: string): readonly TracedMessage[] {
+function causallyRelevantMessages(
+  messages: readonly RecordedMessage[],
+  client: string,
+): readonly TracedMessage[] {
   const informed = new Map<string, number>();
   const caused = messages.filter(({ sent, at, fate, message: { src, dest } }) => {
     const isOurs = src === client || dest === client;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const addresses = { a: 'db1.example', b: '[::1]:2379' };
 const client = {
   http: 80,
@@ -15,7 +15,7 @@ const resolveSystem = (system: object, fields: object = {}) =>
     JSON.stringify({ system, workload: { name: 'kv' }, ...fields }),
     '/plans/p.yaml',
     {},
-    catalogue,
+    componentCatalogue,
   );
 
 test.each([
@@ -31,7 +31,7 @@ test.each([
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('attached');
   expect(nodeNames(resolved.plan)).toEqual(['a', 'b']);
-  expect(resolvePlan(stringifyPlan(resolved.plan), '/plans/p.yaml', {}, catalogue)).toMatchObject({
+  expect(resolvePlan(stringifyPlan(resolved.plan), '/plans/p.yaml', {}, componentCatalogue)).toMatchObject({
     plan: resolved.plan,
   });
 });

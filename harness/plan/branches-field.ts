@@ -1,12 +1,14 @@
 /** The plan's `branches`. */
 import { z } from 'zod';
-import { count, duration, fields } from '../fields/fields.ts';
+import { boundedIntegerSchema, duration, strictObjectSchema } from '../fields/fields.ts';
 
 export const branchesSchema = z
   .array(
-    fields({
+    strictObjectSchema({
       at: duration().describe('The time since the start of the run, as in the history.'),
-      seed: count(0, 2 ** 32 - 1).describe('The seed for everything that is drawn from then on.'),
+      seed: boundedIntegerSchema(0, 2 ** 32 - 1).describe(
+        'The seed for everything that is drawn from then on.',
+      ),
       faults: z
         .boolean({ error: 'true or false' })
         .optional()

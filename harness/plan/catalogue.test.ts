@@ -9,16 +9,16 @@ import { formatProblems } from './format.ts';
 import { planJsonSchema } from './json-schema.ts';
 import { loadPlan } from './load.ts';
 
-const catalogue = await loadCatalogue();
-const schema = z.fromJSONSchema(planJsonSchema(catalogue) as Parameters<typeof z.fromJSONSchema>[0]);
-const validPlan = { system: { name: Object.keys(catalogue.systems)[0] }, workload: { name: 'kv' } };
+const componentCatalogue = await loadCatalogue();
+const schema = z.fromJSONSchema(planJsonSchema(componentCatalogue) as Parameters<typeof z.fromJSONSchema>[0]);
+const validPlan = { system: { name: Object.keys(componentCatalogue.systems)[0] }, workload: { name: 'kv' } };
 const planFiles = readdirSync('plans', { recursive: true, encoding: 'utf8' }).filter((file) =>
   file.endsWith('.yaml'),
 );
 
 describe.each(planFiles)('%s', (file) => {
   test('the built-in plan is valid', () => {
-    const loaded = loadPlan(join('plans', file), {}, catalogue);
+    const loaded = loadPlan(join('plans', file), {}, componentCatalogue);
     expect('problems' in loaded ? formatProblems(loaded.problems) : '').toBe('');
   });
 

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
 
 // A recorded plan lists its kinds, so it is read without Compose.
-const catalogue = { ...(await loadCatalogue()), isForReading: true };
+const componentCatalogue = { ...(await loadCatalogue()), isForReading: true };
 const CLIENT = "client: { http: 80, get: { do: 'GET /{key}', ok: 200 }, put: { do: 'PUT /{key}', ok: 204 } }";
 const COMPOSE_KINDS =
   'compose: compose.yaml, kinds: { db: { names: [db] }, Web_1: { names: [Web_1-1, Web_1-2] } }';
-const resolveText = (text: string) => resolvePlan(text, '/project/plan.yaml', {}, catalogue);
+const resolveText = (text: string) => resolvePlan(text, '/project/plan.yaml', {}, componentCatalogue);
 const planOf = (system: string, rest = ''): string =>
   `system: { ${system} }\nworkload: { name: kv }\n${rest}`;
 const errorsOf = (text: string): string => {

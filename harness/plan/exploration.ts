@@ -3,7 +3,7 @@
  * list, and duration options become milliseconds.
  */
 import type { OptionSpec } from '../../systems/contract.ts';
-import { optionValue } from './option-value.ts';
+import { convertOptionValue } from './option-value.ts';
 import type { Choice, Exploration } from './plan.ts';
 import type { SchemaValidExploration } from './schema.ts';
 import type { SwarmFields } from './swarm-fields.ts';
@@ -14,7 +14,7 @@ const NUMBER_FIELDS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 
 type NumberField = (typeof NUMBER_FIELDS)[number];
 /** The `sim` fields that are per-message probabilities. */
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
-type ShareField = (typeof PROBABILITY_FIELDS)[number];
+type ProbabilityField = (typeof PROBABILITY_FIELDS)[number];
 
 type WrittenChoice<T> = T | T[] | { min: T; max: T };
 
@@ -33,7 +33,7 @@ export function resolveExploration(
     ),
     ...(options && {
       options: mapValues(options, (value, name) =>
-        resolveChoice(value, (one) => optionValue(one, specs[name]!)),
+        resolveChoice(value, (one) => convertOptionValue(one, specs[name]!)),
       ),
     }),
     ...(ops && { ops: mapValues(ops, (value) => resolveChoice(value)) }),
@@ -41,7 +41,7 @@ export function resolveExploration(
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...convertNumberFields<ShareField, WrittenChoice<number>, Choice<number>>(
+        ...convertNumberFields<ProbabilityField, WrittenChoice<number>, Choice<number>>(
           PROBABILITY_FIELDS,
           sim,
           resolveChoice,
@@ -86,7 +86,7 @@ export function toWrittenExploration(
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...convertNumberFields<ShareField, Choice<number>, WrittenChoice<number>>(
+        ...convertNumberFields<ProbabilityField, Choice<number>, WrittenChoice<number>>(
           PROBABILITY_FIELDS,
           sim,
           toWrittenChoice,

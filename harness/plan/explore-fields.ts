@@ -8,13 +8,13 @@ import {
   MAX_LANES,
   MAX_NODES,
   MAX_WEIGHT,
-  count,
+  boundedIntegerSchema,
   duration,
-  fields,
+  strictObjectSchema,
   optionValue,
   rate,
-  share,
-  text,
+  fractionSchema,
+  nonEmptyStringSchema,
 } from '../fields/fields.ts';
 import { swarmFields } from './swarm-fields.ts';
 import { durationRangeSchema, backgroundProbability } from './sim-fields.ts';
@@ -29,26 +29,34 @@ function choiceSchema<T extends z.ZodType>(one: T, noun: string, described: stri
     .union([
       one,
       z.array(one).min(1, { error: `at least one ${noun}` }),
-      fields({ min: one, max: one }).describe('Sampled log-uniformly.'),
+      strictObjectSchema({ min: one, max: one }).describe('Sampled log-uniformly.'),
     ])
     .describe(described);
 }
 
-export const exploreSchema = fields({
-  nodes: choiceSchema(count(1, MAX_NODES), 'number of nodes', 'Number of nodes.').optional(),
+export const exploreSchema = strictObjectSchema({
+  nodes: choiceSchema(boundedIntegerSchema(1, MAX_NODES), 'number of nodes', 'Number of nodes.').optional(),
   options: z
     .record(z.string(), choiceSchema(optionValue, 'value', 'Value of a system option.'), {
       error: 'a mapping of option names to values, lists or ranges',
     })
     .optional()
     .describe('System options to vary. Other options keep their value from the plan.'),
-  clients: choiceSchema(count(1, MAX_CLIENTS), 'number of clients', 'Number of clients.').optional(),
+  clients: choiceSchema(
+    boundedIntegerSchema(1, MAX_CLIENTS),
+    'number of clients',
+    'Number of clients.',
+  ).optional(),
   rate: choiceSchema(rate, 'rate', 'Total operations per second.').optional(),
-  keys: choiceSchema(count(1, MAX_KEYS), 'number of keys', 'Number of keys.').optional(),
+  keys: choiceSchema(boundedIntegerSchema(1, MAX_KEYS), 'number of keys', 'Number of keys.').optional(),
   ops: z
-    .record(z.string(), choiceSchema(count(0, MAX_WEIGHT), 'weight', 'Relative weight of an operation.'), {
-      error: 'a mapping of operation names to weights, lists or ranges',
-    })
+    .record(
+      z.string(),
+      choiceSchema(boundedIntegerSchema(0, MAX_WEIGHT), 'weight', 'Relative weight of an operation.'),
+      {
+        error: 'a mapping of operation names to weights, lists or ranges',
+      },
+    )
     .optional()
     .describe('Relative weights of the operations. By default all operations of the workload vary.'),
   opTimeout: choiceSchema(
@@ -61,7 +69,7 @@ export const exploreSchema = fields({
     'duration',
     "Duration of a run. Defaults to the plan's `time`.",
   ).optional(),
-  sim: fields({
+  sim: strictObjectSchema({
     latency: durationRangeSchema().optional().describe('Bounds on message latency across all seeds.'),
     fsync: durationRangeSchema().optional().describe('Bounds on fsync latency across all seeds.'),
     loss: choiceSchema(
@@ -92,16 +100,16 @@ export const exploreSchema = fields({
     ),
   ...swarmFields,
   lanes: choiceSchema(
-    count(0, MAX_LANES),
+    boundedIntegerSchema(0, MAX_LANES),
     'number of faults',
     'Number of independent fault schedules.',
   ).optional(),
   triggers: z
-    .array(text('the name of a mark'), { error: 'a list of marks' })
+    .array(nonEmptyStringSchema('the name of a mark'), { error: 'a list of marks' })
     .optional()
     .describe('Marks that can trigger a generated fault instead of a timer. Defaults to none.'),
   actions: z
-    .array(text('the name of an action'), { error: 'a list of actions' })
+    .array(nonEmptyStringSchema('the name of an action'), { error: 'a list of actions' })
     .optional()
     .describe(
       'Actions that seeds with dense faults run at random times. Defaults to those of `system.actions` if the plan names no faults.',
@@ -124,7 +132,7 @@ export const exploreSchema = fields({
     .describe(
       'Continues after a failing seed, like `--keep-going`, unless `--no-keep-going` is given. Suits a release with several bugs.',
     ),
-  maxUnknown: share({ min: 0, max: 1, expected: 'a fraction such as 20% or 0.2' })
+  maxUnknown: fractionSchema({ min: 0, max: 1, expected: 'a fraction such as 20% or 0.2' })
     .optional()
     .describe('The share of seeds that may be unknown before the campaign is unknown. Defaults to 20%.'),
   coverage: z
@@ -132,7 +140,7 @@ export const exploreSchema = fields({
     .optional()
     .describe('Whether to record which code of a program the seeds reach, in lockstep. Defaults to true.'),
   finds: z
-    .array(text('the name of a bug'), { error: 'a list of bugs' })
+    .array(nonEmptyStringSchema('the name of a bug'), { error: 'a list of bugs' })
     .optional()
     .describe('Seeded bugs that this plan is designed to find. Listing a bug here does not enable it.'),
 }).describe(

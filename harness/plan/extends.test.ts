@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { findPlans, loadCatalogue, loadPlan, type Overrides, type Plan } from './index.ts';
 
-function folderWith(files: { readonly [path: string]: string }): string {
+function createFolderWithFiles(files: { readonly [path: string]: string }): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-extends-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
@@ -19,7 +19,7 @@ async function loadFromFolder(folder: string, overrides: Overrides = {}) {
   return loadPlan(file, overrides, await loadCatalogue([file], overrides));
 }
 
-async function planIn(folder: string, overrides?: Overrides): Promise<Plan> {
+async function loadValidPlan(folder: string, overrides?: Overrides): Promise<Plan> {
   const loaded = await loadFromFolder(folder, overrides);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   return loaded.plan;
@@ -34,7 +34,7 @@ settle: 3s
 
 test('`extends` merges mappings, replaces lists and weights, removes a field with null, and applies --set last', async () => {
   const plan = 'extends: base.yaml\nsystem: { bugs: [] }\nworkload: { ops: { put: 2 } }\nsettle: null';
-  const merged = await planIn(folderWith({ 'base.yaml': BASE_PLAN, 'plan.yaml': plan }), {
+  const merged = await loadValidPlan(createFolderWithFiles({ 'base.yaml': BASE_PLAN, 'plan.yaml': plan }), {
     set: ['nemesis.0.for=2s'],
   });
   expect(merged).toMatchObject({ name: 'plan', system: { nodes: 5, bugs: [] }, workload: { keys: 3 } });
@@ -44,14 +44,19 @@ test('`extends` merges mappings, replaces lists and weights, removes a field wit
 });
 
 test("`extends` prefers later base plans, follows chains, and drops a base's field if the plan sets a mutually exclusive one", async () => {
-  const folder = folderWith({
+  const folder = createFolderWithFiles({
     'base.yaml': BASE_PLAN,
     'middle.yaml': 'extends: base.yaml\ntime: 9s\nseed: 1',
     'last.yaml': 'seed: 2',
     'plan.yaml':
       'extends: [middle.yaml, last.yaml]\nschedule: [{ at: 1s, for: 1s, fault: crash, nodes: [n5] }]',
   });
-  expect(await planIn(folder)).toMatchObject({ time: 9000, seed: 2, nemesis: [], system: { nodes: 5 } });
+  expect(await loadValidPlan(folder)).toMatchObject({
+    time: 9000,
+    seed: 2,
+    nemesis: [],
+    system: { nodes: 5 },
+  });
   expect(findPlans([folder], []).map((file) => basename(file))).toEqual([
     'base.yaml',
     'middle.yaml',
@@ -60,12 +65,12 @@ test("`extends` prefers later base plans, follows chains, and drops a base's fie
 });
 
 test('a plan can extend a built-in plan', async () => {
-  const plan = await planIn(folderWith({ 'plan.yaml': 'extends: raft-kv\ntime: 99s' }));
+  const plan = await loadValidPlan(createFolderWithFiles({ 'plan.yaml': 'extends: raft-kv\ntime: 99s' }));
   expect(plan).toMatchObject({ time: 99_000, system: { name: 'raft-kv' } });
 });
 
 test('`extends` resolves each path against the file that contains it, and replaces a client of another type', async () => {
-  const folder = folderWith({
+  const folder = createFolderWithFiles({
     'shared/server.py': '',
     'shared/cluster.yaml': `system:
   command: python3 server.py --conf {folder}/a.conf
@@ -75,7 +80,7 @@ test('`extends` resolves each path against the file that contains it, and replac
 system: { client: { module: ./client.mjs, operations: [get, put] } }
 workload: { name: kv }`,
   });
-  const { system } = await planIn(folder);
+  const { system } = await loadValidPlan(folder);
   expect(system.bin).toBe(join(folder, 'shared/release'));
   expect(system.described).toEqual({
     name: 'plan',
@@ -93,7 +98,9 @@ test.each([
   ['extends: gone.yaml', /^base.yaml:1 no file or built-in plan `gone.yaml`/],
   ['- 1', /^plan.yaml:1 `base.yaml` is not a mapping/],
 ])('an error in an extended plan is reported in the file that contains it: %j', async (base, expected) => {
-  const loaded = await loadFromFolder(folderWith({ 'base.yaml': base, 'plan.yaml': 'extends: base.yaml' }));
+  const loaded = await loadFromFolder(
+    createFolderWithFiles({ 'base.yaml': base, 'plan.yaml': 'extends: base.yaml' }),
+  );
   const problems = 'problems' in loaded ? loaded.problems : [];
   expect(problems.map(({ file, line, message }) => `${basename(file)}:${line} ${message}`)[0]).toMatch(
     expected,

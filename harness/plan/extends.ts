@@ -10,7 +10,7 @@ import { isMapping, rebasePaths } from './paths.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
-import { locateField, parseYaml, toLineAndColumn, toData, type YamlSource } from './source.ts';
+import { locateField, parseYaml, toLineAndColumn, documentToPlainData, type YamlSource } from './source.ts';
 
 /** Limits the work for files that extend the same bases many times. */
 const MAX_BASES = 64;
@@ -40,7 +40,7 @@ export function applyBases(plan: YamlSource): BasePlans {
   const visit = ({ file, text, doc }: YamlSource, chain: readonly string[]): void => {
     const { contents } = doc;
     if (!isMap(contents) || !contents.has('extends')) return;
-    const content = toData(doc);
+    const content = documentToPlainData(doc);
     const baseNames = 'data' in content ? [ownProperty(content.data, 'extends')].flat() : [];
     // Skip a value of the wrong type, which schema validation reports.
     if (
@@ -61,7 +61,7 @@ export function applyBases(plan: YamlSource): BasePlans {
       if (base === undefined) return;
       sources.push(base);
       visit(base, [...chain, realpathSync(path)]);
-      const inherited = toData(base.doc);
+      const inherited = documentToPlainData(base.doc);
       if (!('data' in inherited) || !isMapping(inherited.data))
         return refuse(`${inBackticks(name)} is not a mapping of plan fields`);
       // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
@@ -119,7 +119,7 @@ function mergeInheritedFields(doc: Document, map: YAMLMap, base: unknown, parent
       if (!chosen.includes(field)) map.set(field, doc.createNode(value, { aliasDuplicateObjects: false }));
       continue;
     }
-    if (isScalar(written) && written.value === null) removalNulls.add(written);
+    if (isScalar(written) && written.value === null) fieldRemovalMarkers.add(written);
     const node = isAlias(written) ? written.resolve(doc)?.clone() : written;
     if (!isMap(node) || REPLACED_MAPPINGS.includes(field)) continue;
     if (node !== written) map.set(field, Object.assign(node, { anchor: undefined }));
@@ -128,9 +128,9 @@ function mergeInheritedFields(doc: Document, map: YAMLMap, base: unknown, parent
 }
 
 /** Each `null` that removes an inherited field, as opposed to a `null` that is a value. */
-const removalNulls = new WeakSet<object>();
+const fieldRemovalMarkers = new WeakSet<object>();
 
 function removeNulls(map: YAMLMap): void {
-  map.items = map.items.filter(({ value }) => !isScalar(value) || !removalNulls.has(value));
+  map.items = map.items.filter(({ value }) => !isScalar(value) || !fieldRemovalMarkers.has(value));
   for (const { value } of map.items) if (isMap(value)) removeNulls(value);
 }

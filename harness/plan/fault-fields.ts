@@ -1,9 +1,9 @@
 /** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
-import { definitionOf, type WrittenEntry } from '../faults/index.ts';
+import { definitionOf, type PlanFaultEntry } from '../faults/index.ts';
 import { toTimingFields, timingOf } from './validate/timing.ts';
 
-export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
+export function fieldsToEntry(entry: PlanFaultEntry): NemesisEntry {
   const { among } = entry;
   return {
     ...definitionOf(entry.fault).toEntry(entry, timingOf(entry)),
@@ -11,10 +11,10 @@ export function fieldsToEntry(entry: WrittenEntry): NemesisEntry {
   };
 }
 
-export function entryToFields({ among, ...entry }: NemesisEntry): WrittenEntry {
+export function entryToFields({ among, ...entry }: NemesisEntry): PlanFaultEntry {
   return {
     ...definitionOf(entry.fault).toPlanFields(entry),
     ...(among && { among }),
     ...toTimingFields(entry.timing),
-  } as WrittenEntry;
+  } as PlanFaultEntry;
 }

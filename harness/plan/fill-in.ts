@@ -7,17 +7,17 @@ import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { asksForInvariants, hasInvariants } from '../programs/chosen-invariants.ts';
 import { resolveExploration } from './exploration.ts';
-import { hostOf } from './host-of.ts';
-import { layoutOf } from './node-names.ts';
-import { entryOfSystem, programOf } from './program.ts';
+import { planHostOrDefault } from './host-of.ts';
+import { resolveNodeLayout } from './node-names.ts';
+import { createSystemEntry, programSpecOrExtension } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
-import { targetingTrigger } from './validate/moments.ts';
+import { defaultTargetToTrigger } from './validate/moments.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import { defaultSupportedWeights } from './offered.ts';
-import { optionValue } from './option-value.ts';
+import { convertOptionValue } from './option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
-import { faultOf } from './schedule-fields.ts';
-import { mapStartup } from './startup-field.ts';
+import { scheduleEntryToFault } from './schedule-fields.ts';
+import { mapStartupFaults } from './startup-field.ts';
 import { nemesisEntrySchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type SchemaValidPlan } from './schema.ts';
 import { inlineWorkloadOf, workloadEntryOf } from './workload-entry.ts';
@@ -31,15 +31,15 @@ export function fillInDefaults(
   { systems, workloads, hosts }: Catalogue,
 ): Plan {
   const { schedule, startup, extends: _, ...plan } = wellFormed;
-  const name = plan.name ?? nameOf(file);
-  const { spec, extension } = programOf(plan.system, plan.system.name ?? name);
-  const systemEntry = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
-  const layout = layoutOf(plan.system, systemEntry);
+  const name = plan.name ?? planNameFromFile(file);
+  const { spec, extension } = programSpecOrExtension(plan.system, plan.system.name ?? name);
+  const systemEntry = createSystemEntry(plan.system, systems[plan.system.name ?? '']);
+  const layout = resolveNodeLayout(plan.system, systemEntry);
   const system = systemEntry ?? inferredSystemEntry(plan.system);
   const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
     ? workloadEntryOf(ownWorkload(ownOne))
-    : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
+    : (workloads[plan.workload.name!] ?? placeholderWorkloadEntry(plan));
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
   const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
@@ -47,12 +47,12 @@ export function fillInDefaults(
     ...rest,
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,
-    host: hostOf(wellFormed, systemEntry, hosts) as Plan['host'],
+    host: planHostOrDefault(wellFormed, systemEntry, hosts) as Plan['host'],
     system: {
       name: plan.system.name ?? name,
       nodes: plan.system.nodes ?? system.nodes.default,
       bugs: plan.system.bugs,
-      options: optionsOf(system, plan.system.options),
+      options: fillInSystemOptions(system, plan.system.options),
       durations: Object.keys(system.options).filter((name) => system.options[name]!.kind === 'duration'),
       ...(spec && { described: spec }),
       ...(extension && { extension }),
@@ -64,7 +64,7 @@ export function fillInDefaults(
     },
     workload: {
       ...(ownOne ? { name: ownOne.model, own: ownOne } : { name: plan.workload.name! }),
-      ...workloadOf(
+      ...fillInWorkload(
         plan.workload,
         workload,
         systemEntry ? defaultSupportedWeights(workload, systemEntry) : workload.functions,
@@ -77,8 +77,8 @@ export function fillInDefaults(
       'log-pattern': plan.logPattern,
       invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
     }),
-    ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
-    ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
+    ...(schedule !== undefined && { schedule: schedule.map(scheduleEntryToFault) }),
+    ...(startup && { startup: mapStartupFaults(startup, fieldsToEntry) }),
     seed: plan.seed ?? randomInt(SEED_RANGE),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
     ...(explore && systemEntry && { explore: resolveExploration(explore, systemEntry.options) }),
@@ -116,7 +116,7 @@ function inferredSystemEntry({
 }
 
 /** Builds a placeholder entry for a custom workload whose module is not loaded. */
-function workloadAsWritten({ workload: { ops = {} } }: SchemaValidPlan): WorkloadEntry {
+function placeholderWorkloadEntry({ workload: { ops = {} } }: SchemaValidPlan): WorkloadEntry {
   return {
     functions: ops,
     defaultKeys: 1,
@@ -127,7 +127,7 @@ function workloadAsWritten({ workload: { ops = {} } }: SchemaValidPlan): Workloa
   };
 }
 
-function workloadOf(
+function fillInWorkload(
   { name: _, model: _model, functions: _functions, ...givenFields }: SchemaValidPlan['workload'],
   { defaultKeys }: WorkloadEntry,
   defaultFunctions: WorkloadEntry['functions'],
@@ -154,28 +154,28 @@ export function requiredKeyCount(operations: readonly PlanOperation[]): number {
 
 /** Returns the default value of every system option, for running a system without a plan. */
 export function defaultOptions(system: Pick<SystemEntry, 'options'>): OptionValues {
-  return optionsOf(system, {});
+  return fillInSystemOptions(system, {});
 }
 
-function optionsOf(
+function fillInSystemOptions(
   { options }: Pick<SystemEntry, 'options'>,
   givenOptions: SchemaValidPlan['system']['options'],
 ): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, spec]) => [
       name,
-      Object.hasOwn(givenOptions, name) ? optionValue(givenOptions[name]!, spec) : spec.default,
+      Object.hasOwn(givenOptions, name) ? convertOptionValue(givenOptions[name]!, spec) : spec.default,
     ]),
   );
 }
 
 /** Parses the plan fields of a fault into an entry. Throws if they are invalid. */
 export function nemesisEntry(fields: unknown): NemesisEntry {
-  return fieldsToEntry(nemesisEntrySchema.parse(targetingTrigger(fields)));
+  return fieldsToEntry(nemesisEntrySchema.parse(defaultTargetToTrigger(fields)));
 }
 
 /** Derives a plan name from the file name, replacing characters that are unsafe in a directory name with `-`. */
-function nameOf(file: string): string {
+function planNameFromFile(file: string): string {
   const name = basename(file)
     .replace(/\.ya?ml$/i, '')
     .replaceAll(/[^A-Za-z0-9._-]+/g, '-')

@@ -7,7 +7,7 @@ import { shippedPlans } from './bug-plans.ts';
 import { findPlans } from './find-plans.ts';
 import { loadPlan } from './load.ts';
 import { planNames } from './plan-names.ts';
-import { catalogue } from './test-catalogue.ts';
+import { componentCatalogue } from './test-catalogue.ts';
 
 const originalCwd = process.cwd();
 let folder: string;
@@ -65,7 +65,7 @@ test('a plan name on the command line refers to a user plan first, then to a bui
 test('a plan path that does not exist is reported instead of matching a built-in plan', () => {
   expect(findPlansFor('plans/raft-kv.yaml', 'raft-kw')).toEqual(['plans/raft-kv.yaml', 'raft-kw']);
   const hintOf = (file: string) => {
-    const loaded = loadPlan(file, {}, catalogue);
+    const loaded = loadPlan(file, {}, componentCatalogue);
     return 'problems' in loaded ? loaded.problems[0]!.hint : undefined;
   };
   expect(hintOf('plans/raft-kv.yaml')).toContain('faultline run raft-kv');

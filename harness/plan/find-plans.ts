@@ -8,7 +8,7 @@ import { ownProperty } from '../fields/diagnostic.ts';
 import { basePlanFiles, readRawSections } from './load.ts';
 import { planNames, YAML_EXTENSION, findYamlFiles } from './plan-names.ts';
 import { readText } from './read-text.ts';
-import { parseYaml, toData } from './source.ts';
+import { parseYaml, documentToPlainData } from './source.ts';
 
 const PLAN_EXTENSIONS = ['.yaml', '.yml'];
 const PLANS_FOLDER = 'plans';
@@ -24,17 +24,17 @@ export function findPlans(
   planArguments: readonly string[],
   defaultNames: readonly string[],
 ): readonly string[] {
-  if (planArguments.length > 0) return planArguments.flatMap((one) => filesOf(one));
+  if (planArguments.length > 0) return planArguments.flatMap((one) => resolvePlanArgument(one));
   const found = defaultNames.flatMap((name) => findWithExtension(name) ?? []).slice(0, 1);
-  return found.length > 0 || kindOf(PLANS_FOLDER) !== 'folder' ? found : plansIn(PLANS_FOLDER);
+  return found.length > 0 || fileTypeAt(PLANS_FOLDER) !== 'folder' ? found : findPlansInFolder(PLANS_FOLDER);
 }
 
 /**
  * Returns the built-in exploration plan (swarm) of a built-in program, unless `name` also names a plan of the user's.
  */
-export function swarmPlanNamed(name: string): string | undefined {
+export function findBuiltInSwarmPlan(name: string): string | undefined {
   const isUsers =
-    kindOf(name) === 'file' ||
+    fileTypeAt(name) === 'file' ||
     (findWithExtension(name) ?? findWithExtension(join(PLANS_FOLDER, name))) !== undefined;
   const all = isUsers ? [] : planNames();
   // If a built-in plan has exactly this name, the name keeps referring to that plan and not to a swarm.
@@ -43,10 +43,10 @@ export function swarmPlanNamed(name: string): string | undefined {
     : all.find((plan) => plan.name === `explore/${name}`)?.file;
 }
 
-function filesOf(planArgument: string): readonly string[] {
-  const kind = kindOf(planArgument);
+function resolvePlanArgument(planArgument: string): readonly string[] {
+  const kind = fileTypeAt(planArgument);
   if (kind === 'folder') {
-    const found = plansIn(planArgument);
+    const found = findPlansInFolder(planArgument);
     return found.length > 0 ? found : [planArgument];
   }
   if (kind !== undefined || YAML_EXTENSION.test(planArgument)) return [planArgument];
@@ -73,8 +73,8 @@ function shippedPlan(name: string): string | undefined {
 }
 
 /** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */
-function plansIn(folder: string): readonly string[] {
-  const files = entriesOf(folder).filter((entry) => kindOf(join(folder, entry)) === 'file');
+function findPlansInFolder(folder: string): readonly string[] {
+  const files = listVisibleEntries(folder).filter((entry) => fileTypeAt(join(folder, entry)) === 'file');
   const plans = files
     .map((name) => join(folder, name))
     .filter((file) => YAML_EXTENSION.test(file) && isPlan(file));
@@ -94,22 +94,22 @@ function isPlan(file: string): boolean {
   const read = readText(file);
   if ('problem' in read) return true;
   const { doc } = parseYaml(read.text);
-  const content = doc === undefined ? undefined : toData(doc);
+  const content = doc === undefined ? undefined : documentToPlainData(doc);
   if (content === undefined || !('data' in content)) return true;
   return IDENTIFYING_FIELDS.some((field) => ownProperty(content.data, field) !== undefined);
 }
 
 function findWithExtension(path: string): string | undefined {
-  return PLAN_EXTENSIONS.map((ending) => path + ending).find((file) => kindOf(file) === 'file');
+  return PLAN_EXTENSIONS.map((ending) => path + ending).find((file) => fileTypeAt(file) === 'file');
 }
 
-function kindOf(path: string): 'file' | 'folder' | undefined {
+function fileTypeAt(path: string): 'file' | 'folder' | undefined {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return undefined;
   return stat.isDirectory() ? 'folder' : 'file';
 }
 
-function entriesOf(folder: string): readonly string[] {
+function listVisibleEntries(folder: string): readonly string[] {
   return readdirSync(folder)
     .filter((name) => !name.startsWith('.'))
     .sort();

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { printable, printableLine } from '../words/printable.ts';
 import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';
-import { catalogue } from './test-catalogue.ts';
+import { componentCatalogue } from './test-catalogue.ts';
 
 function formatPlanText(text: string, set: readonly string[] = []): string {
-  const resolved = resolvePlan(text, 'plans/p.yaml', { set }, catalogue);
+  const resolved = resolvePlan(text, 'plans/p.yaml', { set }, componentCatalogue);
   return 'plan' in resolved ? 'a plan' : formatProblems(resolved.problems);
 }
 
@@ -63,7 +63,12 @@ test('a source excerpt shows only part of a long line', () => {
 test('escape sequences of a plan, a file name or an option never reach the terminal', () => {
   const escape = '\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e';
   const text = `system: { name: "${escape}" }\nworkload: { name: kv, "\\e[31m": 1 }\n"${escape}": 2\n`;
-  const resolved = resolvePlan(text, `${escape}.yaml`, { set: [`seed=${escape}`, `${escape}=1`] }, catalogue);
+  const resolved = resolvePlan(
+    text,
+    `${escape}.yaml`,
+    { set: [`seed=${escape}`, `${escape}=1`] },
+    componentCatalogue,
+  );
   const output = 'problems' in resolved ? formatProblems(resolved.problems) : '';
   expect(output).toContain('unknown system `\\x1b]0;owned\\x07\\x1b[2J\\x9b31m\\u202e`');
   expect(output.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { isThreadMoment } from '../../nemesis/moments/moment.ts';
 import { rawOperationOf } from '../faults/moment-fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { fields, oneOrMore } from '../fields/fields.ts';
+import { strictObjectSchema, oneOrMore } from '../fields/fields.ts';
 import { STARTUP_PHASES } from '../hosts/host.ts';
 import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
 import type { Hold, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import { findHost, HOSTS } from '../hosts/registry.ts';
+import { findHost, HOST_NAMES } from '../hosts/registry.ts';
 
 export type PlanHolds =
   | boolean
@@ -20,7 +20,7 @@ export const holdsSchema = z
   .union(
     [
       z.boolean(),
-      fields({
+      strictObjectSchema({
         in: oneOrMore('an executable, a library or a function')
           .optional()
           .describe('Holds threads only in these executables, libraries or functions. `*` is any text.'),
@@ -39,7 +39,7 @@ export const holdsSchema = z
 export const canHoldThreads = (host: string): boolean => findHost(host)?.faults.includes('hold') === true;
 
 /** The host that can hold threads. */
-export const threadHoldingHost = HOSTS.find(canHoldThreads)!;
+export const threadHoldingHost = HOST_NAMES.find(canHoldThreads)!;
 
 /** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
 export function needsHoldingHost(data: unknown): boolean {
@@ -57,7 +57,7 @@ export function needsHoldingHost(data: unknown): boolean {
   );
 }
 
-export function writtenHolds(holds: PlanHolds): z.input<typeof holdsSchema> {
+export function serializeHolds(holds: PlanHolds): z.input<typeof holdsSchema> {
   if (typeof holds === 'boolean') return holds;
   return {
     ...(holds.in && { in: [holds.in].flat() }),

@@ -6,10 +6,10 @@ import type { Plan } from './plan.ts';
 /** What the dynamic loader, the runtimes and the built-in servers read. */
 const SERVER_VARIABLES =
   'LD_* MALLOC_* GLIBC_TUNABLES *SAN_OPTIONS GOGC GODEBUG GOMAXPROCS GOMEMLIMIT GOTRACEBACK GOFAIL_* ETCD_* ERL_* WEED_* MONGO* XDG_CACHE_HOME';
-const NAME_EXPECTATION = 'the name of a variable, such as JAVA_HOME or APP_*';
+const NAME_ERROR_TEXT = 'the name of a variable, such as JAVA_HOME or APP_*';
 
 export const inheritSchema = z
-  .array(z.string({ error: NAME_EXPECTATION }).regex(/^[\w*]+$/, { error: NAME_EXPECTATION }), {
+  .array(z.string({ error: NAME_ERROR_TEXT }).regex(/^[\w*]+$/, { error: NAME_ERROR_TEXT }), {
     error: 'a list of variables',
   })
   .describe(

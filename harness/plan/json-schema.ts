@@ -1,7 +1,7 @@
 /** The JSON Schema for plans, which editors use for completion and validation. */
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
-import { SYSTEM_PATH } from '../hosts/system.ts';
+import { SYSTEM_PATH_PATTERN } from '../hosts/system.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { planSchema } from './schema.ts';
@@ -22,7 +22,10 @@ export function planJsonSchema(catalogue?: Catalogue) {
       const knownNames = names.get(zodSchema);
       if (knownNames !== undefined && zodSchema !== workload.shape.model) {
         // Besides the known names, accept the path of a custom module.
-        jsonSchema.anyOf = [{ enum: [...knownNames] }, { type: 'string', pattern: SYSTEM_PATH.source }];
+        jsonSchema.anyOf = [
+          { enum: [...knownNames] },
+          { type: 'string', pattern: SYSTEM_PATH_PATTERN.source },
+        ];
       } else if (knownNames !== undefined) jsonSchema.enum = [...knownNames];
       if (catalogue === undefined || jsonSchema.anyOf === undefined) return;
       // The roles are suggestions, since a plan can define kinds and node names of its own.

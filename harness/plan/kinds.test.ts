@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadCatalogue, planTopology, resolvePlan, stringifyPlan, type Plan } from './index.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const PLAN_PATH = resolve('somewhere/mine.yaml');
 const PLAN_WITH_KINDS = `
 system:
@@ -24,14 +24,16 @@ seed: 1
 `;
 
 function planOf(text: string): Plan {
-  const result = resolvePlan(text, PLAN_PATH, {}, catalogue);
+  const result = resolvePlan(text, PLAN_PATH, {}, componentCatalogue);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  expect(resolvePlan(stringifyPlan(result.plan), PLAN_PATH, {}, catalogue)).toEqual({ plan: result.plan });
+  expect(resolvePlan(stringifyPlan(result.plan), PLAN_PATH, {}, componentCatalogue)).toEqual({
+    plan: result.plan,
+  });
   return result.plan;
 }
 
 function errorsOf(text: string): string {
-  const result = resolvePlan(text, PLAN_PATH, {}, catalogue);
+  const result = resolvePlan(text, PLAN_PATH, {}, componentCatalogue);
   return 'problems' in result
     ? result.problems.map(({ path, message }) => `${path}: ${message}`).join('\n')
     : '';

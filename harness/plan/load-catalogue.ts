@@ -10,23 +10,23 @@ import { workloads } from '../../workloads/index.ts';
 import type { MachineNeeds } from '../hosts/availability.ts';
 import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
+import { HOST_NAMES, hosts as definitions } from '../hosts/registry.ts';
 import { systemProblemText } from '../hosts/system-shape.ts';
 import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { kindOf } from './host-of.ts';
-import { readRawSections, modulePathIn, type RawSections, type PlanSource } from './load.ts';
+import { classifySystem } from './host-of.ts';
+import { readRawSections, customModulePath, type RawSections, type PlanSource } from './load.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
 import { workloadEntryOf as entryOfWorkload } from './workload-entry.ts';
-import { workloadNamed } from './workload-named.ts';
+import { loadPlanWorkload } from './workload-named.ts';
 
 /** Every host, assumed to be available. */
 const allHosts: Catalogue['hosts'] = Object.fromEntries(
-  HOSTS.map((name) => [name, entryOfHost(definitions[name])]),
+  HOST_NAMES.map((name) => [name, createHostEntry(definitions[name])]),
 );
 
-function entryOfHost({ faults: supported, cutModes, maxNodes }: HostDefinition): HostEntry {
+function createHostEntry({ faults: supported, cutModes, maxNodes }: HostDefinition): HostEntry {
   return {
     available: true,
     faults: Object.values(faults).flatMap(({ name }) => (supported.includes(name) ? [name] : [])),
@@ -67,7 +67,9 @@ export async function catalogueWithoutModules(plan: PlanSource): Promise<Catalog
 async function builtInCatalogue(plans: readonly RawSections[]): Promise<Catalogue> {
   const systemNames = builtInSystemsUsed(plans) ?? Object.keys(systems);
   const loaded = await Promise.all(
-    systemNames.map(async (name) => [name, entryOfLoadedSystem((await systems[name]!()).system)] as const),
+    systemNames.map(
+      async (name) => [name, createLoadedSystemEntry((await systems[name]!()).system)] as const,
+    ),
   );
   const entries = Object.entries(workloads).map(([name, workload]) => [name, entryOfWorkload(workload)]);
   return {
@@ -98,7 +100,7 @@ async function unavailableHosts(
   kinds: readonly SystemKind[],
   needs: MachineNeeds,
 ): Promise<Catalogue['hosts']> {
-  const probed = HOSTS.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
+  const probed = HOST_NAMES.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
     const availability = await definitions[name].available?.(needs);
     return availability?.available === false ? [[name, availability] as const] : [];
   });
@@ -109,7 +111,9 @@ async function unavailableHosts(
 function systemKindOf(system: unknown, knownSystems: Catalogue['systems']): SystemKind {
   if (ownProperty(system, 'at') !== undefined) return 'running';
   if (ownProperty(system, 'protocol') !== undefined) return 'maelstrom';
-  return describesProgram(system) ? 'programs' : kindOf(knownSystems[String(ownProperty(system, 'name'))]);
+  return describesProgram(system)
+    ? 'programs'
+    : classifySystem(knownSystems[String(ownProperty(system, 'name'))]);
 }
 
 interface UserModules extends Required<Pick<Catalogue, 'systems' | 'moduleLoadErrors'>> {
@@ -123,7 +127,7 @@ async function loadUserModules(plans: readonly RawSections[]): Promise<UserModul
     load: (path: string) => Promise<T>,
   ): Promise<Record<string, T>> => {
     const known: Record<string, T> = {};
-    for (const path of new Set(plans.map((plan) => modulePathIn(plan, part)))) {
+    for (const path of new Set(plans.map((plan) => customModulePath(plan, part)))) {
       if (path === undefined) continue;
       try {
         known[path] = await load(path);
@@ -142,12 +146,12 @@ async function loadUserModules(plans: readonly RawSections[]): Promise<UserModul
 async function loadSystemEntry(path: string): Promise<SystemEntry> {
   const system = await loadSystem(path);
   const problem = systemProblemText(system);
-  if (problem === undefined) return entryOfLoadedSystem(system);
+  if (problem === undefined) return createLoadedSystemEntry(system);
   throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${problem}`);
 }
 
 async function loadWorkloadEntry(path: string): Promise<WorkloadEntry> {
-  const workload = await workloadNamed({ name: path });
+  const workload = await loadPlanWorkload({ name: path });
   try {
     return entryOfWorkload(workload);
   } catch (error) {
@@ -169,7 +173,7 @@ function programShapeOf({ command, processes, kinds, clientsTo }: Program): Prog
   };
 }
 
-function entryOfLoadedSystem(system: AnySystem): SystemEntry {
+function createLoadedSystemEntry(system: AnySystem): SystemEntry {
   const ofProgram = isProgram(system)
     ? {
         isProgram: true,

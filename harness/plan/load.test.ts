@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { PlanProblem } from './problem.ts';
 import { loadPlan } from './load.ts';
-import { catalogue } from './test-catalogue.ts';
+import { componentCatalogue } from './test-catalogue.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -21,7 +21,7 @@ function problemOf(content: string | Uint8Array): PlanProblem {
 }
 
 function problemAt(file: string): PlanProblem {
-  const loaded = loadPlan(file, {}, catalogue);
+  const loaded = loadPlan(file, {}, componentCatalogue);
   if ('plan' in loaded || loaded.problems.length !== 1)
     throw new Error(`not one problem: ${JSON.stringify(loaded)}`);
   return loaded.problems[0]!;
@@ -30,7 +30,9 @@ function problemAt(file: string): PlanProblem {
 test('a plan with a byte order mark and Windows line endings is loaded', () => {
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, `\ufeff${VALID_PLAN.replaceAll('\n', '\r\n')}`);
-  expect(loadPlan(file, { seed: '7' }, catalogue)).toMatchObject({ plan: { name: 'mine', seed: 7 } });
+  expect(loadPlan(file, { seed: '7' }, componentCatalogue)).toMatchObject({
+    plan: { name: 'mine', seed: 7 },
+  });
 });
 
 test('a similar name is suggested for a missing plan file', () => {
@@ -73,14 +75,16 @@ test.each([
 ])('a plan encoded in %s is loaded', (_, bytes) => {
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, bytes);
-  expect(loadPlan(file, {}, catalogue)).toMatchObject({ plan: { name: 'mine' } });
+  expect(loadPlan(file, {}, componentCatalogue)).toMatchObject({ plan: { name: 'mine' } });
 });
 
 test('a file that contains only the path of another plan is followed like a link', () => {
   mkdirSync(join(folder, 'bugs'));
   writeFileSync(join(folder, 'real.yaml'), `name: real\n${VALID_PLAN}`);
   writeFileSync(join(folder, 'bugs', 'one.yaml'), '../real.yaml');
-  expect(loadPlan(join(folder, 'bugs', 'one.yaml'), {}, catalogue)).toMatchObject({ plan: { name: 'real' } });
+  expect(loadPlan(join(folder, 'bugs', 'one.yaml'), {}, componentCatalogue)).toMatchObject({
+    plan: { name: 'real' },
+  });
   writeFileSync(join(folder, 'round.yaml'), 'round.yaml\n');
   expect(problemAt(join(folder, 'round.yaml')).message).toMatch(/^expected a mapping/);
 });

@@ -2,13 +2,13 @@
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
+import { resolveSystemPath, isSystemPath } from '../hosts/system.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import { readText } from './read-text.ts';
-import { withCurrentPaths } from './recorded-paths.ts';
+import { updateMovedPaths } from './recorded-paths.ts';
 import { resolvePlan, type ResolveResult } from './resolve.ts';
-import { parseYaml, toData, type YamlSource } from './source.ts';
+import { parseYaml, documentToPlainData, type YamlSource } from './source.ts';
 
 /** A file path, or plan text together with the path against which its relative paths are resolved. */
 export type PlanSource = string | { readonly text: string; readonly file: string };
@@ -17,7 +17,7 @@ export type PlanSource = string | { readonly text: string; readonly file: string
 export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogue): ResolveResult {
   const read = readText(file);
   return 'text' in read
-    ? resolvePlan(withCurrentPaths(read.text, file), file, overrides, catalogue)
+    ? resolvePlan(updateMovedPaths(read.text, file), file, overrides, catalogue)
     : { problems: [read.problem] };
 }
 
@@ -34,7 +34,7 @@ export function readRawSections(source: PlanSource, overrides: Overrides): RawSe
   if (plan === undefined) return { file };
   applyBases(plan);
   applyOverrides(plan.doc, overrides);
-  const content = toData(plan.doc);
+  const content = documentToPlainData(plan.doc);
   return 'data' in content
     ? { file, system: ownProperty(content.data, 'system'), workload: ownProperty(content.data, 'workload') }
     : { file };
@@ -49,14 +49,14 @@ export function basePlanFiles(file: string): readonly string[] {
 function parseSource(source: PlanSource): YamlSource | undefined {
   const read = typeof source === 'string' ? { ...readText(source), file: source } : source;
   if (!('text' in read)) return undefined;
-  const text = withCurrentPaths(read.text, read.file);
+  const text = updateMovedPaths(read.text, read.file);
   const { doc } = parseYaml(text);
   return doc === undefined || doc.contents === null ? undefined : { ...read, text, doc };
 }
 
 /** Returns the absolute path of the custom module that the section names, if any. */
-export function modulePathIn(draft: RawSections, part: 'system' | 'workload'): string | undefined {
+export function customModulePath(draft: RawSections, part: 'system' | 'workload'): string | undefined {
   const { file } = draft;
   const name = ownProperty(draft[part], 'name');
-  return typeof name === 'string' && isSystemPath(name) ? absoluteSystem(name, dirname(file)) : undefined;
+  return typeof name === 'string' && isSystemPath(name) ? resolveSystemPath(name, dirname(file)) : undefined;
 }

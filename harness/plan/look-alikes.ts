@@ -26,7 +26,7 @@ export function findLookAlike(text: string): SyntaxDiagnostic | undefined {
 }
 
 /** Finds merge keys, and look-alike characters that the parser accepted as part of a plain scalar. */
-export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnostic[] {
+export function diagnoseLookAlikes(doc: Document, text: string): readonly SyntaxDiagnostic[] {
   const mistakes: SyntaxDiagnostic[] = [];
   visit(doc as Document<ParsedNode>, (at, node) => {
     if (isPair(node) && isScalar(node.key) && node.key.value === '<<' && node.key.type === 'PLAIN') {

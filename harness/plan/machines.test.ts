@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const folder = mkdtempSync(join(tmpdir(), 'faultline-machines-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'server.py'), '');
@@ -18,7 +18,12 @@ const client = {
   put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
 };
 const resolveSystem = (system: object, fields: object = {}) =>
-  resolvePlan(JSON.stringify({ system, workload: { name: 'kv' }, ...fields }), planPath, {}, catalogue);
+  resolvePlan(
+    JSON.stringify({ system, workload: { name: 'kv' }, ...fields }),
+    planPath,
+    {},
+    componentCatalogue,
+  );
 
 test.each<[object, string]>([
   [{ name: 'etcd', machines: [...machines, { ssh: 'db4', ip: '10.0.0.4' }] }, 'n1 n2 n3 n4'],
@@ -32,7 +37,7 @@ test.each<[object, string]>([
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('ssh');
   expect(nodeNames(resolved.plan).join(' ')).toBe(nodes);
-  expect(resolvePlan(stringifyPlan(resolved.plan), planPath, {}, catalogue)).toMatchObject({
+  expect(resolvePlan(stringifyPlan(resolved.plan), planPath, {}, componentCatalogue)).toMatchObject({
     plan: resolved.plan,
   });
 });

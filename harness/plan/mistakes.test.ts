@@ -1,6 +1,6 @@
 /** Tests the errors for invalid plans: position, field, message and hint. */
 import { describe, expect, test } from 'vitest';
-import { catalogue } from './test-catalogue.ts';
+import { componentCatalogue } from './test-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 import type { Overrides } from './overrides.ts';
 
@@ -9,7 +9,7 @@ workload: { name: kv }
 `;
 
 function problemsOf(text: string, overrides: Overrides = {}): string {
-  const resolved = resolvePlan(text, 'p.yaml', overrides, catalogue);
+  const resolved = resolvePlan(text, 'p.yaml', overrides, componentCatalogue);
   if ('plan' in resolved) return 'a plan';
   return resolved.problems
     .map(({ line, column, option, path, message, expected, hint }) => {

@@ -9,14 +9,14 @@ const netnsSupport = {
   faults: ['crash', 'partition', 'power-loss'],
   modes: ['stall'],
 } as const;
-const catalogue = { ...loadedCatalogue, hosts: { ...loadedCatalogue.hosts, netns: netnsSupport } };
+const componentCatalogue = { ...loadedCatalogue, hosts: { ...loadedCatalogue.hosts, netns: netnsSupport } };
 
 const resolveFaults = (faults: string, system = 'etcd', host = 'netns') =>
   resolvePlan(
     `{ system: { name: ${system} }, host: ${host}, workload: { name: kv }, ${faults} }`,
     'p.yaml',
     {},
-    catalogue,
+    componentCatalogue,
   );
 
 test.each([
@@ -30,7 +30,9 @@ test.each([
   const resolved = resolveFaults(faults);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
-  expect(resolvePlan(stringifyPlan(resolved.plan), 'p.yaml', {}, catalogue)).toEqual({ plan: resolved.plan });
+  expect(resolvePlan(stringifyPlan(resolved.plan), 'p.yaml', {}, componentCatalogue)).toEqual({
+    plan: resolved.plan,
+  });
 });
 
 test.each([
@@ -86,9 +88,9 @@ test('`cpus` is refused on a host without the tracer, and selects lockstep if th
   expect(resolveFaults('cpus: 2')).toMatchObject({
     problems: [{ message: 'host `netns` cannot set the number of processors' }],
   });
-  const hosts = { ...catalogue.hosts, lockstep: netnsSupport };
+  const hosts = { ...componentCatalogue.hosts, lockstep: netnsSupport };
   const plan = '{ system: { name: etcd }, workload: { name: kv }, cpus: 2 }';
-  expect(resolvePlan(plan, 'p.yaml', {}, { ...catalogue, hosts })).toMatchObject({
+  expect(resolvePlan(plan, 'p.yaml', {}, { ...componentCatalogue, hosts })).toMatchObject({
     plan: { host: 'lockstep' },
   });
 });

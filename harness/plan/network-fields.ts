@@ -1,13 +1,13 @@
 /** Schema of the `network` section: the behavior of the network between Maelstrom nodes while no fault is active. */
 import { z } from 'zod';
 import { PERFECT_NETWORK, LATENCY_DISTRIBUTIONS } from '../hosts/stdio/settings.ts';
-import { duration, fields } from '../fields/fields.ts';
+import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { backgroundProbability } from './sim-fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
 const probabilityWithDefault = (chance: number) => backgroundProbability.prefault(formatShare(chance));
 
-export const networkSchema = fields({
+export const networkSchema = strictObjectSchema({
   latency: duration()
     .prefault(formatDuration(PERFECT_NETWORK.latency))
     .describe('Mean latency of messages between nodes.'),

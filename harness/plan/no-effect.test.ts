@@ -4,9 +4,9 @@ import type { Catalogue } from '../fields/catalogue.ts';
 import { loadCatalogue } from './load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
-function problemsOf(text: string, known: Catalogue = catalogue): string {
+function problemsOf(text: string, known: Catalogue = componentCatalogue): string {
   const resolved = resolvePlan(`workload: { name: kv }\n${text}`, 'p.yaml', {}, known);
   return 'plan' in resolved ? '' : resolved.problems.map(({ message }) => message).join('\n');
 }
@@ -26,8 +26,10 @@ test.each([
   'a scheduled fault without effect, { %s }, is rejected in a plan, but accepted in a recorded run',
   (fields, message) => {
     expect(problemsOf(planWithScheduledFault(fields))).toContain(message);
-    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isForReading: true })).toBe('');
-    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isReplay: true })).toBe('');
+    expect(problemsOf(planWithScheduledFault(fields), { ...componentCatalogue, isForReading: true })).toBe(
+      '',
+    );
+    expect(problemsOf(planWithScheduledFault(fields), { ...componentCatalogue, isReplay: true })).toBe('');
   },
 );
 
@@ -62,7 +64,7 @@ test('a plan that sets `openAhead` is refused if its workload has no watch strea
       `{ system: { name: etcd }, workload: { name: ${name}, openAhead: 9 } }`,
       'p.yaml',
       {},
-      catalogue,
+      componentCatalogue,
     );
   expect(plan('kv')).toMatchObject({ problems: [{ message: expect.stringContaining('no effect') }] });
   expect(plan('watch')).toMatchObject({ plan: { workload: { openAhead: 9 } } });

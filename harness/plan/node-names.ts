@@ -4,7 +4,7 @@ import type { SystemEntry } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { topologyOf, type Layout, type Topology } from '../fields/topology.ts';
-import { entriesOf } from './placeholders.ts';
+import { mappingEntries } from './placeholders.ts';
 import type { Plan } from './plan.ts';
 
 export function nodeNames(plan: Pick<Plan, 'system'>): readonly NodeId[] {
@@ -19,11 +19,14 @@ export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
 export function rawTopology(system: unknown, systemEntry: SystemEntry | undefined): Topology | undefined {
   const count = ownProperty(system, 'nodes') ?? systemEntry?.nodes.default;
   if (typeof count !== 'number' || count < 1) return undefined;
-  return topologyOf(defaultNodeNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, systemEntry));
+  return topologyOf(
+    defaultNodeNames(system, Math.min(count, 10 * MAX_NODES)),
+    resolveNodeLayout(system, systemEntry),
+  );
 }
 
 /** Returns undefined for single processes of one kind that all serve clients. `system` may be parsed or raw. */
-export function layoutOf(
+export function resolveNodeLayout(
   system: unknown,
   systemEntry: Pick<SystemEntry, 'shape'> | undefined,
 ): Layout | undefined {
@@ -46,12 +49,12 @@ export function layoutOf(
     ...(hasKinds ? { kinds } : shape?.processes && { processes: shape.processes }),
     ...(to !== undefined && { clientsTo: [to].flat().map(String) }),
   };
-  return entriesOf(layout).length === 0 ? undefined : layout;
+  return mappingEntries(layout).length === 0 ? undefined : layout;
 }
 
 function defaultNodeNames(system: unknown, count: number): readonly NodeId[] {
   const first = ownProperty(system, 'protocol') === undefined ? 1 : 0;
-  const running = entriesOf(ownProperty(system, 'at')).map(([node]) => node);
+  const running = mappingEntries(ownProperty(system, 'at')).map(([node]) => node);
   if (running.length > 0) return running;
   return explicitNodeNames(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
 }

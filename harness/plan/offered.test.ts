@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';
-import { catalogue as usual } from './test-catalogue.ts';
+import { componentCatalogue as usual } from './test-catalogue.ts';
 
-const catalogue = {
+const componentCatalogue = {
   ...usual,
   systems: { ...usual.systems, store: { ...usual.systems['log']!, operations: ['get', 'put'] } },
 };
@@ -14,7 +14,7 @@ function resolveWorkload(workload: string): unknown {
     `system: { name: store }\nworkload: { ${workload} }\n`,
     'p.yaml',
     {},
-    catalogue,
+    componentCatalogue,
   );
   return 'problems' in resolved ? formatProblems(resolved.problems) : resolved.plan.workload.ops;
 }
@@ -35,12 +35,12 @@ test('a plan that weights an unsupported operation gets the list of supported on
 });
 
 test('a client must support the operation of the final reads, even if it has no weight', () => {
-  const store = { ...catalogue.systems['store']!, operations: ['put'] };
+  const store = { ...componentCatalogue.systems['store']!, operations: ['put'] };
   const resolved = resolvePlan(
     'system: { name: store }\nworkload: { name: kv, ops: { put: 1 } }\n',
     'p.yaml',
     {},
-    { ...catalogue, systems: { store } },
+    { ...componentCatalogue, systems: { store } },
   );
   expect('problems' in resolved && formatProblems(resolved.problems)).toContain('needs `get`');
 });

@@ -1,6 +1,12 @@
 /** Matches the operations of a workload against those that the system's client supports. */
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
+import {
+  lookup,
+  formatAlternatives,
+  ownProperty,
+  inBackticks,
+  type Diagnostic,
+} from '../fields/diagnostic.ts';
 
 type FunctionWeights = WorkloadEntry['functions'];
 
@@ -23,8 +29,8 @@ export function operationsInvokedBy(workload: unknown, functions: FunctionWeight
     return Object.keys(functions).filter((f) =>
       operations.some((operation) => ownProperty(operation, 'f') === f),
     );
-  return Object.entries(weightsIn(workload) ?? functions).flatMap(([f, weight]: [string, unknown]) =>
-    weight === 0 ? [] : [f],
+  return Object.entries(rawOperationWeights(workload) ?? functions).flatMap(
+    ([f, weight]: [string, unknown]) => (weight === 0 ? [] : [f]),
   );
 }
 
@@ -39,7 +45,8 @@ export function checkSupportedOperations(
   if (workload === undefined) return [];
   const fits = (entry: WorkloadEntry): boolean =>
     entry.needs.every((word) => supportsOperation(system, word, entry));
-  const isLeftOpen = weightsIn(given) === undefined && !Array.isArray(ownProperty(given, 'operations'));
+  const isLeftOpen =
+    rawOperationWeights(given) === undefined && !Array.isArray(ownProperty(given, 'operations'));
   const lacks = (isLeftOpen ? workload.needs : invokedOperations(given, workload)).filter(
     (word) => !supportsOperation(system, word, workload),
   );
@@ -58,7 +65,7 @@ export function checkSupportedOperations(
         : {
             expected:
               fittingWorkloads.length > 0
-                ? oneOf(fittingWorkloads)
+                ? formatAlternatives(fittingWorkloads)
                 : 'another system: no workload fits this one',
           }),
     },
@@ -88,7 +95,7 @@ function clientFunctionName(f: string, { words = {} }: WorkloadEntry): string {
   return lookup(words, f) ?? f;
 }
 
-function weightsIn(workload: unknown): object | undefined {
+function rawOperationWeights(workload: unknown): object | undefined {
   const ops = ownProperty(workload, 'ops');
   return typeof ops === 'object' && ops !== null && !Array.isArray(ops) ? ops : undefined;
 }

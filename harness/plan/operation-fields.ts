@@ -7,7 +7,13 @@
  */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
-import { MAX_CLIENTS, count, duration, fields, text } from '../fields/fields.ts';
+import {
+  MAX_CLIENTS,
+  boundedIntegerSchema,
+  duration,
+  strictObjectSchema,
+  nonEmptyStringSchema,
+} from '../fields/fields.ts';
 
 /** Key names of keyed workloads: `k1`, `k2`, …. */
 export const KEY_PATTERN = /^k[1-9]\d{0,5}$/;
@@ -16,10 +22,10 @@ const argumentSchema: z.ZodType<Json, Json> = z.json({
   error: 'a JSON value',
 });
 
-export const operationSchema = fields({
+export const operationSchema = strictObjectSchema({
   at: duration().describe('Invocation time, relative to the start of the workload.'),
-  client: count(0, MAX_CLIENTS - 1).describe('Index of the client, starting at 0.'),
-  f: text('the name of an operation').describe("Name of one of the workload's operations."),
+  client: boundedIntegerSchema(0, MAX_CLIENTS - 1).describe('Index of the client, starting at 0.'),
+  f: nonEmptyStringSchema('the name of an operation').describe("Name of one of the workload's operations."),
   key: z
     .string({ error: 'a key such as k1' })
     .regex(KEY_PATTERN, { error: 'a key such as k1' })

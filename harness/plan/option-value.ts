@@ -3,7 +3,7 @@ import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { parseDuration } from '../fields/units.ts';
 
 /** Converts an option value that was already validated. Durations are returned in ms. */
-export function optionValue(givenValue: OptionValue, spec: OptionSpec): OptionValue {
+export function convertOptionValue(givenValue: OptionValue, spec: OptionSpec): OptionValue {
   if (spec.kind === 'duration') {
     const parsed = parseDuration(givenValue, spec);
     return 'value' in parsed ? parsed.value : spec.default;

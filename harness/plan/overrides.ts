@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
 import { inBackticks, describeFoundValue, type Path } from '../fields/diagnostic.ts';
-import { parseYaml, toData } from './source.ts';
+import { parseYaml, documentToPlainData } from './source.ts';
 
 /** Raw command-line values. A later `set` entry overrides an earlier one; the other fields override `set`. */
 export interface Overrides {
@@ -81,7 +81,7 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
   const value = text.slice(equals + 1);
   if (value.trim() === '') return { message: 'expected a value after the =', expected };
   const { doc, mistakes } = parseYaml(value);
-  const data = doc && mistakes.length === 0 ? toData(doc) : { mistakes };
+  const data = doc && mistakes.length === 0 ? documentToPlainData(doc) : { mistakes };
   if ('mistakes' in data) return { message: data.mistakes.map(({ message }) => message).join('; ') };
   return { path: steps, value: data.data };
 }
@@ -93,7 +93,9 @@ function setAtPath(doc: Document, path: Path, value: unknown): OverrideProblem |
     const parentPath = inBackticks(path.slice(0, depth).join('.'));
     if (isAlias(parent)) return { message: `${parentPath} is an alias; set the anchored value instead` };
     if (!isMap(parent) && !isSeq(parent))
-      return { message: `${parentPath} has no fields: it is ${describeFoundValue(valueOf(parent))}` };
+      return {
+        message: `${parentPath} has no fields: it is ${describeFoundValue(unwrapYamlScalar(parent))}`,
+      };
     const key = isSeq(parent) ? Number(step) : step;
     if (isSeq(parent) && !(/^\d+$/.test(String(step)) && Number(step) <= parent.items.length)) {
       const expected = `an index into ${parentPath}, starting at 0, or ${parent.items.length} to append`;
@@ -101,8 +103,8 @@ function setAtPath(doc: Document, path: Path, value: unknown): OverrideProblem |
     }
     const child: unknown = parent.get(key, true);
     const remainingPath = path.slice(depth + 1);
-    if (remainingPath.length === 0 || valueOf(child) === null) {
-      const data = nestUnder(remainingPath, value);
+    if (remainingPath.length === 0 || unwrapYamlScalar(child) === null) {
+      const data = nestValueAtPath(remainingPath, value);
       if (data === undefined)
         return {
           message: `${inBackticks(path.slice(0, depth + 1).join('.'))} is empty; start with index 0`,
@@ -116,7 +118,7 @@ function setAtPath(doc: Document, path: Path, value: unknown): OverrideProblem |
 }
 
 /** Nests `value` under `path`. Returns undefined if a new list would start at an index other than 0. */
-function nestUnder(path: Path, value: unknown): unknown {
+function nestValueAtPath(path: Path, value: unknown): unknown {
   let inner = value;
   for (const step of [...path].reverse()) {
     if (/^[1-9]\d*$/.test(String(step))) return undefined;
@@ -126,6 +128,6 @@ function nestUnder(path: Path, value: unknown): unknown {
 }
 
 /** Unwraps a scalar node and maps a missing node to null. Collections are returned unchanged. */
-function valueOf(node: unknown): unknown {
+function unwrapYamlScalar(node: unknown): unknown {
   return isScalar(node) ? (node.value ?? null) : (node ?? null);
 }

@@ -2,26 +2,30 @@
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
 import type { ValueSource } from '../../workloads/own.ts';
-import { MAX_WEIGHT, count, fields, text } from '../fields/fields.ts';
+import {
+  MAX_WEIGHT,
+  boundedIntegerSchema,
+  strictObjectSchema,
+  nonEmptyStringSchema,
+} from '../fields/fields.ts';
 
-const VALUES_EXPECTATION =
-  'a list of values, an integer range { min, max }, or a string with the counter {n}';
+const VALUES_ERROR_TEXT = 'a list of values, an integer range { min, max }, or a string with the counter {n}';
 const integerSchema = z.int({ error: 'an integer' });
 
 const valuesSchema: z.ZodType<ValueSource, ValueSource> = z.union(
   [
     z.array(z.json() as z.ZodType<Json, Json>).min(1),
-    fields({ min: integerSchema, max: integerSchema }).refine(({ min, max }) => min <= max),
-    text(VALUES_EXPECTATION).refine((pattern) => pattern.includes('{n}')),
+    strictObjectSchema({ min: integerSchema, max: integerSchema }).refine(({ min, max }) => min <= max),
+    nonEmptyStringSchema(VALUES_ERROR_TEXT).refine((pattern) => pattern.includes('{n}')),
   ],
-  { error: VALUES_EXPECTATION },
+  { error: VALUES_ERROR_TEXT },
 );
 
-export const ownFunctionsSchema = z.record(
+export const customFunctionsSchema = z.record(
   z.string(),
-  fields({
-    weight: count(0, MAX_WEIGHT).prefault(1).describe('Relative frequency of the operation.'),
-    word: text('a word')
+  strictObjectSchema({
+    weight: boundedIntegerSchema(0, MAX_WEIGHT).prefault(1).describe('Relative frequency of the operation.'),
+    word: nonEmptyStringSchema('a word')
       .optional()
       .describe("Name of the operation in the system's client. Defaults to the name in the model."),
     value: valuesSchema

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { withAbsoluteFiles } from '../hosts/executables.ts';
-import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
-import { commandLine } from '../programs/command-line.ts';
+import { resolveSystemPath, isSystemPath } from '../hosts/system.ts';
+import { commandLineSchema } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';
 import { readText } from './read-text.ts';
 
@@ -40,7 +40,7 @@ export function rebasePaths(data: unknown, from: string, to: string): unknown {
   const moved = resolvePaths(data, from);
   if (ownProperty(ownProperty(data, 'system'), 'folder') !== undefined) return moved;
   return replaceFields(moved, {
-    system: (system) => anchorFilePaths(system, absoluteSystem('./', from), ['system']),
+    system: (system) => anchorFilePaths(system, resolveSystemPath('./', from), ['system']),
   });
 }
 
@@ -51,7 +51,7 @@ function anchorFilePaths(value: unknown, folder: string, path: readonly string[]
     return resolve(folder, value);
   if (/^system\.invariants\.[^.]+\.module$/.test(field) && typeof value === 'string' && /[./]/.test(value))
     return resolve(folder, value);
-  const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
+  const words = COMMAND_FIELD.test(field) ? commandLineSchema.safeParse(value).data : undefined;
   if (words !== undefined) {
     const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));
     return withAbsoluteFiles(words, folder).map((word) =>
@@ -73,7 +73,8 @@ function expandFolderPlaceholder(text: string, folder: string): string {
 }
 
 function resolvePaths(data: unknown, folder: string): unknown {
-  const module = (path: unknown): unknown => (typeof path === 'string' ? absoluteSystem(path, folder) : path);
+  const module = (path: unknown): unknown =>
+    typeof path === 'string' ? resolveSystemPath(path, folder) : path;
   // Treat a bare folder name as a relative path. Unlike a module, a folder cannot refer to a built-in name.
   const directory = (path: unknown): unknown =>
     module(typeof path === 'string' && path !== '' && !isSystemPath(path) ? `./${path}` : path);

@@ -16,9 +16,11 @@ export function checkPlaceholders(path: Path, value: unknown, knownNames: readon
   }
   if (Array.isArray(value))
     return value.flatMap((inner: unknown, index) => checkPlaceholders([...path, index], inner, knownNames));
-  return entriesOf(value).flatMap(([name, inner]) => checkPlaceholders([...path, name], inner, knownNames));
+  return mappingEntries(value).flatMap(([name, inner]) =>
+    checkPlaceholders([...path, name], inner, knownNames),
+  );
 }
 
-export function entriesOf(value: unknown): [string, unknown][] {
+export function mappingEntries(value: unknown): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
 }

@@ -14,7 +14,7 @@ import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
 import type { PlanHolds } from './holds-field.ts';
-import type { Launches } from '../compose/launches.ts';
+import type { LaunchSpecs } from '../compose/launches.ts';
 import type { ProgramSpec } from '../programs/described.ts';
 import type { PlanProgramFields } from '../programs/extended.ts';
 import type { Layout } from '../fields/topology.ts';
@@ -124,7 +124,7 @@ export interface PlanSystem {
   /** The kinds and processes of the nodes, if there are any. `planTopology` expands them. */
   readonly layout?: Layout;
   /** How nodes are started from their images. Set only on the plan that the sandbox receives. */
-  readonly launches?: Launches;
+  readonly launches?: LaunchSpecs;
   /** Extra arguments for an external program. */
   readonly args?: readonly string[];
   /** Absolute path of an executable to run instead of the installed one. */

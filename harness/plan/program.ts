@@ -1,6 +1,6 @@
 /** Builds the catalogue entry and the program fields of a `system` section that describes or extends a program. */
 import { hasInvariants } from '../programs/chosen-invariants.ts';
-import { operationsOf } from '../programs/clients/index.ts';
+import { supportedClientOperations } from '../programs/clients/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { NODE_COUNT_LIMITS, type ProgramSpec } from '../programs/described.ts';
 import type { PlanProgramFields } from '../programs/extended.ts';
@@ -10,20 +10,23 @@ import { maelstromSystem } from '../programs/maelstrom/system.ts';
 import { sqlActionsOf } from '../programs/sql-client.ts';
 import type { ProgramShape, SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { layoutOf } from './node-names.ts';
-import { entriesOf } from './placeholders.ts';
+import { resolveNodeLayout } from './node-names.ts';
+import { mappingEntries } from './placeholders.ts';
 import type { SchemaValidPlan } from './schema.ts';
 
 /**
  * Returns the entry for a raw, possibly invalid section. `namedEntry` is the entry of the system that the section names,
  * which supplies the defaults unless the section describes a program.
  */
-export function entryOfSystem(system: unknown, namedEntry: SystemEntry | undefined): SystemEntry | undefined {
+export function createSystemEntry(
+  system: unknown,
+  namedEntry: SystemEntry | undefined,
+): SystemEntry | undefined {
   if (!describesProgram(system))
-    return namedEntry?.isProgram === true ? extendedEntry(system, namedEntry) : namedEntry;
-  if (ownProperty(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
-  return extendedEntry(system, {
-    nodes: { ...NODE_COUNT_LIMITS, default: countOfNames(system) ?? NODE_COUNT_LIMITS.default },
+    return namedEntry?.isProgram === true ? extendSystemEntry(system, namedEntry) : namedEntry;
+  if (ownProperty(system, 'protocol') !== undefined) return createMaelstromEntry(system);
+  return extendSystemEntry(system, {
+    nodes: { ...NODE_COUNT_LIMITS, default: countNodeNames(system) ?? NODE_COUNT_LIMITS.default },
     bugs: {},
     options: {},
     hasInvariants: false,
@@ -35,7 +38,7 @@ export function entryOfSystem(system: unknown, namedEntry: SystemEntry | undefin
   });
 }
 
-function extendedEntry(system: unknown, namedEntry: SystemEntry): SystemEntry {
+function extendSystemEntry(system: unknown, namedEntry: SystemEntry): SystemEntry {
   // The services of a compose file replace the nodes of a named system.
   const base =
     ownProperty(system, 'compose') === undefined
@@ -43,12 +46,12 @@ function extendedEntry(system: unknown, namedEntry: SystemEntry): SystemEntry {
       : { ...namedEntry, shape: programShapeOf(system) };
   const client = ownProperty(system, 'client');
   const listed = ownProperty(client, 'operations');
-  const marks = entriesOf(ownProperty(system, 'marks'));
-  const parts = [system, ...entriesOf(ownProperty(system, 'kinds')).map(([, kind]) => kind)];
+  const marks = mappingEntries(ownProperty(system, 'marks'));
+  const parts = [system, ...mappingEntries(ownProperty(system, 'kinds')).map(([, kind]) => kind)];
   const isRunning = ownProperty(system, 'at') !== undefined;
   const count = isRunning
-    ? entriesOf(ownProperty(system, 'at')).length
-    : layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
+    ? mappingEntries(ownProperty(system, 'at')).length
+    : resolveNodeLayout(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
   const hasOwnClient =
     definesClient(client) || ownProperty(client, 'sql') !== undefined || base.operations.length === 0;
   return {
@@ -68,13 +71,13 @@ function extendedEntry(system: unknown, namedEntry: SystemEntry): SystemEntry {
     // A running system gets no built-in actions: they manage servers, or affect more than the run's own data.
     actions: [
       ...(isRunning ? [] : [...(base.actions ?? []), ...sqlActionsOf(client)]),
-      ...entriesOf(ownProperty(system, 'actions')).map(([name]) => name),
+      ...mappingEntries(ownProperty(system, 'actions')).map(([name]) => name),
     ],
     // The roles that a `status` probe reports are known only at run time.
     ...(parts.some((part) => ownProperty(part, 'status') !== undefined) && { roles: undefined }),
     ...(hasOwnClient && {
       objects: {},
-      operations: operationsOf({ ...(client as ClientFields), operations: undefined }),
+      operations: supportedClientOperations({ ...(client as ClientFields), operations: undefined }),
     }),
     ...(Array.isArray(listed) && { operations: listed.map(String) }),
     ...(marks.length > 0 && {
@@ -88,7 +91,7 @@ function withNodePerMachine(system: unknown, { nodes }: SystemEntry): Partial<Sy
   const machines = ownProperty(system, 'machines');
   if (machines === undefined) return {};
   const count = Array.isArray(machines) ? machines.length : nodes.default;
-  const requestedCount = Number(ownProperty(system, 'nodes') ?? countOfNames(system) ?? count);
+  const requestedCount = Number(ownProperty(system, 'nodes') ?? countNodeNames(system) ?? count);
   // `validate/machines.ts` reports a lack of machines.
   const clamped = (number: number): number => Math.min(Math.max(number, nodes.min), nodes.max);
   return {
@@ -96,15 +99,15 @@ function withNodePerMachine(system: unknown, { nodes }: SystemEntry): Partial<Sy
     nodes: {
       min: nodes.min,
       max: clamped(Math.max(count, requestedCount || 0)),
-      default: clamped(countOfNames(system) ?? count),
+      default: clamped(countNodeNames(system) ?? count),
     },
   };
 }
 
 function programShapeOf(system: unknown): ProgramShape {
   const processesOf = (part: unknown): readonly string[] =>
-    entriesOf(ownProperty(part, 'processes')).map(([name]) => name);
-  const kinds = entriesOf(ownProperty(system, 'kinds')).map(([name, kind]) => {
+    mappingEntries(ownProperty(part, 'processes')).map(([name]) => name);
+  const kinds = mappingEntries(ownProperty(system, 'kinds')).map(([name, kind]) => {
     const hasCommand = (ownProperty(kind, 'command') ?? ownProperty(kind, 'processes')) !== undefined;
     return [
       name,
@@ -115,16 +118,16 @@ function programShapeOf(system: unknown): ProgramShape {
   return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
 }
 
-function countOfNames(system: unknown): number | undefined {
+function countNodeNames(system: unknown): number | undefined {
   const names = ownProperty(system, 'names');
   return Array.isArray(names) ? names.length : undefined;
 }
 
-function entryOfMaelstrom(system: unknown): SystemEntry {
+function createMaelstromEntry(system: unknown): SystemEntry {
   const protocol = ownProperty(system, 'protocol') === 'labrpc' ? 'labrpc' : 'maelstrom';
   const { nodes, operations, roles } = maelstromSystem({ name: '', folder: '/', protocol });
   return {
-    nodes: { ...nodes, default: countOfNames(system) ?? nodes.default },
+    nodes: { ...nodes, default: countNodeNames(system) ?? nodes.default },
     bugs: {},
     options: {},
     hasInvariants: false,
@@ -143,7 +146,7 @@ export function hasProgramFields(system: unknown): boolean {
 }
 
 /** Returns the program fields as the description of a program named `name`, or as the extension of a named system. */
-export function programOf(
+export function programSpecOrExtension(
   system: SchemaValidPlan['system'],
   name: string,
 ): { readonly spec?: ProgramSpec; readonly extension?: PlanProgramFields } {

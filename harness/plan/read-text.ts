@@ -1,19 +1,19 @@
 /** Reads the text of a plan file, in any encoding that editors write. */
 import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { nearest } from '../fields/nearest.ts';
+import { findClosestWord } from '../fields/nearest.ts';
 import { decodeText, TextEncodingError } from '../text-file.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { MAX_CHARS, toLineAndColumn } from './source.ts';
 
 /** Link depth at which a cycle is assumed. */
-const MAX_LINKS = 8;
+const MAX_LINK_DEPTH = 8;
 
 /** `links` is the number of link files (see `parseLinkTarget`) that may still be followed. */
 export function readText(
   file: string,
-  links = MAX_LINKS,
+  links = MAX_LINK_DEPTH,
 ): { readonly text: string } | { readonly problem: PlanProblem } {
   const problem = (message: string, rest: Partial<PlanProblem> = {}): { readonly problem: PlanProblem } => ({
     problem: { file, line: undefined, column: undefined, path: '', message, ...rest },
@@ -65,8 +65,8 @@ function missingFileHint(file: string): { hint: string } {
   if (shipped.includes(name)) {
     return { hint: `\`${name}\` is a built-in plan: faultline run ${name}` };
   }
-  const found = nearest(basename(file), siblingYamlFiles(file));
-  const suggestion = found === undefined ? nearest(name, shipped) : join(dirname(file), found);
+  const found = findClosestWord(basename(file), siblingYamlFiles(file));
+  const suggestion = found === undefined ? findClosestWord(name, shipped) : join(dirname(file), found);
   return {
     hint:
       suggestion === undefined

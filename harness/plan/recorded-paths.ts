@@ -2,21 +2,21 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { isPair, parseDocument, visit } from 'yaml';
-import { locateProject, withFolderReplaced } from '../store/project.ts';
+import { locateProject, replaceFolderInPaths } from '../store/project.ts';
 import { readSurroundings } from '../store/surroundings.ts';
 
 /** The fields whose paths `stringifyPlan` writes relative to the run folder. */
 const RELATIVE_FIELDS = ['name', 'program', 'bin', 'folder', 'compose', 'to'];
 
 /** Returns `text` unchanged unless `file` is the plan of a run that has moved, or whose project has. */
-export function withCurrentPaths(text: string, file: string): string {
+export function updateMovedPaths(text: string, file: string): string {
   const project = basename(file) === 'plan.yaml' ? readSurroundings(dirname(file))?.project : undefined;
   if (project === undefined) return text;
   const root = locateProject(project, dirname(file));
   if (root === project.path && realpathSync(dirname(file)) === project.runFolder) return text;
   const doc = parseDocument(text);
   if (doc.errors.length > 0) return text;
-  const moved = (value: string): string => withFolderReplaced(value, project.path, root);
+  const moved = (value: string): string => replaceFolderInPaths(value, project.path, root);
   visit(doc, {
     Scalar(key, scalar, ancestors) {
       if (key === 'key' || typeof scalar.value !== 'string') return;

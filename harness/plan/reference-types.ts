@@ -7,18 +7,18 @@ export type FieldSchema = z.core.JSONSchema.BaseSchema;
 const MAX_DOCUMENTED_LIMIT = 100_000_000;
 
 /** Narrows to an object schema. The plan schema uses no boolean or tuple schemas. */
-export function fieldOf(
+export function narrowToFieldSchema(
   schema: FieldSchema | boolean | readonly (FieldSchema | boolean)[] | undefined,
 ): FieldSchema {
   return typeof schema === 'object' && !('length' in schema) ? schema : {};
 }
 
 export function propertiesOf({ properties = {} }: FieldSchema): [string, FieldSchema][] {
-  return Object.entries(properties).map(([name, field]) => [name, fieldOf(field)]);
+  return Object.entries(properties).map(([name, field]) => [name, narrowToFieldSchema(field)]);
 }
 
 export function alternativesOf({ anyOf, oneOf }: FieldSchema): FieldSchema[] {
-  return (anyOf ?? oneOf ?? []).map(fieldOf);
+  return (anyOf ?? oneOf ?? []).map(narrowToFieldSchema);
 }
 
 export function isRange({ properties = {} }: FieldSchema): boolean {
@@ -37,7 +37,7 @@ export function typeName(field: FieldSchema): string {
   if (Array.isArray(field.type)) return field.type.join(' or ');
   switch (field.type) {
     case 'array':
-      return `list of ${typeName(fieldOf(field.items))}`;
+      return `list of ${typeName(narrowToFieldSchema(field.items))}`;
     case 'object':
       return objectName(field);
     case 'integer':

@@ -2,7 +2,7 @@
 import { planJsonSchema } from './json-schema.ts';
 import {
   alternativesOf,
-  fieldOf,
+  narrowToFieldSchema,
   isRange,
   propertiesOf,
   typeName,
@@ -35,7 +35,7 @@ export function planReference(): string {
     INTRODUCTION,
     '## Top-level fields',
     fieldList(fields, plan),
-    ...fields.flatMap(([name, field]) => sectionsFor(name, field, '##', documentedFields)),
+    ...fields.flatMap(([name, field]) => renderFieldSections(name, field, '##', documentedFields)),
   ].join('\n\n')}\n`;
 }
 
@@ -43,21 +43,24 @@ export function planReference(): string {
 type DocumentedFields = Map<string, string>;
 
 /** Returns the section for a field that has fields of its own, followed by those of its children. */
-function sectionsFor(
+function renderFieldSections(
   path: string,
   field: FieldSchema,
   level: string,
   documentedFields: DocumentedFields,
 ): string[] {
   const heading = `${level} \`${path}\``;
-  const faults = alternativesOf(fieldOf(field.items));
+  const faults = alternativesOf(narrowToFieldSchema(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
   const alternatives = path === 'system.prepare' ? alternativesOf(field) : [];
-  const mapping = [field, fieldOf(field.items), fieldOf(field.additionalProperties), ...alternatives].find(
-    (candidate) => candidate.properties !== undefined && !isRange(candidate),
-  );
+  const mapping = [
+    field,
+    narrowToFieldSchema(field.items),
+    narrowToFieldSchema(field.additionalProperties),
+    ...alternatives,
+  ].find((candidate) => candidate.properties !== undefined && !isRange(candidate));
   if (mapping === undefined) return [];
-  const { fields, references } = withoutRepeats(path, propertiesOf(mapping), documentedFields);
+  const { fields, references } = collapseRepeatedFields(path, propertiesOf(mapping), documentedFields);
   // The requests of an HTTP client all have the same fields, so those are documented once.
   const children = groupBy(fields, ([name, child]) => JSON.stringify(child.properties) ?? name);
   return [
@@ -66,7 +69,7 @@ function sectionsFor(
     [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
-      return sectionsFor(
+      return renderFieldSections(
         `${path}.${group.length > 2 ? '<operation>' : name}`,
         child,
         '###',
@@ -77,7 +80,7 @@ function sectionsFor(
 }
 
 /** Replaces the fields that an earlier section documents with a list item that names them and links to that section. */
-function withoutRepeats(
+function collapseRepeatedFields(
   path: string,
   all: readonly [string, FieldSchema][],
   documentedFields: DocumentedFields,
@@ -104,9 +107,9 @@ function withoutRepeats(
 
 /** Documents the fields that most faults share once, then the remaining fields of each fault. */
 function faultSections(faults: readonly FieldSchema[]): string[] {
-  const uses = groupBy(faults.flatMap(propertiesOf), (entry) => sharedKey(entry));
+  const uses = groupBy(faults.flatMap(propertiesOf), (entry) => fieldIdentityKey(entry));
   const shared = uses.filter((group) => group.length > faults.length / 2);
-  const sharedKeys = new Set(shared.map((group) => sharedKey(group[0]!)));
+  const sharedKeys = new Set(shared.map((group) => fieldIdentityKey(group[0]!)));
   const isUniversal = (name: string): boolean =>
     shared.some((group) => group[0]![0] === name && group.length === faults.length);
   const common = shared.map((group): [string, FieldSchema] => [
@@ -117,11 +120,11 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
     'Each entry has a `fault` field with one of the types below. These fields are shared between types:',
     fieldList(common, faults[0]!),
     ...faults.flatMap((fault) => {
-      const type = fieldOf(fault.properties?.['fault']);
+      const type = narrowToFieldSchema(fault.properties?.['fault']);
       const fields = propertiesOf(fault).filter(([name]) => name !== 'fault');
-      const ownFields = fields.filter((entry) => !sharedKeys.has(sharedKey(entry)));
+      const ownFields = fields.filter((entry) => !sharedKeys.has(fieldIdentityKey(entry)));
       const inherited = fields
-        .filter((entry) => sharedKeys.has(sharedKey(entry)))
+        .filter((entry) => sharedKeys.has(fieldIdentityKey(entry)))
         .flatMap(([name, field]) => {
           const { value } = splitDefault(field);
           if (value !== undefined) return [`\`${name}\` (default \`${value}\`)`];
@@ -138,7 +141,7 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
 }
 
 /** Two faults share a field if its name, type and description match. Their defaults may differ. */
-function sharedKey([name, field]: readonly [string, FieldSchema]): string {
+function fieldIdentityKey([name, field]: readonly [string, FieldSchema]): string {
   return JSON.stringify([name, typeName(field), splitDefault(field).field.description]);
 }
 
@@ -149,7 +152,7 @@ function splitDefault({ default: given, ...field }: FieldSchema): {
 } {
   const [, description, stated] = /^(.*) Defaults to (\S+)\.$/.exec(field.description ?? '') ?? [];
   if (description !== undefined) return { field: { ...field, description }, value: stated };
-  return { field, value: given === undefined ? undefined : flowStyle(given) };
+  return { field, value: given === undefined ? undefined : formatFlowYaml(given) };
 }
 
 function fieldList(
@@ -163,7 +166,7 @@ function fieldList(
     const notes = [
       typeName(field),
       ...(required.includes(name) && value === undefined ? ['**required**'] : []),
-      ...(value === undefined || isEmpty ? [] : [`default \`${flowStyle(value)}\``]),
+      ...(value === undefined || isEmpty ? [] : [`default \`${formatFlowYaml(value)}\``]),
     ];
     return wrapLines(`- **\`${name}\`** (${notes.join('; ')}): ${asSentence(field.description)}`, '  ');
   });
@@ -181,9 +184,9 @@ function asSentence(text: string): string {
   return /[.:]$/.test(capitalized) ? capitalized : `${capitalized}.`;
 }
 
-function flowStyle(value: unknown): string {
+function formatFlowYaml(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
-  const entries = Object.entries(value).map(([name, inner]) => `${name}: ${flowStyle(inner)}`);
+  const entries = Object.entries(value).map(([name, inner]) => `${name}: ${formatFlowYaml(inner)}`);
   return `{ ${entries.join(', ')} }`;
 }
 

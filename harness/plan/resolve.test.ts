@@ -7,7 +7,7 @@ import type { Plan } from './plan.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import { catalogue } from './test-catalogue.ts';
+import { componentCatalogue } from './test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
@@ -44,7 +44,7 @@ onViolation: continue
 `;
 
 function planOf(text: string, overrides: Overrides = {}, file = 'plans/small.yaml'): Plan {
-  const resolved = resolvePlan(text, file, overrides, catalogue);
+  const resolved = resolvePlan(text, file, overrides, componentCatalogue);
   if ('plan' in resolved) return resolved.plan;
   throw new Error(formatProblems(resolved.problems));
 }
@@ -270,7 +270,7 @@ describe('overrides', () => {
 
 /** Asserts the properties that must hold for any plan text and overrides. */
 function expectInvariants(text: string, overrides: Overrides): void {
-  const resolved = resolvePlan(text, 'p.yaml', overrides, catalogue);
+  const resolved = resolvePlan(text, 'p.yaml', overrides, componentCatalogue);
   if ('plan' in resolved) {
     expect(planOf(stringifyPlan(resolved.plan))).toEqual(resolved.plan);
     return;
@@ -412,8 +412,11 @@ test.each<[string, number, number, number]>([
   'a packet fault defaults to a loss probability of 0.05 only if the plan gives it no probability (fields: "%s")',
   (fields, loss, duplicate, reorder) => {
     const all = {
-      ...catalogue,
-      hosts: { ...catalogue.hosts, process: { ...catalogue.hosts.process, faults: ['packet'] } },
+      ...componentCatalogue,
+      hosts: {
+        ...componentCatalogue.hosts,
+        process: { ...componentCatalogue.hosts.process, faults: ['packet'] },
+      },
     };
     const resolved = resolvePlan(
       `${MINIMAL_PLAN}nemesis: [{ fault: packet${fields} }]\n`,
@@ -441,7 +444,7 @@ nemesis:
 
   test('when --time shortens a run, faults that would start too late are moved earlier, with a notice', () => {
     expect(timings(LATE, { time: '6s' })).toEqual([1000, 2200, 1200, undefined]);
-    const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s' }, catalogue);
+    const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s' }, componentCatalogue);
     expect(resolved).toMatchObject({
       remark: expect.stringContaining('partition at 1s, crash at 2200ms, pause at 1200ms') as string,
     });
@@ -452,7 +455,12 @@ nemesis:
   });
 
   test("a fault that is scheduled after the end of the plan's own time is an error", () => {
-    const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s', set: ['nemesis.0.after=7s'] }, catalogue);
+    const resolved = resolvePlan(
+      LATE,
+      'late.yaml',
+      { time: '6s', set: ['nemesis.0.after=7s'] },
+      componentCatalogue,
+    );
     expect(resolved).toHaveProperty('problems');
   });
 

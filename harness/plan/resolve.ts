@@ -4,7 +4,7 @@ import type { Catalogue } from '../fields/catalogue.ts';
 import { applyBases } from './extends.ts';
 import { canHoldThreads, threadHoldingHost } from './holds-field.ts';
 import { fillInDefaults } from './fill-in.ts';
-import { targetingTriggers } from './validate/moments.ts';
+import { applyTriggerTargetDefaults } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
 import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 import { applyOverrides, type Overrides, type OverriddenField } from './overrides.ts';
@@ -12,10 +12,17 @@ import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';
 import { DEFAULTS } from './schema.ts';
-import { withServices } from './services.ts';
+import { expandComposeServices } from './services.ts';
 import { checkShape } from './shape.ts';
 import { scaleFaultStarts, scaleRequiredOperations } from './shorter-time.ts';
-import { locateField, MAX_CHARS, parseYaml, toLineAndColumn, toData, type YamlSource } from './source.ts';
+import {
+  locateField,
+  MAX_CHARS,
+  parseYaml,
+  toLineAndColumn,
+  documentToPlainData,
+  type YamlSource,
+} from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
@@ -58,11 +65,14 @@ export function resolvePlan(
   if (bases.problems.length > 0) return { problems: bases.problems };
   const planned = doc.get('time') ?? DEFAULTS.time;
   const { settings, mistakes: misfits } = applyOverrides(doc, overrides);
-  const content = toData(doc);
+  const content = documentToPlainData(doc);
   if ('mistakes' in content) return { problems: firstProblems([...syntax, ...content.mistakes], inText) };
 
-  const given = withServices(withAbsolutePaths(withEmptyNemesisList(content.data), dirname(file)), catalogue);
-  const written = withDiscardDefault(withDefaultTargets(given.data));
+  const given = expandComposeServices(
+    withAbsolutePaths(withEmptyNemesisList(content.data), dirname(file)),
+    catalogue,
+  );
+  const written = applyDefaultDiscardMode(applyDefaultTargets(given.data));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
@@ -73,7 +83,7 @@ export function resolvePlan(
   const mistakes = firstErrorPerField([...shape.mistakes, ...meaning]);
   const problems = [
     ...firstProblems(syntax, inText),
-    ...misfits.map(({ path, ...words }) => ({ ...withoutLocation(file, path), ...words })),
+    ...misfits.map(({ path, ...words }) => ({ ...locationWithoutLine(file, path), ...words })),
     ...firstProblems(mistakes, (mistake) =>
       locateInPlan(mistake, { file, text, doc }, bases.sources, settings),
     ),
@@ -109,7 +119,7 @@ function locateInPlan(
   const place = locateField(doc, path, at);
   if (place !== undefined) return { file, path: path.join('.'), ...toLineAndColumn(text, place), ...words };
   const option = settings.findLast(
-    (setting) => startsWith(setting.path, path) || startsWith(path, setting.path),
+    (setting) => pathStartsWith(setting.path, path) || pathStartsWith(path, setting.path),
   )?.option;
   // Locate an inherited field in the base file that sets it. For a missing field, locate the parent mapping.
   const written = bases.some((base) => base.doc.hasIn(path)) ? path : path.slice(0, -1);
@@ -118,7 +128,7 @@ function locateInPlan(
     if (inherited)
       return { file: base.file, path: path.join('.'), ...toLineAndColumn(base.text, inherited), ...words };
   }
-  return { ...withoutLocation(file, path), ...words, ...(option !== undefined && { option }) };
+  return { ...locationWithoutLine(file, path), ...words, ...(option !== undefined && { option }) };
 }
 
 /** Converts at most `MAX_PROBLEMS` errors, because computing source positions is slow. */
@@ -134,11 +144,11 @@ function firstProblems<T>(
   return [...problems, { file, line, column, path: '', message }];
 }
 
-function withoutLocation(file: string, path: Path) {
+function locationWithoutLine(file: string, path: Path) {
   return { file, line: undefined, column: undefined, path: path.join('.') };
 }
 
-function startsWith(path: Path, start: Path): boolean {
+function pathStartsWith(path: Path, start: Path): boolean {
   return start.every((step, index) => String(step) === String(path[index]));
 }
 
@@ -172,8 +182,8 @@ function withEmptyNemesisList(data: unknown): unknown {
 }
 
 /** Applies the defaults that depend on other fields of a fault, in `nemesis` and in the phases of `startup`. */
-function withDefaultTargets(data: unknown): unknown {
-  const applied = (plan: unknown): unknown => withIsolatingShape(targetingTriggers(plan));
+function applyDefaultTargets(data: unknown): unknown {
+  const applied = (plan: unknown): unknown => applyDefaultPartitionShape(applyTriggerTargetDefaults(plan));
   const startup = ownProperty(data, 'startup');
   if (typeof startup !== 'object' || startup === null || Array.isArray(startup)) return applied(data);
   const phases = Object.entries(startup).map(([phase, nemesis]: [string, unknown]) => [
@@ -184,7 +194,7 @@ function withDefaultTargets(data: unknown): unknown {
 }
 
 /** Defaults `shape` to `one` for a partition that has a `target`, because the default shape takes no target. */
-function withIsolatingShape(data: unknown): unknown {
+function applyDefaultPartitionShape(data: unknown): unknown {
   const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return data;
   const nemesis = entries.map((entry: unknown) => {
@@ -198,7 +208,7 @@ function withIsolatingShape(data: unknown): unknown {
 }
 
 /** Defaults partitions between Maelstrom nodes to `mode: discard`, which exposes nodes that do not retry. */
-function withDiscardDefault(data: unknown): unknown {
+function applyDefaultDiscardMode(data: unknown): unknown {
   const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries) || ownProperty(ownProperty(data, 'system'), 'protocol') === undefined)
     return data;

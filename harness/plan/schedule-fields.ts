@@ -6,31 +6,31 @@
  */
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import { definitionOf, type ScheduledEntry } from '../faults/index.ts';
-import { nanoseconds } from '../fields/units.ts';
-import { momentOf, toMomentFields } from '../faults/moment-fields.ts';
+import { roundToNanoseconds } from '../fields/units.ts';
+import { planFieldsToMoment, momentToPlanFields } from '../faults/moment-fields.ts';
 
 /**
  * Normalizes a recorded fault as if it had been written to a plan and read back: rounds times to nanoseconds and orders
  * links.
  */
-export function scheduledFault({ at, until, on, effect }: ScheduledFault): ScheduledFault {
-  const start = nanoseconds(at);
+export function normalizeScheduledFault({ at, until, on, effect }: ScheduledFault): ScheduledFault {
+  const start = roundToNanoseconds(at);
   const definition = definitionOf(effect.fault);
   return {
     at: start,
-    until: nanoseconds(Math.max(start, until)),
+    until: roundToNanoseconds(Math.max(start, until)),
     ...(on && { on }),
     effect: definition.toEffect(definition.toScheduleFields(effect)),
   };
 }
 
-export function faultOf(entry: ScheduledEntry): ScheduledFault {
+export function scheduleEntryToFault(entry: ScheduledEntry): ScheduledFault {
   const { at, on, for: lasts } = entry;
   const effect = definitionOf(entry.fault).toEffect(entry);
-  return scheduledFault({ at, until: at + lasts, on: on && momentOf(on), effect });
+  return normalizeScheduledFault({ at, until: at + lasts, on: on && planFieldsToMoment(on), effect });
 }
 
-export function writtenFault({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
-  const timing = { at, ...(on && { on: toMomentFields(on) }), for: nanoseconds(until - at) };
+export function faultToScheduleEntry({ at, until, on, effect }: ScheduledFault): ScheduledEntry {
+  const timing = { at, ...(on && { on: momentToPlanFields(on) }), for: roundToNanoseconds(until - at) };
   return { ...timing, ...definitionOf(effect.fault).toScheduleFields(effect) } as ScheduledEntry;
 }

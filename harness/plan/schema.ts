@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { GUARD_KINDS } from '../../checkers/leases/guard.ts';
 import { DELIVERY_GUARANTEES } from '../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
-import { commandLine } from '../programs/command-line.ts';
+import { commandLineSchema } from '../programs/command-line.ts';
 import { scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
 import { branchesSchema } from './branches-field.ts';
@@ -20,28 +20,28 @@ import {
   MAX_LANES,
   MAX_NODES,
   MAX_WEIGHT,
-  count,
+  boundedIntegerSchema,
   duration,
-  fields,
+  strictObjectSchema,
   oneOrMore,
   optionValue,
   rate,
   regularExpression,
-  share,
-  text,
+  fractionSchema,
+  nonEmptyStringSchema,
 } from '../fields/fields.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
 import { MAX_CPUS } from '../hosts/lockstep/protocol.ts';
-import { HOSTS } from '../hosts/registry.ts';
-import { ownFunctionsSchema } from './own-fields.ts';
+import { HOST_NAMES } from '../hosts/registry.ts';
+import { customFunctionsSchema } from './own-fields.ts';
 import { SELECTABLE_CHECKS, type SeedName } from './plan.ts';
 import { simSchema } from './sim-fields.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
 const NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
-const PLAN_NAME = 'a name made of letters, digits, ".", "_" and "-"';
+const PLAN_NAME_ERROR_TEXT = 'a name made of letters, digits, ".", "_" and "-"';
 /** Names reserved in the results directory. */
 const RESERVED_NAMES = ['latest', 'README.md'];
 
@@ -54,49 +54,54 @@ export function isPlanName(name: string): boolean {
 }
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
-const checkSchema = z.union([
+const checkEntrySchema = z.union([
   z.enum(SELECTABLE_CHECKS),
-  fields({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
+  strictObjectSchema({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
-const seedSchemaFor = (purpose: string) => count(0, MAX_SEED).optional().describe(`Seed for ${purpose}.`);
+const seedSchemaFor = (purpose: string) =>
+  boundedIntegerSchema(0, MAX_SEED).optional().describe(`Seed for ${purpose}.`);
 
-const SIGNATURE_EXPECTATION = "a signature in quotes, such as 'set: lost element'";
+const SIGNATURE_ERROR_TEXT = "a signature in quotes, such as 'set: lost element'";
 
-export const planSchema = fields({
+export const planSchema = strictObjectSchema({
   extends: oneOrMore('a file or built-in plan')
     .optional()
     .describe(
       'Files, relative to the plan, or built-in plans from which this plan inherits the fields that it lacks.',
     ),
   name: z
-    .string({ error: PLAN_NAME })
-    .regex(NAME_PATTERN, { error: PLAN_NAME })
-    .refine(isPlanName, { error: PLAN_NAME })
+    .string({ error: PLAN_NAME_ERROR_TEXT })
+    .regex(NAME_PATTERN, { error: PLAN_NAME_ERROR_TEXT })
+    .refine(isPlanName, { error: PLAN_NAME_ERROR_TEXT })
     .optional()
     .describe('Plan name, also used as the directory for its runs. Defaults to the file name.'),
-  system: fields({
-    name: text('the name of a system')
+  system: strictObjectSchema({
+    name: nonEmptyStringSchema('the name of a system')
       .optional()
       .describe(
         'A built-in system (`faultline list systems`), or the path of your own module relative to the plan, such as `./system`. With `command`, it is only a display name.',
       ),
-    nodes: count(1, MAX_NODES).optional().describe('Number of nodes. The default depends on the system.'),
+    nodes: boundedIntegerSchema(1, MAX_NODES)
+      .optional()
+      .describe('Number of nodes. The default depends on the system.'),
     bugs: z
-      .array(text('the name of a bug'), { error: 'a list of bugs' })
+      .array(nonEmptyStringSchema('the name of a bug'), { error: 'a list of bugs' })
       .prefault([])
       .describe('Seeded bugs to enable (`faultline list bugs`).'),
     options: z
       .record(z.string(), optionValue, { error: 'a mapping of options' })
       .prefault({})
       .describe('System-specific options.'),
-    args: commandLine.optional().describe('Extra arguments for an external program, such as `--verbose`.'),
-    program: text('the path of a program')
+    args: commandLineSchema
+      .optional()
+      .describe('Extra arguments for an external program, such as `--verbose`.'),
+    program: nonEmptyStringSchema('the path of a program')
       .optional()
       .describe(
         'Executable to run instead of the installed one or the first word of `command`, relative to the plan. Only for systems that are external programs.',
       ),
-    bin: text('a folder')
+    bin: nonEmptyStringSchema('a folder')
       .optional()
       .describe(
         'Folder that holds the executables of the release to test, or an installation prefix such as a conda environment. Relative to the plan. Replaces the lookup in PATH.',
@@ -104,32 +109,32 @@ export const planSchema = fields({
     ...programFields,
   }).describe('The system under test.'),
   host: z
-    .enum(HOSTS)
+    .enum(HOST_NAMES)
     .optional()
     .describe(
       'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if the machine has neither namespaces nor a container engine).',
     ),
   sim: simSchema,
   network: networkSchema,
-  workload: fields({
-    name: text('the name of a workload')
+  workload: strictObjectSchema({
+    name: nonEmptyStringSchema('the name of a workload')
       .optional()
       .describe(
         'A built-in workload (`faultline list workloads`), or the path of your own module relative to the plan, such as `./workload.js`. Required unless `model` is given.',
       ),
-    model: text('the name of a model')
+    model: nonEmptyStringSchema('the name of a model')
       .optional()
       .describe('Model for a workload defined in the plan (`faultline list models`). Replaces `name`.'),
-    functions: ownFunctionsSchema
+    functions: customFunctionsSchema
       .optional()
       .describe('The operations of `model` that clients invoke. Defaults to all.'),
-    clients: count(1, MAX_CLIENTS)
+    clients: boundedIntegerSchema(1, MAX_CLIENTS)
       .optional()
       .describe('Number of concurrent clients. Defaults to 10, or to the number used in `operations`.'),
     rate: rate
       .optional()
       .describe('Total rate across all clients, or `max` for no limit. Defaults to 500/s.'),
-    burst: fields({
+    burst: strictObjectSchema({
       rate: rate.describe('Total rate during a burst.'),
       after: duration().prefault('0s').describe('Start of the first burst.'),
       every: duration({ positive: true }).describe('Time from one start to the next.'),
@@ -137,23 +142,27 @@ export const planSchema = fields({
     })
       .optional()
       .describe('Periods with another rate of operations.'),
-    keys: count(1, MAX_KEYS).optional().describe('Number of keys. The default depends on the workload.'),
+    keys: boundedIntegerSchema(1, MAX_KEYS)
+      .optional()
+      .describe('Number of keys. The default depends on the workload.'),
     ops: z
-      .record(z.string(), count(0, MAX_WEIGHT), { error: 'a mapping of operations to weights' })
+      .record(z.string(), boundedIntegerSchema(0, MAX_WEIGHT), {
+        error: 'a mapping of operations to weights',
+      })
       .optional()
       .describe(
         'Relative weight of each operation. Operations that are not listed are never invoked. The default depends on the workload.',
       ),
     opTimeout: duration({ positive: true }).prefault('1s').describe('Client timeout per operation.'),
-    txnLength: count(1, 100)
+    txnLength: boundedIntegerSchema(1, 100)
       .optional()
       .describe('Maximum number of steps in a generated transaction. Defaults to 4.'),
-    writesPerKey: count(1, 10_000)
+    writesPerKey: boundedIntegerSchema(1, 10_000)
       .optional()
       .describe(
         'Number of writes after which transactions or `kafka` move to a new key. Defaults to 32, or 16 for Maelstrom workloads.',
       ),
-    openAhead: count(1, 1_000_000)
+    openAhead: boundedIntegerSchema(1, 1_000_000)
       .optional()
       .describe(
         'For `watch`: streams start in the future, up to this many positions after the newest change.',
@@ -181,10 +190,10 @@ export const planSchema = fields({
     .describe(
       'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s.',
     ),
-  seed: count(0, MAX_SEED)
+  seed: boundedIntegerSchema(0, MAX_SEED)
     .optional()
     .describe('Seed for operations, faults, targets and times. Random by default.'),
-  seeds: fields({
+  seeds: strictObjectSchema({
     workload: seedSchemaFor('operations and clients'),
     faults: seedSchemaFor('faults and their targets and times'),
     network: seedSchemaFor('latency and message loss on the `sim` host'),
@@ -195,7 +204,7 @@ export const planSchema = fields({
     .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),
   branches: branchesSchema.optional(),
   checks: z
-    .array(checkSchema, { error: 'a list of checks' })
+    .array(checkEntrySchema, { error: 'a list of checks' })
     .min(1, { error: 'at least one check' })
     .optional()
     .describe(
@@ -228,12 +237,12 @@ export const planSchema = fields({
     .describe(
       "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders.",
     ),
-  cpus: count(1, MAX_CPUS)
+  cpus: boundedIntegerSchema(1, MAX_CPUS)
     .optional()
     .describe(
       'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
     ),
-  maxSteps: count(1, Number.MAX_SAFE_INTEGER)
+  maxSteps: boundedIntegerSchema(1, Number.MAX_SAFE_INTEGER)
     .optional()
     .describe(
       'Ends the workload and the faults early once the nodes have run this many steps in lockstep. `explore` sets it from the steps of earlier seeds.',
@@ -262,8 +271,8 @@ export const planSchema = fields({
     .describe(
       "Regular expression that no line of a node's log may match. Adds the `log-pattern` check, which looks for panics by default.",
     ),
-  require: fields({
-    okOps: count(1, MAX_OPS)
+  require: strictObjectSchema({
+    okOps: boundedIntegerSchema(1, MAX_OPS)
       .prefault(1)
       .describe('Minimum number of successful operations, excluding the final reads.'),
     faults: z
@@ -273,7 +282,7 @@ export const planSchema = fields({
         'Whether every `nemesis` entry must take effect (`each`, the default) or at least one (`some`).',
       ),
     marks: z
-      .array(text('the name of a mark'), { error: 'a list of marks' })
+      .array(nonEmptyStringSchema('the name of a mark'), { error: 'a list of marks' })
       .min(1, { error: 'at least one mark' })
       .optional()
       .describe('Marks that some node must reach (`faultline list marks`).'),
@@ -282,13 +291,13 @@ export const planSchema = fields({
       .positive({ error: 'a number above 0' })
       .optional()
       .describe('Maximum average number of messages between nodes per client operation.'),
-    stable: fields({
+    stable: strictObjectSchema({
       p50: duration({ positive: true }).optional().describe('Limit for the median element.'),
       max: duration({ positive: true }).optional().describe('Limit for the slowest element.'),
     })
       .optional()
       .describe('Maximum time until an element added to a set is visible on all nodes.'),
-    availability: share({ min: 0, max: 1, expected: 'a fraction such as 99.9% or 0.999' })
+    availability: fractionSchema({ min: 0, max: 1, expected: 'a fraction such as 99.9% or 0.999' })
       .optional()
       .describe('Minimum fraction of operations that must succeed.'),
   })
@@ -301,11 +310,11 @@ export const planSchema = fields({
       [
         z.enum(['valid', 'invalid']),
         z
-          .array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE_EXPECTATION }))
-          .min(1, { error: SIGNATURE_EXPECTATION }),
+          .array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE_ERROR_TEXT }))
+          .min(1, { error: SIGNATURE_ERROR_TEXT }),
       ],
       {
-        error: `valid, invalid, or a list with ${SIGNATURE_EXPECTATION}`,
+        error: `valid, invalid, or a list with ${SIGNATURE_ERROR_TEXT}`,
       },
     )
     .prefault('valid')

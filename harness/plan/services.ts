@@ -1,13 +1,13 @@
 /** Turns the services of `system.compose` into `system.kinds`, so that a recorded plan can be read without the file. */
-import { jobsOf } from '../compose/prepare.ts';
-import { cachedProject, kindOf, type Project, type Service } from '../compose/project.ts';
+import { selectJobServices } from '../compose/prepare.ts';
+import { cachedProject, serviceToNodeKind, type Project, type Service } from '../compose/project.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/fields.ts';
-import { ownProperty, inBackticks, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { composeFields } from '../programs/container-fields.ts';
 import { isMapping } from './paths.ts';
-import { entriesOf } from './placeholders.ts';
+import { mappingEntries } from './placeholders.ts';
 
 export interface ServiceExpansion {
   readonly data: unknown;
@@ -17,7 +17,7 @@ export interface ServiceExpansion {
 }
 
 /** `data` is a raw plan whose paths are absolute. */
-export function withServices(data: unknown, { isForReading }: Catalogue): ServiceExpansion {
+export function expandComposeServices(data: unknown, { isForReading }: Catalogue): ServiceExpansion {
   const system = ownProperty(data, 'system');
   const unchanged = { data, mistakes: [], notes: [] };
   if (!isMapping(system) || isForReading === true) return unchanged;
@@ -32,7 +32,7 @@ export function withServices(data: unknown, { isForReading }: Catalogue): Servic
     return { ...unchanged, mistakes: [{ path: ['system', 'compose'], at: 'value', message: error.message }] };
   }
   const listed = [composeFields.jobs.safeParse(system['jobs']).data ?? []].flat();
-  const jobs = jobsOf(project.services, listed);
+  const jobs = selectJobServices(project.services, listed);
   const services = project.services.filter((service) => !jobs.includes(service));
   const rawKinds = system['kinds'];
   const mistakes = checkNames(listed, rawKinds, project.services, jobs);
@@ -67,12 +67,12 @@ function checkNames(
   const serviceKinds = services.map(({ kind }) => kind);
   return [
     ...listed
-      .filter((name) => !serviceKinds.includes(kindOf(name)))
-      .map((name) => unknownWord(['system', 'jobs'], 'service', name, serviceKinds)),
-    ...entriesOf(kinds).flatMap(([name]): Diagnostic[] => {
+      .filter((name) => !serviceKinds.includes(serviceToNodeKind(name)))
+      .map((name) => unknownNameDiagnostic(['system', 'jobs'], 'service', name, serviceKinds)),
+    ...mappingEntries(kinds).flatMap(([name]): Diagnostic[] => {
       const path = ['system', 'kinds', name];
       if (!serviceKinds.includes(name))
-        return [{ ...unknownWord(path, 'service', name, serviceKinds), at: 'name' }];
+        return [{ ...unknownNameDiagnostic(path, 'service', name, serviceKinds), at: 'name' }];
       if (!jobs.some(({ kind }) => kind === name)) return [];
       return [{ path, at: 'name', message: `${inBackticks(name)} is a one-time job, so it has no nodes` }];
     }),

@@ -4,15 +4,15 @@ import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from '../fa
 import {
   didYouMean,
   missingField,
-  oneOf,
+  formatAlternatives,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
-import { nearest } from '../fields/nearest.ts';
+import { findClosestWord } from '../fields/nearest.ts';
 import { planSchema, type SchemaValidPlan } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;
@@ -20,7 +20,7 @@ type Issue = z.core.$ZodIssue;
 const FAULT_NAMES: readonly string[] = Object.keys(faultDefinitions);
 
 /** The noun for a value of each field, as in "unknown bug". */
-const KINDS: { readonly [field: string]: string } = {
+const VALUE_NOUNS_BY_FIELD: { readonly [field: string]: string } = {
   bugs: 'bug',
   checks: 'check',
   isolation: 'level',
@@ -44,7 +44,7 @@ export function checkShape(data: unknown): {
 export function correctedFaultName(entry: unknown): string | undefined {
   const fault = ownProperty(entry, 'fault');
   if (typeof fault !== 'string') return undefined;
-  return FAULT_NAMES.includes(fault) ? fault : nearest(fault, FAULT_NAMES);
+  return FAULT_NAMES.includes(fault) ? fault : findClosestWord(fault, FAULT_NAMES);
 }
 
 /** The schema skips the fields of an unknown fault, so they are validated here against the closest known fault. */
@@ -67,7 +67,7 @@ function diagnosticsOf(issue: Issue, data: unknown): Diagnostic[] {
   const value = path.reduce<unknown>((at, step) => ownProperty(at, step), data);
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((key) => unknownField([...path, key], key, issue.message.split(', ')));
+      return issue.keys.map((key) => unknownFieldDiagnostic([...path, key], key, issue.message.split(', ')));
     case 'invalid_value':
       return [notOneOfError(path, value, issue.values.map(String))];
     case 'invalid_union': {
@@ -89,7 +89,7 @@ function diagnosticsOf(issue: Issue, data: unknown): Diagnostic[] {
   return [
     value === undefined
       ? missingField(path, issue.message)
-      : wrongValue(path, value, issue.message, hintFor(path, value)),
+      : wrongValue(path, value, issue.message, invalidValueHint(path, value)),
   ];
 }
 
@@ -107,24 +107,24 @@ function prefixPath(path: readonly PropertyKey[], issue: Issue): Issue {
   return { ...issue, path: [...path, ...issue.path] };
 }
 
-function unknownField(path: Path, field: string, knownNames: readonly string[]): Diagnostic {
+function unknownFieldDiagnostic(path: Path, field: string, knownNames: readonly string[]): Diagnostic {
   return {
     path,
     at: 'name',
     message: `unknown field ${inBackticks(field)}`,
-    expected: oneOf(knownNames),
+    expected: formatAlternatives(knownNames),
     ...didYouMean(field, knownNames),
   };
 }
 
 function notOneOfError(path: Path, value: unknown, words: readonly string[]): Diagnostic {
-  if (value === undefined) return missingField(path, oneOf(words));
-  if (typeof value !== 'string') return wrongValue(path, value, oneOf(words));
+  if (value === undefined) return missingField(path, formatAlternatives(words));
+  if (typeof value !== 'string') return wrongValue(path, value, formatAlternatives(words));
   const field = String(path.findLast((step) => typeof step === 'string'));
-  return unknownWord(path, KINDS[field] ?? field, value, words);
+  return unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words);
 }
 
-function hintFor(path: Path, value: unknown): string | undefined {
+function invalidValueHint(path: Path, value: unknown): string | undefined {
   const field = path.at(-1);
   if (typeof value === 'string' && /^\d[\d_, ]*$/.test(value))
     return `write ${value.replace(/\D/g, '')}, without quotes`;

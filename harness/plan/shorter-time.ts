@@ -49,8 +49,8 @@ export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPl
     return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: scaleTime(lasts) } };
   };
   const moves = {
-    nemesis: listField(data, 'nemesis').map(rescheduleEntry),
-    schedule: listField(data, 'schedule').map(listed),
+    nemesis: readListField(data, 'nemesis').map(rescheduleEntry),
+    schedule: readListField(data, 'schedule').map(listed),
   };
   const all = [...moves.nemesis, ...moves.schedule];
   if (!all.some(({ isLate }) => isLate)) return { data };
@@ -67,7 +67,7 @@ export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPl
   return { data: plan, remark };
 }
 
-function listField(data: unknown, field: string): readonly unknown[] {
+function readListField(data: unknown, field: string): readonly unknown[] {
   const list = ownProperty(data, field);
   return Array.isArray(list) ? list : [];
 }

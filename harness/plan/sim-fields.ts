@@ -1,11 +1,11 @@
 /** Schema of the `sim` section: simulated network and disk behavior while no fault is active. */
 import type { Span } from '../../nemesis/entry.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import { duration, fields, share } from '../fields/fields.ts';
+import { duration, strictObjectSchema, fractionSchema } from '../fields/fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
 /** A probability for background faults. Capped at 90%, so that some messages always arrive. */
-export const backgroundProbability = share({
+export const backgroundProbability = fractionSchema({
   min: 0,
   max: 0.9,
   expected: 'a probability such as 5% or 0.05',
@@ -13,7 +13,7 @@ export const backgroundProbability = share({
 
 /** A `{ min, max }` range of durations. */
 export function durationRangeSchema() {
-  return fields({ min: duration(), max: duration() }).refine((span) => span.min <= span.max, {
+  return strictObjectSchema({ min: duration(), max: duration() }).refine((span) => span.min <= span.max, {
     error: 'a min that is at most max',
     path: ['min'],
   });
@@ -23,7 +23,7 @@ const durationRangeWithDefault = ({ min, max }: Span) =>
   durationRangeSchema().prefault({ min: formatDuration(min), max: formatDuration(max) });
 const probabilityWithDefault = (chance: number) => backgroundProbability.prefault(formatShare(chance));
 
-export const simSchema = fields({
+export const simSchema = strictObjectSchema({
   latency: durationRangeWithDefault(HEALTHY_SETTINGS.latency).describe(
     'Message latency. Most values are near the minimum.',
   ),

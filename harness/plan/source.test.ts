@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseYaml } from './source.ts';
 
 /** Returns a function that gives the number of lexemes that the parser has received. */
-function countingLexemes(): () => number {
+function spyOnLexemeCount(): () => number {
   const next = vi.spyOn(Parser.prototype, 'next');
   onTestFinished(() => next.mockRestore());
   return () => next.mock.calls.length;
@@ -12,7 +12,7 @@ function countingLexemes(): () => number {
 test.each(['[', '{a: ', '- ', '? '])(
   'a megabyte of nested "%s" is rejected without being parsed completely',
   (level) => {
-    const lexemes = countingLexemes();
+    const lexemes = spyOnLexemeCount();
     const { mistakes } = parseYaml(level.repeat(1e6 / level.length));
     expect(mistakes).toMatchObject([{ message: 'nested more than 50 levels deep' }]);
     expect(lexemes()).toBeGreaterThan(50);
@@ -22,7 +22,7 @@ test.each(['[', '{a: ', '- ', '? '])(
 
 test('the same plan text is parsed only once, and each caller gets its own document', () => {
   const text = 'name: parsed-once';
-  const lexemes = countingLexemes();
+  const lexemes = spyOnLexemeCount();
   parseYaml(text).doc!.set('name', 'changed');
   const once = lexemes();
   expect(parseYaml(text).doc!.get('name')).toBe('parsed-once');

@@ -20,7 +20,7 @@ import {
   type ParsedNode,
   type YAMLError,
 } from 'yaml';
-import { findLookAlike, lookAlikes } from './look-alikes.ts';
+import { findLookAlike, diagnoseLookAlikes } from './look-alikes.ts';
 import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
 /** The maximum length of a plan, enough to list about 15,000 operations. */
@@ -47,14 +47,14 @@ const MAX_CACHED_SOURCES = 16;
 
 /** Returns the syntax errors, and the document if it is usable. The caller may change the document. */
 export function parseYaml(text: string): YamlParseResult {
-  const parsed = parseCache.get(text) ?? parseOnce(text);
+  const parsed = parseCache.get(text) ?? parseYamlUncached(text);
   parseCache.delete(text);
   parseCache.set(text, parsed);
   if (parseCache.size > MAX_CACHED_SOURCES) parseCache.delete(parseCache.keys().next().value!);
   return parsed.doc === undefined ? parsed : { ...parsed, doc: parsed.doc.clone() };
 }
 
-function parseOnce(text: string): YamlParseResult {
+function parseYamlUncached(text: string): YamlParseResult {
   const emptyRange = { start: 0, end: 0 };
   if (text.length > MAX_CHARS) {
     const message = `a plan has at most ${MAX_CHARS} characters, this has ${text.length}`;
@@ -72,12 +72,12 @@ function parseOnce(text: string): YamlParseResult {
   const broken = [...doc.errors, ...doc.warnings].some(({ code }) => code !== 'DUPLICATE_KEY');
   const cause = broken ? findLookAlike(text) : undefined;
   if (broken) return { mistakes: cause === undefined ? mistakes : [cause] };
-  const others = lookAlikes(doc, text);
+  const others = diagnoseLookAlikes(doc, text);
   return others.length > 0 ? { mistakes: others } : { doc, mistakes };
 }
 
 /** Converts the document to plain data or returns errors. Aliases can make the data shared or cyclic. */
-export function toData(
+export function documentToPlainData(
   doc: Document,
 ): { readonly data: unknown } | { readonly mistakes: readonly SyntaxDiagnostic[] } {
   const aliases: Alias[] = [];
@@ -115,7 +115,7 @@ export function locateField(doc: Document, path: Path, at: 'name' | 'value'): So
     if (isAlias(node)) node = node.resolve(doc);
     let name: unknown;
     if (isMap(node)) {
-      const pair = node.items.findLast(({ key }) => nameOf(key) === String(step));
+      const pair = node.items.findLast(({ key }) => yamlKeyName(key) === String(step));
       if (pair === undefined) return place;
       [name, node] = [pair.key, pair.value];
     } else {
@@ -187,7 +187,7 @@ function sourceRangeOf(node: unknown): SourceRange | undefined {
 }
 
 /** Returns the key as `toJS` would convert it. */
-function nameOf(key: unknown): string | undefined {
+function yamlKeyName(key: unknown): string | undefined {
   if (key === null) return '';
   // Fields set by a command-line option have plain string keys.
   if (typeof key === 'string') return key;

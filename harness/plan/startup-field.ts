@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { nemesisEntrySchema } from '../faults/index.ts';
-import { fields, MAX_LANES } from '../fields/fields.ts';
+import { strictObjectSchema, MAX_LANES } from '../fields/fields.ts';
 import { STARTUP_PHASES, type StartupPhase } from '../hosts/host.ts';
 
 export type StartupFaults<Entry = NemesisEntry> = { readonly [phase in StartupPhase]?: Entry[] | undefined };
@@ -17,7 +17,7 @@ const faultListSchema = z
   .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
   .optional();
 
-export const startupSchema = fields({
+export const startupSchema = strictObjectSchema({
   forming: faultListSchema.describe(
     'Faults, written as in `nemesis`, from the start of the nodes until they are ready.',
   ),
@@ -27,7 +27,7 @@ export const startupSchema = fields({
 );
 
 /** Converts each entry of each phase. */
-export function mapStartup<From, To>(
+export function mapStartupFaults<From, To>(
   startup: StartupFaults<From>,
   convert: (entry: From) => To,
 ): StartupFaults<To> {

@@ -9,13 +9,13 @@ import { formatProblems } from './format.ts';
 import type { Exploration, NemesisEntry, Plan } from './index.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import { resolvePlan } from './resolve.ts';
-import { scheduledFault } from './schedule-fields.ts';
+import { normalizeScheduledFault } from './schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
-import { catalogue as small } from './test-catalogue.ts';
+import { componentCatalogue as small } from './test-catalogue.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 /** A catalogue whose `process` host supports every fault. */
-const catalogue: Catalogue = {
+const componentCatalogue: Catalogue = {
   ...small,
   hosts: {
     ...small.hosts,
@@ -163,7 +163,7 @@ test('a printed plan has one field per line in its explore section', () => {
   triggers: [ leader ]
   finds: [ stale-read ]
 `);
-  const resolved = resolvePlan(text, 'plan.yaml', {}, catalogue);
+  const resolved = resolvePlan(text, 'plan.yaml', {}, componentCatalogue);
   expect('plan' in resolved && resolved.plan).toEqual({ ...plan, explore, require });
 });
 
@@ -201,7 +201,7 @@ test('a printed plan has one line for each listed fault and operation', () => {
         until: 4000,
         effect: { fault: 'delay', about, links: links('n1>n2'), delay: 10, jitter: 0.5 },
       },
-    ].map((fault) => scheduledFault(fault as Parameters<typeof scheduledFault>[0])),
+    ].map((fault) => normalizeScheduledFault(fault as Parameters<typeof normalizeScheduledFault>[0])),
   });
   expect(text.slice(text.indexOf('workload'))).toBe(`workload:
   name: kv
@@ -404,7 +404,7 @@ const scheduledFaultArbitrary = fc
       }),
     ),
   })
-  .map(({ at, for: lasts, effect }) => scheduledFault({ at, until: at + lasts, effect }));
+  .map(({ at, for: lasts, effect }) => normalizeScheduledFault({ at, until: at + lasts, effect }));
 const operationArbitrary: fc.Arbitrary<PlanOperation> = fc.record(
   {
     at: durationArbitrary(0, 5999),
@@ -488,7 +488,7 @@ const planArbitrary: fc.Arbitrary<Plan> = fc
         clients: 10,
         keys: 7,
         rate: 500,
-        ops: catalogue.workloads.kv!.functions,
+        ops: componentCatalogue.workloads.kv!.functions,
         operations,
       },
     }),
@@ -498,7 +498,7 @@ test('every printed plan parses back to an equal plan', () => {
   fc.assert(
     fc.property(planArbitrary, (plan) => {
       const text = stringifyPlan(plan);
-      const resolved = resolvePlan(text, 'plan.yaml', {}, catalogue);
+      const resolved = resolvePlan(text, 'plan.yaml', {}, componentCatalogue);
       if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
       expect(resolved.plan).toEqual(plan);
     }),

@@ -9,11 +9,11 @@ import { systemPathFor } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { toWrittenExploration } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
-import { writtenHolds } from './holds-field.ts';
+import { serializeHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
-import { writtenFault } from './schedule-fields.ts';
+import { faultToScheduleEntry } from './schedule-fields.ts';
 import { planSchema, type SchemaValidPlan } from './schema.ts';
-import { mapStartup } from './startup-field.ts';
+import { mapStartupFaults } from './startup-field.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
@@ -67,8 +67,10 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       ...(operations ? { operations: [...operations] } : { rate, ...(burst && { burst }), ops: { ...ops } }),
     },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
-    ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault).map(withPlacedRelease) }),
-    ...(plan.startup && { startup: mapStartup(plan.startup, entryToFields) }),
+    ...(plan.schedule !== undefined && {
+      schedule: plan.schedule.map(faultToScheduleEntry).map(withPlacedRelease),
+    }),
+    ...(plan.startup && { startup: mapStartupFaults(plan.startup, entryToFields) }),
     time: plan.time,
     ...(plan.settle !== undefined && { settle: plan.settle }),
     seed: plan.seed,
@@ -81,7 +83,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
     ...(plan.maxSteps !== undefined && { maxSteps: plan.maxSteps }),
-    ...(plan.holds !== undefined && { holds: writtenHolds(plan.holds) }),
+    ...(plan.holds !== undefined && { holds: serializeHolds(plan.holds) }),
     ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),

@@ -7,7 +7,7 @@ const FIXED_FIELDS = ['name', 'host', 'seed', 'system', 'system.name', 'explore'
 const jsonSchema = z.json({ error: 'any value' });
 const nameSchema = z.string().regex(/^[A-Za-z][\w.-]*$/, { error: 'a name that starts with a letter' });
 
-function byPath<T extends z.ZodType>(value: T) {
+function pathMappingSchema<T extends z.ZodType>(value: T) {
   return z
     .record(z.string(), value, { error: 'a mapping of paths such as system.options.reads to values' })
     .check(({ value: settings, issues }) => {
@@ -28,7 +28,7 @@ export const swarmFields = {
     .record(
       nameSchema,
       z
-        .record(nameSchema, byPath(jsonSchema), { error: 'a mapping of choices' })
+        .record(nameSchema, pathMappingSchema(jsonSchema), { error: 'a mapping of choices' })
         .refine(isNotEmpty, { error: 'at least one choice' }),
       { error: 'a mapping of dimensions to choices' },
     )
@@ -36,7 +36,7 @@ export const swarmFields = {
     .describe(
       'Dimensions, each with named choices. A seed takes one choice of each dimension. A choice maps paths to values, like `--set`.',
     ),
-  subsets: byPath(
+  subsets: pathMappingSchema(
     z
       .union([z.array(jsonSchema), z.record(z.string(), jsonSchema)], { error: 'a list or a mapping' })
       .refine(isNotEmpty, { error: 'at least one item' }),

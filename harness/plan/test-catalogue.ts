@@ -2,7 +2,7 @@
 import { shapes } from '../../nemesis/grudge.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 
-export const catalogue: Catalogue = {
+export const componentCatalogue: Catalogue = {
   systems: {
     'raft-kv': {
       roles: ['leader', 'candidate', 'follower'],

@@ -5,23 +5,23 @@ import { expect, test } from 'vitest';
 import { loadCatalogue } from './load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
-function resolveWith(extraYaml: string, workload = 'list-append') {
+function resolveWithExtraYaml(extraYaml: string, workload = 'list-append') {
   const text = `system: { name: txn-kv }\nworkload: { name: ${workload} }\n${extraYaml}`;
-  const result = resolvePlan(text, 'p.yaml', {}, catalogue);
+  const result = resolvePlan(text, 'p.yaml', {}, componentCatalogue);
   if ('plan' in result) return { checks: result.plan.checks, isolation: result.plan.isolation };
   return result.problems.map(({ path, message }) => `${path}: ${message}`);
 }
 
 test('the isolation level can be given with the check or in its own field', () => {
   const serializable = { checks: ['transactions'], isolation: 'serializable' };
-  expect(resolveWith('checks: [{ transactions: serializable }]')).toEqual(serializable);
-  expect(resolveWith('isolation: serializable')).toEqual({
+  expect(resolveWithExtraYaml('checks: [{ transactions: serializable }]')).toEqual(serializable);
+  expect(resolveWithExtraYaml('isolation: serializable')).toEqual({
     ...serializable,
     checks: ['transactions', 'durability'],
   });
-  expect(resolveWith('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(
+  expect(resolveWithExtraYaml('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(
     serializable,
   );
 });
@@ -34,10 +34,10 @@ test.each([
     /already set to `causal`/,
   ],
 ])('in a transactional plan, %s is an error', (_, extraYaml, expectedMessage) => {
-  expect(resolveWith(extraYaml)).toEqual([expect.stringMatching(expectedMessage)]);
+  expect(resolveWithExtraYaml(extraYaml)).toEqual([expect.stringMatching(expectedMessage)]);
 });
 
 test('the bank workload uses transactions if the client has no transfer', () => {
-  expect(resolveWith('', 'bank')).toMatchObject({ checks: ['bank'] });
-  expect(resolveWith('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
+  expect(resolveWithExtraYaml('', 'bank')).toMatchObject({ checks: ['bank'] });
+  expect(resolveWithExtraYaml('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
 });

@@ -2,7 +2,7 @@
 import { models, type Model } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Input, Output } from '../../checkers/linearizable/recorded-operations.ts';
-import { userModel } from '../../checkers/user-model/user-model.ts';
+import { wrapUserModel } from '../../checkers/user-model/user-model.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../../workloads/types.ts';
 import { Weights } from '../../workloads/weights.ts';
 import { guardedWorkload } from './guarded-workload.ts';
@@ -74,7 +74,7 @@ function withWorkloadDefaults(name: string, givenWorkload: UserWorkload): Worklo
     generator: _,
     ...rest
   } = givenWorkload;
-  const resolvedModel = typeof model === 'string' ? models[model]!.make() : model && userModel(model);
+  const resolvedModel = typeof model === 'string' ? models[model]!.make() : model && wrapUserModel(model);
   return {
     about: 'custom workload',
     defaultKeys: 3,

@@ -7,7 +7,7 @@ import type { Workload } from '../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
 import type { PlanWorkload } from './plan.ts';
-import { ownFunctionsSchema } from './own-fields.ts';
+import { customFunctionsSchema } from './own-fields.ts';
 
 export function workloadEntryOf(workload: Workload): WorkloadEntry {
   return {
@@ -15,7 +15,7 @@ export function workloadEntryOf(workload: Workload): WorkloadEntry {
     object: objectTypeOf(workload),
     hasModel: workload.model !== undefined,
     finalReads: finalReadsOf(workload),
-    operationsWithArgument: withArgument(workload),
+    operationsWithArgument: operationsTakingArgument(workload),
   };
 }
 
@@ -24,7 +24,7 @@ export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
   const [model, rawFunctions] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
   if (rawFunctions === undefined) return { model, functions: defaultFunctions(model) };
-  const read = z.safeParse(ownFunctionsSchema, rawFunctions);
+  const read = z.safeParse(customFunctionsSchema, rawFunctions);
   if (!read.success) return undefined;
   const knownFunctions = Object.entries(read.data).filter(([f]) =>
     Object.hasOwn(models[model]!.functions, f),
@@ -32,7 +32,7 @@ export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
   return knownFunctions.length === 0 ? undefined : { model, functions: Object.fromEntries(knownFunctions) };
 }
 
-export function entryOfPlan({ name, own }: PlanWorkload, { workloads }: Catalogue): WorkloadEntry {
+export function planWorkloadEntry({ name, own }: PlanWorkload, { workloads }: Catalogue): WorkloadEntry {
   return own === undefined ? workloads[name]! : workloadEntryOf(ownWorkload(own));
 }
 
@@ -43,7 +43,7 @@ function finalReadsOf({ generator, functions }: Workload): readonly string[] {
 }
 
 /** Finds the operations for which the generator produces an argument, such as writes. */
-function withArgument({ generator, functions }: Workload): readonly string[] {
+function operationsTakingArgument({ generator, functions }: Workload): readonly string[] {
   return Object.keys(functions).filter((name) => {
     const { f, value } = generator({ keys: 1, ops: { [name]: 1 } }, { int: () => 0 }).next(0);
     return f === name && value !== undefined;

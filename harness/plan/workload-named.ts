@@ -5,13 +5,13 @@
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { absoluteSystem, importUserExport, isSystemPath, systemDisplayPath } from '../hosts/system.ts';
+import { resolveSystemPath, importUserExport, isSystemPath, systemDisplayPath } from '../hosts/system.ts';
 import type { PlanWorkload } from './plan.ts';
 
 /** Returns the plan's workload. Rejects with `SetupError` if a custom module is invalid. */
-export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
+export async function loadPlanWorkload({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
-  const exported = await importUserExport(absoluteSystem(name, process.cwd()), 'workload');
+  const exported = await importUserExport(resolveSystemPath(name, process.cwd()), 'workload');
   // Imported lazily, so that threads without a custom module start faster.
   const { validateUserWorkload: usableWorkload } = await import('./user-workload.ts');
   const workload = usableWorkload(name, exported);

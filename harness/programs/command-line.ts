@@ -41,18 +41,18 @@ function joinWords(words: readonly string[]): string {
     .join(' ');
 }
 
-const COMMAND_EXPECTATION = 'a command line, or a list of its words';
+const COMMAND_ERROR_TEXT = 'a command line, or a list of its words';
 
 /** Schema of a command in a plan: a string or a list of words. */
-export const commandLine = z.codec(
-  z.union([z.string(), z.array(z.string())], { error: COMMAND_EXPECTATION }),
+export const commandLineSchema = z.codec(
+  z.union([z.string(), z.array(z.string())], { error: COMMAND_ERROR_TEXT }),
   z.custom<readonly string[]>(),
   {
     decode: (input, { issues }): readonly string[] => {
       const words = typeof input === 'string' ? splitWords(input) : input;
       if (words !== undefined) return words;
       const hint = 'a quote in it is not closed';
-      issues.push({ code: 'custom', input, message: COMMAND_EXPECTATION, params: { hint } });
+      issues.push({ code: 'custom', input, message: COMMAND_ERROR_TEXT, params: { hint } });
       return z.NEVER;
     },
     encode: (words) => joinWords(words),

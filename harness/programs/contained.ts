@@ -13,7 +13,7 @@ import type {
 } from '../../systems/program.ts';
 import { SENTINEL_PORT } from '../../systems/programs/redis-sentinel/route.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
-import { anonymousVolume, withMounts, type LaunchSpec, type Launches } from '../compose/launches.ts';
+import { anonymousVolume, addDefaultMounts, type LaunchSpec, type LaunchSpecs } from '../compose/launches.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { hasImages } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -33,15 +33,16 @@ type PortableHooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
 export function containerizeSystem(
   system: ProgramSystem,
   fields: NodeFields,
-  launches: Launches | undefined,
+  launches: LaunchSpecs | undefined,
   isOwn: boolean,
 ): ProgramSystem {
   if (!hasImages(fields)) return system;
   const change = (program: Program): Program =>
     fields.compose === undefined
-      ? programInImages(program, fields, launches, isOwn)
-      : composedProgram(program, portableHooksOf(system, program, fields), fields, launches);
-  if (!isSqlSystem(system)) return withSentinelKinds({ ...system, program: change(system.program) }, fields);
+      ? containerizeProgram(program, fields, launches, isOwn)
+      : programFromComposeServices(program, portableHooksOf(system, program, fields), fields, launches);
+  if (!isSqlSystem(system))
+    return mapRedisSentinelKinds({ ...system, program: change(system.program) }, fields);
   const { server, client } = system.sql;
   return withSqlClient({ ...server, program: change(server.program) }, client);
 }
@@ -56,7 +57,7 @@ function portableHooksOf(
 }
 
 /** The client of `redis-sentinel` expects the kinds `redis` and `sentinel`, but services can have any names. */
-function withSentinelKinds(system: ProgramSystem, { client }: NodeFields): ProgramSystem {
+function mapRedisSentinelKinds(system: ProgramSystem, { client }: NodeFields): ProgramSystem {
   if (client?.sentinels?.services === undefined) return system;
   const services = [client.sentinels.services].flat();
   const renamed = (env: ProgramEnv): ProgramEnv => ({
@@ -72,11 +73,11 @@ function withSentinelKinds(system: ProgramSystem, { client }: NodeFields): Progr
 }
 
 /** Returns `program` with the services of a compose file as its kinds. Of a built-in program, only probes remain. */
-function composedProgram(
+function programFromComposeServices(
   { shows, actions }: Program,
   hooks: PortableHooks,
   fields: NodeFields,
-  launches?: Launches,
+  launches?: LaunchSpecs,
 ): Program {
   const { status, prepare } = hooks;
   const clientsTo = fields.client?.to === undefined ? undefined : [fields.client.to].flat();
@@ -106,7 +107,7 @@ function composedProgram(
     const { container, entrypoint, command, after, afterStart } = launch;
     return [name, { container, command: { argv: [...entrypoint, ...command] }, after, afterStart }];
   });
-  checkOrder(new Map<string, Kind | Job>([...kinds, ...jobs]));
+  rejectDependencyCycles(new Map<string, Kind | Job>([...kinds, ...jobs]));
   return {
     needs: [],
     kinds: Object.fromEntries(kinds),
@@ -119,7 +120,7 @@ function composedProgram(
 }
 
 /** Throws if the plan's `after` and the file's `depends_on` form a cycle. */
-function checkOrder(services: ReadonlyMap<string, Kind | Job>): void {
+function rejectDependencyCycles(services: ReadonlyMap<string, Kind | Job>): void {
   const awaitedBy = (name: string): readonly string[] => {
     const { after = [], afterStart = [] } = services.get(name) ?? {};
     return [...after, ...afterStart];
@@ -133,10 +134,10 @@ function checkOrder(services: ReadonlyMap<string, Kind | Job>): void {
 }
 
 /** Returns `program` with each node that has an `image` in a container. */
-function programInImages(
+function containerizeProgram(
   program: Program,
   fields: NodeFields,
-  launches: Launches | undefined,
+  launches: LaunchSpecs | undefined,
   isOwn: boolean,
 ): Program {
   const inImage = <Node extends NodeProgram>(node: Node, kind: string | undefined): Node => {
@@ -146,7 +147,7 @@ function programInImages(
     if (!isOwn || (kindFields.command ?? kindFields.processes) !== undefined)
       return {
         ...node,
-        container: containerOf(launch, kindFields),
+        container: containerWithDataVolumes(launch, kindFields),
         ...(!isOwn && versionCommandOf(program)),
       };
     // As with `docker run`, arguments replace the image's default command but not its entrypoint.
@@ -173,14 +174,14 @@ function containerNodeProgram(launch: LaunchSpec, fields: NodeFields, argv: read
   if (argv.length === 0 && !fields.args?.length)
     throw new SetupError(`the image ${launch.container.image} has no default command; set \`command\``);
   return {
-    container: containerOf(launch, fields),
+    container: containerWithDataVolumes(launch, fields),
     command: () => ({ argv }),
     ...(launch.stop && { stop: launch.stop }),
   };
 }
 
-function containerOf({ container }: LaunchSpec, { data = [] }: NodeFields): Container {
-  return { ...container, mounts: withMounts(container.mounts, [data].flat().map(anonymousVolume)) };
+function containerWithDataVolumes({ container }: LaunchSpec, { data = [] }: NodeFields): Container {
+  return { ...container, mounts: addDefaultMounts(container.mounts, [data].flat().map(anonymousVolume)) };
 }
 
 /** Rejects with the output of a health check that fails. */

@@ -1,10 +1,10 @@
 /** Schema of the `system` fields for nodes that run from container images. */
-import { oneOrMore, text } from '../fields/fields.ts';
+import { oneOrMore, nonEmptyStringSchema } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 
 /** The fields that a kind can have too. */
 export const imageFields = {
-  image: text('the name of an image')
+  image: nonEmptyStringSchema('the name of an image')
     .optional()
     .describe(
       "The [container image](../guides/compose.md#one-image) in which the node's commands run. Without `command`, the image's own command starts the node.",

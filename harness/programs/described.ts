@@ -1,6 +1,6 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
-import type { Launches } from '../compose/launches.ts';
+import type { LaunchSpecs } from '../compose/launches.ts';
 import { withAbsoluteFiles } from '../hosts/executables.ts';
 import { containerizeSystem } from './contained.ts';
 import { imagesOf } from './container-fields.ts';
@@ -20,10 +20,10 @@ export interface ProgramSpec extends PlanProgramFields {
 }
 
 /** `args` are added to the command of every node. */
-export function describedSystem(
+export function createSystemFromSpec(
   programSpec: ProgramSpec,
   args: readonly string[] = [],
-  launches?: Launches,
+  launches?: LaunchSpecs,
 ): ProgramSystem {
   const { name, leader = 'leader', kinds } = programSpec;
   const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [

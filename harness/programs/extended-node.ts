@@ -2,10 +2,10 @@
 import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../systems/program.ts';
 import type { KindFields, ProgramFields } from './fields.ts';
-import { pathsRead } from './invariant-fields.ts';
+import { pathsReadByRules } from './invariant-fields.ts';
 import { expandCommand, expandTexts, expandWords, type TemplateFields } from './node-templates.ts';
 import { acceptsConnections, sendProbe, probeAndMatch, type ProbeTarget } from './probes.ts';
-import { lineReader } from './status-lines.ts';
+import { createStatusLineParser } from './status-lines.ts';
 import { statusContextOf, hasProbe, fetchStatus } from './status.ts';
 
 /** The fields of a plan's `system` that apply to one kind of node. */
@@ -42,8 +42,8 @@ export function extendedNode<Base extends NodeProgram>(
     runOn,
     templates: fields,
   });
-  const reading = { leaderRole, factPaths: pathsRead(fields.invariants) };
-  const readLine = status?.log === undefined ? undefined : lineReader(status);
+  const reading = { leaderRole, factPaths: pathsReadByRules(fields.invariants) };
+  const readLine = status?.log === undefined ? undefined : createStatusLineParser(status);
   const additions: NodeProgram = {
     ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
     ...(base.processes && {

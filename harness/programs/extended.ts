@@ -8,7 +8,7 @@ import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { lookup } from '../fields/diagnostic.ts';
 import { requiredExecutables, withAbsoluteFiles } from '../hosts/executables.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { operationsOf, prepareClients } from './clients/index.ts';
+import { supportedClientOperations, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { hasImages } from './container-fields.ts';
 import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -39,7 +39,7 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     marks: { ...base.marks, ...Object.fromEntries(described) },
     program: extendedProgram(base, fields),
     async prepare(config, load) {
-      for (const kind of kindsOnMachine(fields)) checkProbeFiles(kind);
+      for (const kind of uncontainerizedNodeKinds(fields)) checkProbeFiles(kind);
       await base.prepare?.(config, load);
     },
   };
@@ -47,7 +47,7 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
   let createClient: CreateClient;
   return {
     ...system,
-    operations: operationsOf(client),
+    operations: supportedClientOperations(client),
     objects: {},
     async prepare(config, load) {
       await system.prepare?.(config, load);
@@ -71,7 +71,7 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
         run: (env, node, runOn) => runProbeOnNode(probe, fields, env, node, runOn),
       },
     ]);
-  const tools = probeExecutables(fields).filter(
+  const tools = executablesNeededByProbes(fields).filter(
     ({ name }) => !program.needs.some((need) => need.name === name),
   );
   const ports = program.ports === undefined && fields.ports === undefined ? undefined : portsOf(fields);
@@ -84,13 +84,13 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
     actions: { ...program.actions, ...Object.fromEntries(actions) },
     async prepare(env, runOn, options) {
       await program.prepare?.(env, runOn, options);
-      for (const step of [fields.prepare ?? []].flat()) await prepareStep(step, fields, env, runOn);
+      for (const step of [fields.prepare ?? []].flat()) await runPrepareStep(step, fields, env, runOn);
     },
   };
 }
 
 /** Returns the fields of the kinds whose commands use the machine's files, not those of an image. */
-function kindsOnMachine(system: NodeFields): readonly NodeFields[] {
+function uncontainerizedNodeKinds(system: NodeFields): readonly NodeFields[] {
   const kinds = [undefined, ...Object.keys(system.kinds ?? {})].map((kind) => fieldsOfKind(system, kind));
   return kinds.filter((kind) => !hasImages(kind));
 }
@@ -108,8 +108,8 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
 }
 
 /** Returns the executables that probes and `prepare` need. A missing one would otherwise look like a node failure. */
-function probeExecutables(system: NodeFields): readonly Executable[] {
-  const probes = kindsOnMachine(system)
+function executablesNeededByProbes(system: NodeFields): readonly Executable[] {
+  const probes = uncontainerizedNodeKinds(system)
     .filter(({ env }) => env?.['PATH'] === undefined)
     .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
   const needs = probes.flatMap((probe) =>
@@ -132,7 +132,7 @@ async function runProbeOnNode(
   return probe.http === undefined ? answer.trim() : answer;
 }
 
-async function prepareStep(
+async function runPrepareStep(
   step: PrepareStep,
   fields: NodeFields,
   env: ProgramEnv,

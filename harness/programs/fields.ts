@@ -3,11 +3,17 @@
  * how clients connect. The values are plain data and are kept as written in the run's plan.
  */
 import { z } from 'zod';
-import { MAX_NODES, count, fields, oneOrMore, text } from '../fields/fields.ts';
+import {
+  MAX_NODES,
+  boundedIntegerSchema,
+  strictObjectSchema,
+  oneOrMore,
+  nonEmptyStringSchema,
+} from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
-import { commandLine } from './command-line.ts';
+import { commandLineSchema } from './command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
@@ -19,10 +25,10 @@ import {
   readySchema,
   statusSchema,
 } from './probe-fields.ts';
-import { formsSchema, sqlFields } from './sql-fields.ts';
+import { statementAlternativesSchema, sqlFields } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
-export const FUNCTIONS = [
+export const HTTP_OPERATION_FIELDS = [
   'get',
   'put',
   'cas',
@@ -39,22 +45,22 @@ export const FUNCTIONS = [
   'txn',
 ] as const;
 
-const REQUEST_LINE = new RegExp(`^(${HTTP_METHODS.join('|')}) (/\\S*)$`);
+const REQUEST_LINE_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) (/\\S*)$`);
 
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
-const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
+const NODE_NAME_PATTERN = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
 
 const requestSchema = z
   .string({ error: 'a request such as GET /kv/{key}' })
-  .regex(REQUEST_LINE, { error: 'a request such as GET /kv/{key}' });
+  .regex(REQUEST_LINE_PATTERN, { error: 'a request such as GET /kv/{key}' });
 
 const statusCodeSchema = z.int({ error: 'an HTTP status such as 200' }).min(100).max(599);
 const statusCodesSchema = z.union([statusCodeSchema, z.array(statusCodeSchema)], {
   error: 'an HTTP status such as 409, or a list of them',
 });
-const RESPONSE_PART = /^(text|json(\.[\w-]+)*)$/;
+const RESPONSE_PART_PATTERN = /^(text|json(\.[\w-]+)*)$/;
 const responsePartSchema = z
-  .union([z.string().regex(RESPONSE_PART), z.null()], {
+  .union([z.string().regex(RESPONSE_PART_PATTERN), z.null()], {
     error: 'text, json, a part of the JSON such as json.value, or null',
   })
   .describe('Where the response holds the result of a read, or the flag that confirms a write.');
@@ -71,11 +77,11 @@ const headersSchema = z.record(z.string(), z.string({ error: 'a string' }), {
   error: 'a mapping of headers',
 });
 
-const operationSchema = fields({
+const operationSchema = strictObjectSchema({
   do: requestSchema.describe(
     'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
-  body: text('a string').optional().describe('Request body, such as `{value}`.'),
+  body: nonEmptyStringSchema('a string').optional().describe('Request body, such as `{value}`.'),
   json: jsonSchema.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
   headers: headersSchema.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
   ok: successSchema.describe(
@@ -90,11 +96,14 @@ const operationSchema = fields({
 });
 export type HttpOperation = z.output<typeof operationSchema>;
 
-const portsSchema = z.union([count(1, 65_535), z.record(z.string(), count(1, 65_535))], {
-  error: 'a port, or a mapping of nodes or kinds to ports',
-});
+const portsSchema = z.union(
+  [boundedIntegerSchema(1, 65_535), z.record(z.string(), boundedIntegerSchema(1, 65_535))],
+  {
+    error: 'a port, or a mapping of nodes or kinds to ports',
+  },
+);
 
-const clientSchema = fields({
+const clientSchema = strictObjectSchema({
   to: oneOrMore('a node or kind')
     .optional()
     .describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
@@ -103,7 +112,7 @@ const clientSchema = fields({
     .describe(
       "The servers' port for a built-in or SQL client, or the port of each node or kind. Defaults to the protocol's usual port.",
     ),
-  sentinels: fields({
+  sentinels: strictObjectSchema({
     services: oneOrMore('the name of a service')
       .optional()
       .describe('The services of `compose` that run Sentinels. Defaults to those of the servers.'),
@@ -115,10 +124,13 @@ const clientSchema = fields({
     .optional()
     .describe('Port of the HTTP server. Define each request in the field named after its operation.'),
   ...(Object.fromEntries(
-    FUNCTIONS.map((name) => [name, operationSchema.optional().describe(`The HTTP request for \`${name}\`.`)]),
-  ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operationSchema>>),
+    HTTP_OPERATION_FIELDS.map((name) => [
+      name,
+      operationSchema.optional().describe(`The HTTP request for \`${name}\`.`),
+    ]),
+  ) as Record<(typeof HTTP_OPERATION_FIELDS)[number], z.ZodOptional<typeof operationSchema>>),
   append: z
-    .union([operationSchema, formsSchema])
+    .union([operationSchema, statementAlternativesSchema])
     .optional()
     .describe('The HTTP request for `append`, or the SQL forms that append `{value}` to the list `{key}`.'),
   requests: z
@@ -129,14 +141,14 @@ const clientSchema = fields({
     .optional()
     .describe('Status codes that mean any operation definitely had no effect.'),
   headers: headersSchema.optional().describe('Headers to send with every request.'),
-  module: text('the path of a module')
+  module: nonEmptyStringSchema('the path of a module')
     .optional()
     .describe('Path of a module that exports one async function for each operation, or `createClient`.'),
-  program: commandLine
+  program: commandLineSchema
     .optional()
     .describe('A client program that reads operations and writes results as JSON lines.'),
   operations: z
-    .array(text('the name of an operation'), { error: 'a list of operations' })
+    .array(nonEmptyStringSchema('the name of an operation'), { error: 'a list of operations' })
     .optional()
     .describe('The operations that the module or program supports, such as `[get, put, cas]`.'),
   options: z
@@ -152,48 +164,52 @@ const clientSchema = fields({
 export type ClientFields = z.output<typeof clientSchema>;
 
 /** Returns the requests of an HTTP mapping by operation. */
-export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperation> {
-  const direct = FUNCTIONS.flatMap((name) =>
+export function httpRequestsByOperation(client: ClientFields): ReadonlyMap<string, HttpOperation> {
+  const direct = HTTP_OPERATION_FIELDS.flatMap((name) =>
     client[name] === undefined ? [] : [[name, client[name] as HttpOperation] as const],
   );
   return new Map([...direct, ...Object.entries(client.requests ?? {})]);
 }
 
-const nodeListSchema = fields({
-  of: text('all, others or a kind')
+const nodeListSchema = strictObjectSchema({
+  of: nonEmptyStringSchema('all, others or a kind')
     .prefault('all')
     .describe('The nodes in the list: `all`, `others` (all except the node being started) or a kind.'),
   self: z
     .boolean({ error: 'true or false' })
     .optional()
     .describe('With `false`, the list of a kind omits the node being started.'),
-  each: text('a string such as {node}={host}:8080').describe('Template for one node.'),
+  each: nonEmptyStringSchema('a string such as {node}={host}:8080').describe('Template for one node.'),
   join: z.string({ error: 'a string' }).prefault(',').describe('Separator between nodes.'),
 });
 
-const PART_NAME = 'a name made of lowercase letters, digits and "-"';
-const partName = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: PART_NAME });
+const LOWERCASE_NAME_ERROR_TEXT = 'a name made of lowercase letters, digits and "-"';
+const lowercaseNameSchema = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: LOWERCASE_NAME_ERROR_TEXT });
 
-const KIND_NAME = 'a name made of letters, digits, "-" and "_"';
-const kindName = z.string().regex(/^[A-Za-z0-9][\w-]{0,62}$/, { error: KIND_NAME });
+const KIND_NAME_ERROR_TEXT = 'a name made of letters, digits, "-" and "_"';
+const kindNameSchema = z.string().regex(/^[A-Za-z0-9][\w-]{0,62}$/, { error: KIND_NAME_ERROR_TEXT });
 
 /** The fields that describe a node. A value set on a node kind overrides the value set on `system`. */
 const nodeFields = {
-  command: commandLine
+  command: commandLineSchema
     .optional()
     .describe(
       'Command that starts one node, such as `./server --listen {ip}:8080 --data {data}`. It runs without a shell and can refer to files next to the plan. Placeholders: `{node}`, `{number}`, `{kind}`, `{index}` (the number within the kind), `{ip}`, `{host}`, `{data}`, `{folder}` and the names in `lists`.',
     ),
   processes: z
-    .record(partName, commandLine, {
-      error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of names to commands'),
+    .record(lowercaseNameSchema, commandLineSchema, {
+      error: ({ code }) =>
+        code === 'invalid_key' ? LOWERCASE_NAME_ERROR_TEXT : 'a mapping of names to commands',
     })
     .optional()
     .describe('Commands of a node that consists of several processes, by name. Replaces `command`.'),
   names: z
-    .array(text('the name of a node').regex(NODE_NAME, { error: 'the name of a node' }), {
-      error: 'a list of names',
-    })
+    .array(
+      nonEmptyStringSchema('the name of a node').regex(NODE_NAME_PATTERN, { error: 'the name of a node' }),
+      {
+        error: 'a list of names',
+      },
+    )
     .min(1, { error: 'at least one name' })
     .optional()
     .describe(
@@ -215,12 +231,12 @@ const nodeFields = {
     .enum(['SIGTERM', 'SIGINT', 'SIGQUIT'])
     .optional()
     .describe('Signal that the `shutdown` fault sends. Defaults to SIGTERM.'),
-  user: text('the name of a user')
+  user: nonEmptyStringSchema('the name of a user')
     .optional()
     .describe(
       'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
     ),
-  setup: commandLine.optional().describe('Command to run once per node before its first start.'),
+  setup: commandLineSchema.optional().describe('Command to run once per node before its first start.'),
   ready: readySchema
     .optional()
     .describe(
@@ -234,12 +250,12 @@ const nodeFields = {
   ...imageFields,
 };
 
-const kindSchema = fields({
-  nodes: count(1, MAX_NODES)
+const kindSchema = strictObjectSchema({
+  nodes: boundedIntegerSchema(1, MAX_NODES)
     .optional()
     .describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
   after: oneOrMore('a kind').optional().describe('Kinds that must be ready before this kind starts.'),
-  args: commandLine.optional().describe('Extra arguments for the nodes of this kind.'),
+  args: commandLineSchema.optional().describe('Extra arguments for the nodes of this kind.'),
   ...nodeFields,
 });
 export type KindFields = z.output<typeof kindSchema>;
@@ -251,8 +267,8 @@ export const programFields = {
   ...machineFields,
   ...composeFields,
   kinds: z
-    .record(kindName, kindSchema, {
-      error: ({ code }) => (code === 'invalid_key' ? KIND_NAME : 'a mapping of kinds'),
+    .record(kindNameSchema, kindSchema, {
+      error: ({ code }) => (code === 'invalid_key' ? KIND_NAME_ERROR_TEXT : 'a mapping of kinds'),
     })
     .optional()
     .describe(
@@ -268,7 +284,7 @@ export const programFields = {
     .enum(TOPOLOGIES)
     .optional()
     .describe('For Maelstrom nodes, the topology that the `broadcast` workload sends. Defaults to `grid`.'),
-  folder: text('a folder')
+  folder: nonEmptyStringSchema('a folder')
     .optional()
     .describe("Base directory for relative paths. Defaults to the plan's directory."),
   lists: z
@@ -285,7 +301,7 @@ export const programFields = {
     .describe(
       'Ports to proxy on the `proxies` host. Defaults to the ports that follow `{host}:` or `{ip}:` and those used by probes and the client.',
     ),
-  version: commandLine
+  version: commandLineSchema
     .optional()
     .describe(
       'Command that prints the version to record, such as `weed version`. By default an installed binary is run with `--version`, and any other program is identified by a digest of its file.',
@@ -295,10 +311,14 @@ export const programFields = {
     .describe(
       'A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.',
     ),
-  leader: text('a role').optional().describe('Name of the leader role. Defaults to `leader`.'),
+  leader: nonEmptyStringSchema('a role')
+    .optional()
+    .describe('Name of the leader role. Defaults to `leader`.'),
   ...invariantFields,
   marks: z
-    .record(z.string(), text('a regular expression'), { error: 'a mapping of marks to patterns' })
+    .record(z.string(), nonEmptyStringSchema('a regular expression'), {
+      error: 'a mapping of marks to patterns',
+    })
     .optional()
     .describe('Marks that can trigger faults, each with a regular expression that matches a line of output.'),
   actions: z

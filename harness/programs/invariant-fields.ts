@@ -1,17 +1,17 @@
 /** Schemas of the fields that select and declare the invariants of a program. */
 import { z } from 'zod';
-import { fields, oneOrMore, text } from '../fields/fields.ts';
+import { strictObjectSchema, oneOrMore, nonEmptyStringSchema } from '../fields/fields.ts';
 
-const NAME_EXPECTATION = 'a name made of letters, digits, "-" and "_"';
-const statusFieldSchema = text('a field of the status').optional();
+const NAME_ERROR_TEXT = 'a name made of letters, digits, "-" and "_"';
+const statusFieldSchema = nonEmptyStringSchema('a field of the status').optional();
 
-const ruleSchema = fields({
+const ruleSchema = strictObjectSchema({
   neverDecreases: statusFieldSchema.describe(
     'A number, or a mapping or list of numbers, that does not decrease on a node until the node restarts.',
   ),
   unique: statusFieldSchema.describe('A field of which no two nodes ever report the same value.'),
   equal: statusFieldSchema.describe('A field of which all nodes always report the same value.'),
-  module: text('the path of a module')
+  module: nonEmptyStringSchema('the path of a module')
     .optional()
     .describe(
       'A module that exports a function or an invariant with the name of the rule, or a built-in system that has such an invariant.',
@@ -43,7 +43,7 @@ export const invariantFields = {
       z.union([z.boolean(), ruleSchema], { error: 'true, false or a rule' }),
       {
         error: ({ code }) =>
-          code === 'invalid_key' ? NAME_EXPECTATION : 'a mapping such as { commit-never-decreases: false }',
+          code === 'invalid_key' ? NAME_ERROR_TEXT : 'a mapping such as { commit-never-decreases: false }',
       },
     )
     .optional()
@@ -51,7 +51,7 @@ export const invariantFields = {
       'Rules over the statuses of the nodes, by name. `true` or `false` turns a consensus invariant on or off.',
     ),
   replicaGroups: z
-    .array(z.array(text('a node or kind'), { error: 'a list of nodes or kinds' }), {
+    .array(z.array(nonEmptyStringSchema('a node or kind'), { error: 'a list of nodes or kinds' }), {
       error: 'a list of lists, such as [[a, b, c]]',
     })
     .optional()
@@ -69,7 +69,7 @@ export function declaredRules(rules: RulesByName = {}): readonly (readonly [stri
 }
 
 /** Returns the paths of a response that the rules read, or `all` if a module may read any. */
-export function pathsRead(rules: RulesByName | undefined): readonly string[] | 'all' {
+export function pathsReadByRules(rules: RulesByName | undefined): readonly string[] | 'all' {
   const declared = declaredRules(rules).map(([, rule]) => rule);
   if (declared.some(({ module }) => module !== undefined)) return 'all';
   const names = declared.flatMap(({ neverDecreases, unique, equal, per = [], when = {} }) =>

@@ -1,5 +1,5 @@
 /** Determines the ports of a program that a plan describes. */
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { programFields } from './fields.ts';
 import { dialectOf } from './sql-client.ts';
 
@@ -23,12 +23,20 @@ export function portsOf(system: unknown): readonly number[] {
     ...text.matchAll(PORT_AFTER_HOST),
     ...[PORT_IN_REQUEST.exec(text)].filter((found) => found !== null),
   ]);
-  const configuredPorts = [memberOf(client, 'port'), memberOf(memberOf(client, 'sentinels'), 'port')];
+  const configuredPorts = [
+    getOwnProperty(client, 'port'),
+    getOwnProperty(getOwnProperty(client, 'sentinels'), 'port'),
+  ];
   const sqlPort = typeof configuredPorts[0] === 'number' ? undefined : dialectOf(client)?.login.port;
   const clientPorts = configuredPorts.flatMap((port) =>
     typeof port === 'object' ? Object.values(port ?? {}) : port,
   );
-  const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), ...clientPorts, sqlPort];
+  const asked = [
+    ...probedPorts([...described, ready]),
+    getOwnProperty(client, 'http'),
+    ...clientPorts,
+    sqlPort,
+  ];
   return [...new Set([...parsePortNumbers(asked), ...mentionedPorts.map(([, port]) => Number(port))])];
 }
 

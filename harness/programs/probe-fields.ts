@@ -1,7 +1,7 @@
 /** Schemas of the requests that a plan sends to a node outside the workload: readiness, status, actions and preparation. */
 import { z } from 'zod';
-import { duration, fields, text } from '../fields/fields.ts';
-import { commandLine } from './command-line.ts';
+import { duration, strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
+import { commandLineSchema } from './command-line.ts';
 import { statementsSchema } from './sql-fields.ts';
 
 export const HTTP_METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
@@ -37,18 +37,18 @@ const endpointSchema = z
 
 const probeFields = {
   http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
-  body: text('a string').optional().describe('Body of the `http` request.'),
-  command: commandLine
+  body: nonEmptyStringSchema('a string').optional().describe('Body of the `http` request.'),
+  command: commandLineSchema
     .optional()
     .describe("A command that must exit with 0. It runs in the node's environment."),
   send: z.string({ error: 'a string' }).optional().describe('A line of text to send to `port`.'),
   port: portSchema.optional().describe('The TCP port for `send`.'),
-  match: text('a regular expression')
+  match: nonEmptyStringSchema('a regular expression')
     .optional()
     .describe('A regular expression that the response must match.'),
 };
 
-export const actionSchema = fields({
+export const actionSchema = strictObjectSchema({
   ...probeFields,
   sql: statementsSchema
     .optional()
@@ -56,26 +56,32 @@ export const actionSchema = fields({
 });
 export type Probe = Omit<z.output<typeof actionSchema>, 'sql'>;
 
-export const readySchema = fields({
+export const readySchema = strictObjectSchema({
   ...probeFields,
   port: portSchema.optional().describe('A port that must accept connections, or the port for `send`.'),
-  log: text('a regular expression')
+  log: nonEmptyStringSchema('a regular expression')
     .optional()
     .describe('A regular expression that a line of output must match.'),
   within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
 });
 
-const responseFieldSchema = text('a field of the response').optional();
+const responseFieldSchema = nonEmptyStringSchema('a field of the response').optional();
 
-export const statusSchema = fields({
+export const statusSchema = strictObjectSchema({
   ...probeFields,
   match: probeFields.match.describe(
     'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term`, `commit` and so on. Without a group, a match means that the node leads.',
   ),
   log: z
-    .union([text('a regular expression'), z.array(text('a regular expression')).min(1)], {
-      error: 'a regular expression, or a list of them',
-    })
+    .union(
+      [
+        nonEmptyStringSchema('a regular expression'),
+        z.array(nonEmptyStringSchema('a regular expression')).min(1),
+      ],
+      {
+        error: 'a regular expression, or a list of them',
+      },
+    )
     .optional()
     .describe(
       'Regular expressions for lines of output that state a status. The named groups are the fields. Without one, the line must end with a JSON object.',
@@ -84,7 +90,7 @@ export const statusSchema = fields({
     "Field of the JSON response that holds the node's role, such as `raft.state`.",
   ),
   roles: z
-    .record(z.string(), text('a role'), { error: 'a mapping such as { true: leader }' })
+    .record(z.string(), nonEmptyStringSchema('a role'), { error: 'a mapping such as { true: leader }' })
     .optional()
     .describe('Translates the values of `role` to role names: `{ 2: leader }`.'),
   leads: responseFieldSchema.describe(
@@ -103,8 +109,8 @@ export const statusSchema = fields({
 });
 export type StatusFields = z.output<typeof statusSchema>;
 
-const prepareStepSchema = fields({
-  on: text('a node or kind')
+const prepareStepSchema = strictObjectSchema({
+  on: nonEmptyStringSchema('a node or kind')
     .optional()
     .describe(
       'The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.',

@@ -28,14 +28,14 @@ export interface ProbeTarget {
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
 export async function probeAndMatch(probe: Probe, probeTarget: ProbeTarget): Promise<string> {
   const answer = await sendProbe(probe, probeTarget, probe.match);
-  if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
+  if (probe.match === undefined || compileProbePattern(probe.match).test(answer)) return answer;
   throw new Error(
     `${probeTarget.node} answered ${elideMiddle(JSON.stringify(answer))}, which does not match /${probe.match}/`,
   );
 }
 
 /** Compiles a probe's pattern so that `^` and `$` match at every line of a response. */
-export function patternOf(match: string): RegExp {
+export function compileProbePattern(match: string): RegExp {
   return new RegExp(match, 'm');
 }
 
@@ -54,7 +54,7 @@ export async function sendProbe(probe: Probe, probeTarget: ProbeTarget, awaited?
       return await sendAndRead(
         env.reach(node, probe.port ?? 0),
         filled(line),
-        patternOf(awaited ?? ''),
+        compileProbePattern(awaited ?? ''),
         timeout,
       );
     }

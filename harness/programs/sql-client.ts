@@ -9,13 +9,13 @@ import { STEP_NAMES } from '../../systems/programs/sql/catalogue.ts';
 import type { PlanStatements, Settings } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem, withSqlClient, type SqlClient } from '../../systems/programs/sql/system.ts';
 import type { ClientFields, ProgramFields } from './fields.ts';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 
 export const dialects: { readonly [name in Dialect['name']]: Dialect } = { postgres, mysql };
 
 /** Returns the SQL dialect that a plan's `client` selects, if any. `client` may be parsed or raw. */
 export function dialectOf(client: unknown): Dialect | undefined {
-  return Object.values(dialects).find(({ name }) => name === memberOf(client, 'sql'));
+  return Object.values(dialects).find(({ name }) => name === getOwnProperty(client, 'sql'));
 }
 
 /** Returns whether `client` selects or configures the SQL client. */
@@ -31,7 +31,10 @@ export function sqlActionsOf(client: unknown): readonly string[] {
   return maintenance === undefined ? [] : [...maintenance.map(({ name }) => name), 'maintain'];
 }
 
-export function withPlanSql(system: ProgramSystem, { client, actions = {} }: ProgramFields): ProgramSystem {
+export function applyPlanSqlSettings(
+  system: ProgramSystem,
+  { client, actions = {} }: ProgramFields,
+): ProgramSystem {
   const builtIn = isSqlSystem(system) ? system.sql : undefined;
   const base = builtIn?.client ?? (client?.sql && defaultClient(dialects[client.sql]));
   if (!base || (client !== undefined && !isSqlClient(client))) return system;
@@ -43,7 +46,7 @@ export function withPlanSql(system: ProgramSystem, { client, actions = {} }: Pro
     {
       ...base,
       ...(client?.operations && { operations: client.operations }),
-      settingsOf: (options) => withClientFields(base.settingsOf(options), client ?? {}),
+      settingsOf: (options) => applyClientFields(base.settingsOf(options), client ?? {}),
     },
     Object.fromEntries(sqlActions),
   );
@@ -53,7 +56,7 @@ export function withPlanSql(system: ProgramSystem, { client, actions = {} }: Pro
 export function sqlReadiness(client: ClientFields | undefined): Program['ready'] {
   const dialect = dialectOf(client);
   if (client === undefined || dialect === undefined) return undefined;
-  const { login } = withClientFields(defaultClient(dialect).settingsOf({}), client);
+  const { login } = applyClientFields(defaultClient(dialect).settingsOf({}), client);
   // The client creates a missing MySQL database later.
   const probe = dialect === mysql ? { ...login, database: '' } : login;
   return async (env, nodes) => {
@@ -80,7 +83,7 @@ function defaultClient(dialect: Dialect): SqlClient {
   return { dialect, settingsOf: () => settings };
 }
 
-function withClientFields(settings: Settings, client: ClientFields): Settings {
+function applyClientFields(settings: Settings, client: ClientFields): Settings {
   const { login } = settings;
   return {
     ...settings,

@@ -1,11 +1,16 @@
 /** Schema of the `client` fields that configure the SQL client. */
 import { z } from 'zod';
 import { ISOLATION_LEVELS } from '../../systems/programs/sql/catalogue.ts';
-import { count, duration, fields, text } from '../fields/fields.ts';
+import {
+  boundedIntegerSchema,
+  duration,
+  strictObjectSchema,
+  nonEmptyStringSchema,
+} from '../fields/fields.ts';
 
 const DIALECT_NAMES = ['postgres', 'mysql'] as const;
 
-const sqlTextSchema = text('an SQL statement');
+const sqlTextSchema = nonEmptyStringSchema('an SQL statement');
 
 /** One statement, or a list of them. */
 export const statementsSchema = z.union([sqlTextSchema, z.array(sqlTextSchema)], {
@@ -14,14 +19,16 @@ export const statementsSchema = z.union([sqlTextSchema, z.array(sqlTextSchema)],
 
 const formStatementSchema = z.union([
   sqlTextSchema,
-  fields({
+  strictObjectSchema({
     savepoint: sqlTextSchema.describe('Runs in a savepoint; a duplicate key rolls back to the savepoint.'),
   }),
-  fields({ always: sqlTextSchema.describe('Does not end the write, even if it returns or changes a row.') }),
+  strictObjectSchema({
+    always: sqlTextSchema.describe('Does not end the write, even if it returns or changes a row.'),
+  }),
 ]);
 
 /** One SQL statement, or a list of alternatives. Each alternative is a statement or a list of statements. */
-export const formsSchema = z
+export const statementAlternativesSchema = z
   .union(
     [sqlTextSchema, z.array(z.union([formStatementSchema, z.array(formStatementSchema).min(1)])).min(1)],
     {
@@ -31,9 +38,11 @@ export const formsSchema = z
   .meta({ title: 'SQL forms' });
 
 const stepFormsSchema = (purpose: string) =>
-  formsSchema.optional().describe(`SQL forms that ${purpose}. One is chosen at random for each step.`);
+  statementAlternativesSchema
+    .optional()
+    .describe(`SQL forms that ${purpose}. One is chosen at random for each step.`);
 
-const catalogueFields = {
+const sqlStatementFields = {
   schema: statementsSchema
     .optional()
     .describe('SQL that creates the tables, sent once when all nodes are ready.'),
@@ -58,21 +67,29 @@ export const sqlFields = {
     .enum(DIALECT_NAMES)
     .optional()
     .describe('Selects the [SQL client](../guides/sql.md) and its protocol.'),
-  user: text('a user name').optional().describe('SQL user. Defaults to `postgres` or `root`.'),
-  password: text('a password').optional().describe("The SQL user's password, which is saved with each run."),
-  database: text('a database name')
+  user: nonEmptyStringSchema('a user name')
+    .optional()
+    .describe('SQL user. Defaults to `postgres` or `root`.'),
+  password: nonEmptyStringSchema('a password')
+    .optional()
+    .describe("The SQL user's password, which is saved with each run."),
+  database: nonEmptyStringSchema('a database name')
     .optional()
     .describe('An empty database. Defaults to `postgres` or `test`.'),
   isolation: z
     .enum(ISOLATION_LEVELS)
     .optional()
     .describe("Isolation level of SQL sessions, and the value of `{isolation}`. Defaults to the dialect's."),
-  statements: text('basic, all, or names of forms')
+  statements: nonEmptyStringSchema('basic, all, or names of forms')
     .optional()
     .describe('Built-in SQL forms to use: `basic` (the default), `all`, or names separated by commas.'),
-  subset: count(0, 1_000_000_000).optional().describe('Seed of a random subset of `statements`; 0 uses all.'),
-  tables: count(1, 16).optional().describe('Number of SQL tables; `{table}` is the number of a key’s table.'),
-  pause: fields({
+  subset: boundedIntegerSchema(0, 1_000_000_000)
+    .optional()
+    .describe('Seed of a random subset of `statements`; 0 uses all.'),
+  tables: boundedIntegerSchema(1, 16)
+    .optional()
+    .describe('Number of SQL tables; `{table}` is the number of a key’s table.'),
+  pause: strictObjectSchema({
     max: duration({ max: 10_000 }).describe('The longest pause. Most pauses are much shorter.'),
   })
     .optional()
@@ -83,8 +100,11 @@ export const sqlFields = {
     .describe(
       'Sends SQL writes to the primary, and reads to these nodes. By default each client uses its home node.',
     ),
-  ...catalogueFields,
-  more: fields({ ...catalogueFields, append: stepFormsSchema('append `{value}` to the list `{key}`') })
+  ...sqlStatementFields,
+  more: strictObjectSchema({
+    ...sqlStatementFields,
+    append: stepFormsSchema('append `{value}` to the list `{key}`'),
+  })
     .optional()
     .describe('SQL that is added to the built-in statements instead of replacing them.'),
   store: z

@@ -6,7 +6,7 @@ import type { StatusFields } from './probe-fields.ts';
 import { statusFromJson, type StatusContext } from './status.ts';
 
 /** Returns a function that gives the status in a line, or undefined for any other line. */
-export function lineReader(
+export function createStatusLineParser(
   fields: StatusFields,
 ): (line: string, context: () => StatusContext) => PrintedStatus | undefined {
   const patterns = [fields.log ?? []].flat().map((pattern) => new RegExp(pattern));

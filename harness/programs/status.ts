@@ -6,7 +6,7 @@ import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
 import { elideMiddle } from '../words/text.ts';
 import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
-import { sendProbe, patternOf, type ProbeTarget } from './probes.ts';
+import { sendProbe, compileProbePattern, type ProbeTarget } from './probes.ts';
 
 type StatusField = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
 
@@ -49,7 +49,11 @@ export async function fetchStatus(
   probeTarget: ProbeTarget,
   statusSettings: StatusSettings,
 ): Promise<ProgramStatus> {
-  const answer = await sendProbe(fields, probeTarget, hasGroups(fields.match) ? fields.match : undefined);
+  const answer = await sendProbe(
+    fields,
+    probeTarget,
+    hasCaptureGroups(fields.match) ? fields.match : undefined,
+  );
   return parseStatus(answer, fields, statusContextOf(probeTarget.env, probeTarget.node, statusSettings));
 }
 
@@ -87,10 +91,10 @@ export function statusFromJson(
   };
   const [reported, leads] = [read('role'), read('leads')];
   const leader = resolveLeader(leads, read('id'), context);
-  const namedRole = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
+  const namedRole = reported === undefined ? undefined : normalizeRole(reported, fields, leaderRole);
   const role = leader === node ? leaderRole : (namedRole ?? (leads === undefined ? undefined : 'follower'));
   const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(parseNumber);
-  const [commitHash, group] = [read('commitHash'), read('group')].map(textOf);
+  const [commitHash, group] = [read('commitHash'), read('group')].map(nonEmptyText);
   return {
     ...(role !== undefined && { role, leader: role === leaderRole ? node : leader }),
     ...(term !== undefined && { term }),
@@ -98,21 +102,21 @@ export function statusFromJson(
     ...(commitTerm !== undefined && { commitTerm }),
     ...(commitHash !== undefined && { commitHash }),
     ...(group !== undefined && { group }),
-    ...(factPaths.length > 0 && { facts: factPaths === 'all' ? json : valuesAt(json, factPaths) }),
+    ...(factPaths.length > 0 && { facts: factPaths === 'all' ? json : pickValuesByPath(json, factPaths) }),
   };
 }
 
-function valuesAt(json: Json, paths: readonly string[]): Json {
+function pickValuesByPath(json: Json, paths: readonly string[]): Json {
   const values = paths.map((path) => [path, valueAt(json, path)]);
   return Object.fromEntries(values.filter(([, value]) => value !== undefined)) as Json;
 }
 
-function textOf(json: Json | undefined): string | undefined {
+function nonEmptyText(json: Json | undefined): string | undefined {
   if (json === undefined || json === null || json === '') return undefined;
   return typeof json === 'string' ? json : JSON.stringify(json);
 }
 
-function roleNamed(reported: Json, { roles = {} }: StatusFields, leaderRole: string): string {
+function normalizeRole(reported: Json, { roles = {} }: StatusFields, leaderRole: string): string {
   const text = String(reported);
   if (Object.hasOwn(roles, text)) return roles[text]!;
   if (typeof reported === 'boolean') return reported ? leaderRole : 'follower';
@@ -132,14 +136,14 @@ function resolveLeader(
   return nodeAt(host) ?? (/^(true|yes|on|t|1)$/i.test(text) ? node : null);
 }
 
-function hasGroups(match: string | undefined): boolean {
+function hasCaptureGroups(match: string | undefined): boolean {
   return match !== undefined && new RegExp(`${match}|`).exec('')!.length > 1;
 }
 
 /** Returns the groups of a match as the fields of a status. */
 function matchStatusFields(answer: string, match: string): Json | undefined {
-  const found = patternOf(match).exec(answer);
-  if (!hasGroups(match)) return { leads: found !== null };
+  const found = compileProbePattern(match).exec(answer);
+  if (!hasCaptureGroups(match)) return { leads: found !== null };
   if (found === null) return undefined;
   const groups = Object.entries(found.groups ?? { role: found[1] });
   return Object.fromEntries(groups.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));

@@ -1,16 +1,16 @@
 /** Resolves the system that a plan names, extends or describes. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
-import type { Launches } from '../compose/launches.ts';
+import type { LaunchSpecs } from '../compose/launches.ts';
 import type { Layout } from '../fields/topology.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { withoutServerHooks, withKeyPrefix } from './attached.ts';
 import { containerizeSystem } from './contained.ts';
-import { describedSystem, type ProgramSpec } from './described.ts';
+import { createSystemFromSpec, type ProgramSpec } from './described.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
 import { withRedactedResults } from './redacted-results.ts';
-import { withPlanSql } from './sql-client.ts';
+import { applyPlanSqlSettings } from './sql-client.ts';
 
 interface NamedSystem {
   readonly name: string;
@@ -18,11 +18,11 @@ interface NamedSystem {
   readonly extension?: PlanProgramFields;
   readonly args?: readonly string[];
   readonly layout?: Layout;
-  readonly launches?: Launches;
+  readonly launches?: LaunchSpecs;
 }
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
-export async function systemOf(namedSystem: NamedSystem): Promise<SystemTraits> {
+export async function loadPlanSystem(namedSystem: NamedSystem): Promise<SystemTraits> {
   const base = await systemWithPlanFields(namedSystem);
   const fields = namedSystem.described ?? namedSystem.extension;
   const system = fields?.login !== undefined && isProgram(base) ? withRedactedResults(base, fields) : base;
@@ -42,7 +42,7 @@ async function systemWithPlanFields({
   if (described !== undefined)
     return described.protocol !== undefined
       ? maelstromSystem(described)
-      : withPlanSql(describedSystem(described, args, launches), described);
+      : applyPlanSqlSettings(createSystemFromSpec(described, args, launches), described);
   const namedSystem = await loadSystem(name);
   if (!isProgram(namedSystem) || (extension ?? args) === undefined) return namedSystem;
   const fields = { folder: process.cwd(), ...extension, args };
@@ -50,5 +50,5 @@ async function systemWithPlanFields({
     extension?.at === undefined
       ? containerizeSystem(namedSystem, fields, launches, false)
       : withoutServerHooks(namedSystem);
-  return extendedSystem(extension ? withPlanSql(system, extension) : system, fields);
+  return extendedSystem(extension ? applyPlanSqlSettings(system, extension) : system, fields);
 }

@@ -8,10 +8,10 @@ import { isSystemPath, systemDisplayPath } from '../hosts/system.ts';
 import type { ProgramFields } from './fields.ts';
 
 /** The folder that contains Faultline's compiled code. */
-const OWN_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
+const HARNESS_CODE_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
 const STACK_FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
 
-let earlierReport: ((error: unknown) => void) | undefined;
+let installedErrorHandler: ((error: unknown) => void) | undefined;
 
 interface Frame {
   readonly file: string;
@@ -28,7 +28,7 @@ interface NamedModules {
 }
 
 /** Names the user's modules that a plan runs, for error messages; undefined if there are none. */
-export function userCodeOf({ system, workload }: NamedModules): string | undefined {
+export function describeUserModules({ system, workload }: NamedModules): string | undefined {
   const client = (system.described ?? system.extension)?.client?.module;
   const modules = [
     ...(client === undefined ? [] : [`the client module ${client}`]),
@@ -42,14 +42,14 @@ export function userCodeOf({ system, workload }: NamedModules): string | undefin
 export function userError(subject: string, thrown: unknown): Error {
   if (isReported(thrown)) return thrown;
   const text = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : inspect(thrown, { depth: 1 });
-  const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(OWN_FOLDER));
+  const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(HARNESS_CODE_FOLDER));
   const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0];
   return new SetupError(`${subject} threw ${text}${formatLocation(frame)}`);
 }
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
-export function attributeError(subject: string | undefined, thrown: unknown): unknown {
-  return subject === undefined || framesOf(thrown)[0]?.file.startsWith(OWN_FOLDER) === true
+export function attributeErrorToUserCode(subject: string | undefined, thrown: unknown): unknown {
+  return subject === undefined || framesOf(thrown)[0]?.file.startsWith(HARNESS_CODE_FOLDER) === true
     ? thrown
     : userError(subject, thrown);
 }
@@ -59,17 +59,17 @@ export function attributeError(subject: string | undefined, thrown: unknown): un
  * `process.exit` in the user's code. Only for the sandbox process. Replaces the reporting of an earlier run.
  */
 export function catchUncaughtErrors(subject: string | undefined, onError: (error: unknown) => void): void {
-  const report = (error: unknown): void => onError(attributeError(subject, error));
-  if (earlierReport !== undefined)
-    process.off('uncaughtException', earlierReport).off('unhandledRejection', earlierReport);
-  earlierReport = report;
+  const report = (error: unknown): void => onError(attributeErrorToUserCode(subject, error));
+  if (installedErrorHandler !== undefined)
+    process.off('uncaughtException', installedErrorHandler).off('unhandledRejection', installedErrorHandler);
+  installedErrorHandler = report;
   process.on('uncaughtException', report);
   process.on('unhandledRejection', report);
   if (subject === undefined) return;
   const exit = process.exit.bind(process);
   process.exit = (code) => {
     const caller = framesOf(new Error())[1];
-    if (caller?.file.startsWith(OWN_FOLDER)) return exit(code);
+    if (caller?.file.startsWith(HARNESS_CODE_FOLDER)) return exit(code);
     // `caller` is undefined if `process.exit` itself is the callback of a timer or an event.
     const error = new SetupError(`${subject} called process.exit(${code ?? ''})${formatLocation(caller)}`);
     onError(error);

@@ -10,7 +10,7 @@ import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
 import { followUpCommands } from '../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
-import { unpackedPlan, type PackedRun } from './wire.ts';
+import { deserializePlan, type PackedRun } from './wire.ts';
 
 export interface FetchedRunOptions {
   /** Where run folders go. */
@@ -30,11 +30,11 @@ export interface FetchedRun extends RunOutcome {
 /**
  * Saves a run that a worker sent to a local run folder. Throws on file system errors, and if the run has no verdict.
  */
-export function fetchedRun(
+export function saveFetchedRun(
   run: PackedRun,
   { resultsFolder, system: name, reproduce, isLatest }: FetchedRunOptions,
 ): FetchedRun {
-  const workerPlan = unpackedPlan(run.plan);
+  const workerPlan = deserializePlan(run.plan);
   const plan: Plan = { ...workerPlan, system: { ...workerPlan.system, name } };
   const folder = createRunFolder(resultsFolder, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);

@@ -4,9 +4,9 @@ import { runPlan } from '../runner/run.ts';
 import { recordShrunkRun } from '../shrink/record.ts';
 import { FINDING_SHRINK_LIMITS, shrinkRun } from '../shrink/shrink.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 import { packFolder } from './packed-folder.ts';
-import { packedPlan, type PackedRun } from './wire.ts';
+import { serializePlan, type PackedRun } from './wire.ts';
 
 export interface FolderTask {
   readonly kind: 'record' | 'shrink';
@@ -29,12 +29,12 @@ export default async function recordOrShrink(
       onEvent: () => undefined,
       reproduce,
     });
-    return { folder: packFolder(folder), plan: packedPlan(plan) };
+    return { folder: packFolder(folder), plan: serializePlan(plan) };
   }
   const catalogue = await loadCatalogue([{ text: stringifyPlan(plan), file: 'plan.yaml' }]);
   const shrunk = await shrinkRun(plan, {
     catalogue,
-    budget: FINDING_SHRINK_LIMITS.budget[trialOf(plan).cost],
+    budget: FINDING_SHRINK_LIMITS.budget[selectTrialRunner(plan).cost],
     signal,
     keepFolder: { resultsFolder: out, reproduce },
   });
@@ -46,6 +46,6 @@ export default async function recordOrShrink(
     catalogue,
     confirmations: FINDING_SHRINK_LIMITS.confirmations,
   });
-  if (trialOf(plan).cost === 'processes') new RunFolder(folder).dropData(nodeNames(plan));
-  return { folder: packFolder(folder), plan: packedPlan(shrunk.smallestRun.plan) };
+  if (selectTrialRunner(plan).cost === 'processes') new RunFolder(folder).dropData(nodeNames(plan));
+  return { folder: packFolder(folder), plan: serializePlan(shrunk.smallestRun.plan) };
 }

@@ -11,7 +11,7 @@ import { resolveQueuedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
 import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
 import { describeConnectionError } from './redis.ts';
-import { packedPlan, unpackedPlan, type CampaignNotice } from './wire.ts';
+import { serializePlan, deserializePlan, type CampaignNotice } from './wire.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -26,7 +26,7 @@ test('plans round-trip through the queue, including an unlimited rate', () => {
   for (let seed = 0; seed < 50; seed++) {
     const drawnPlan = planForVariation(space, drawVariation(space, seed), seed);
     const fast = { ...drawnPlan, workload: { ...drawnPlan.workload, rate: Infinity } };
-    for (const one of [drawnPlan, fast]) expect(unpackedPlan(packedPlan(one))).toEqual(one);
+    for (const one of [drawnPlan, fast]) expect(deserializePlan(serializePlan(one))).toEqual(one);
   }
 });
 

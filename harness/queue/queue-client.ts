@@ -11,16 +11,16 @@ import type { SeedRunner } from '../explore/explore.ts';
 import type { SeedOutcome } from '../explore/outcome.ts';
 import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { QueueUnusable, describeConnectionError, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
-  packedPlan,
+  serializePlan,
   queueNameOf,
   type CampaignNotice,
   type PackedRun,
-  type Result,
+  type JobResult,
   type SeedResult,
   type JobPayload,
   type WorkerNotice,
@@ -42,7 +42,7 @@ const JOB_CHECK_INTERVAL_MS = 5000;
 /** How long to retry adding a job while the server is full or busy. */
 const ADD_RETRY_TIMEOUT_MS = 15_000;
 
-type JobOutcome = Result | Error | { readonly kind: 'aborted' };
+type JobOutcome = JobResult | Error | { readonly kind: 'aborted' };
 
 interface OutstandingJob {
   readonly work: JobPayload;
@@ -119,7 +119,8 @@ export class QueueClient implements SeedRunner {
       const abort = (): void => onOutcome({ kind: 'aborted' });
       setMaxListeners(0, signal); // lift the limit: each pending seed adds a listener
       signal.addEventListener('abort', abort, { once: true });
-      if (this.#waitingSeeds.push({ plan, signal, onOutcome }) === 1) setImmediate(() => this.#send());
+      if (this.#waitingSeeds.push({ plan, signal, onOutcome }) === 1)
+        setImmediate(() => this.#sendWaitingSeeds());
     });
   }
 
@@ -129,7 +130,11 @@ export class QueueClient implements SeedRunner {
     plan: Plan,
     signal: AbortSignal,
   ): Promise<PackedRun | undefined> {
-    const request = this.#submit(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
+    const request = this.#submitJob(
+      `${kind}-${plan.name}-${plan.seed}`,
+      { kind, plan: serializePlan(plan) },
+      true,
+    );
     const result = await unlessAborted(request, AbortSignal.any([signal, this.failureSignal]));
     if (result instanceof Error) throw result;
     return result?.kind === 'run' ? result.run : undefined;
@@ -151,28 +156,28 @@ export class QueueClient implements SeedRunner {
       await unlessAborted(this.#queue.obliterate({ force: true }), lostSignal).catch(() => undefined);
   }
 
-  #send(): void {
+  #sendWaitingSeeds(): void {
     const waiting = this.#waitingSeeds;
     this.#waitingSeeds = [];
-    const size = trialOf(this.#options.campaign).cost === 'thread' ? SEEDS_PER_BATCH : 1;
+    const size = selectTrialRunner(this.#options.campaign).cost === 'thread' ? SEEDS_PER_BATCH : 1;
     for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
   }
 
   async #sendBatch(batch: readonly WaitingSeed[]): Promise<void> {
-    const plans = batch.map(({ plan }) => packedPlan(plan));
+    const plans = batch.map(({ plan }) => serializePlan(plan));
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
-    const answer = this.#submit(`seeds-${id}`, { kind: 'seeds', plans });
+    const answer = this.#submitJob(`seeds-${id}`, { kind: 'seeds', plans });
     const outstandingJob = this.#outstandingJobs.get(`seeds-${id}`)!;
     // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
-    if (trialOf(this.#options.campaign).cost === 'processes')
+    if (selectTrialRunner(this.#options.campaign).cost === 'processes')
       batch[0]!.signal.addEventListener('abort', () => (outstandingJob.isWithdrawn = true), { once: true });
     const result = await answer;
     for (const [at, { plan, signal, onOutcome }] of batch.entries())
-      if (!signal.aborted) onOutcome(this.#toOutcome(plan, result, at));
+      if (!signal.aborted) onOutcome(this.#extractSeedOutcome(plan, result, at));
   }
 
-  #toOutcome(plan: Plan, result: JobOutcome, at: number): SeedOutcome {
+  #extractSeedOutcome(plan: Plan, result: JobOutcome, at: number): SeedOutcome {
     if (result instanceof Error) return { kind: 'crashed', error: result.message };
     if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
@@ -184,15 +189,15 @@ export class QueueClient implements SeedRunner {
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
-  #submit(id: string, work: JobPayload, isUrgent = false): Promise<JobOutcome> {
+  #submitJob(id: string, work: JobPayload, isUrgent = false): Promise<JobOutcome> {
     return new Promise((settle) => {
       this.#outstandingJobs.set(id, { work, isUrgent, settle, lastCheckedAt: performance.now() });
-      void this.#add(id, work, isUrgent);
+      void this.#addJobWithRetry(id, work, isUrgent);
     });
   }
 
   /** Adds a job. Has no effect if the job already exists. */
-  async #add(jobId: string, work: JobPayload, lifo: boolean): Promise<void> {
+  async #addJobWithRetry(jobId: string, work: JobPayload, lifo: boolean): Promise<void> {
     const begin = performance.now();
     while (!this.#endController.signal.aborted) {
       try {
@@ -225,7 +230,7 @@ export class QueueClient implements SeedRunner {
 
   /** Fetches a job's result. Returns false if the result is missing because the server lost it in a restart. */
   async #fetchResult(id: string): Promise<boolean> {
-    const job = (await this.#queue.getJob(id)) as Job<JobPayload, Result | null> | undefined;
+    const job = (await this.#queue.getJob(id)) as Job<JobPayload, JobResult | null> | undefined;
     if (job?.finishedOn === undefined) return false;
     const outstandingJob = this.#outstandingJobs.get(id);
     this.#outstandingJobs.delete(id);
@@ -261,7 +266,7 @@ export class QueueClient implements SeedRunner {
       if (now - outstandingJob.lastCheckedAt < JOB_CHECK_INTERVAL_MS) continue;
       outstandingJob.lastCheckedAt = now;
       if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
-        await this.#add(id, outstandingJob.work, outstandingJob.isUrgent);
+        await this.#addJobWithRetry(id, outstandingJob.work, outstandingJob.isUrgent);
     }
   }
 

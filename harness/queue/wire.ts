@@ -34,14 +34,14 @@ export interface WorkerNotice {
   readonly refuses: { readonly [campaign: string]: string };
 }
 
-/** A job's payload. Plans are serialized with `packedPlan`. */
+/** A job's payload. Plans are serialized with `serializePlan`. */
 export type JobPayload =
   | { readonly kind: 'seeds'; readonly plans: readonly string[] }
   /** Reruns the plan and records a full run folder. */
   | { readonly kind: 'record'; readonly plan: string }
   | { readonly kind: 'shrink'; readonly plan: string };
 
-/** A run folder, and its plan serialized with `packedPlan`. */
+/** A run folder, and its plan serialized with `serializePlan`. */
 export interface PackedRun {
   readonly folder: PackedFolder;
   readonly plan: string;
@@ -53,7 +53,7 @@ export interface SeedResult {
   readonly run?: PackedRun;
 }
 
-export type Result =
+export type JobResult =
   | { readonly kind: 'seeds'; readonly results: readonly SeedResult[] }
   /** `run` is undefined if there was no violation to shrink. */
   | { readonly kind: 'run'; readonly run: PackedRun | undefined };
@@ -61,11 +61,11 @@ export type Result =
 /** Placeholder for an unlimited rate, since JSON cannot represent `Infinity`. */
 const UNLIMITED_RATE = 'Infinity of a plan';
 
-export function packedPlan(plan: Plan): string {
+export function serializePlan(plan: Plan): string {
   return JSON.stringify(plan, (_, value: unknown) => (value === Infinity ? UNLIMITED_RATE : value));
 }
 
-export function unpackedPlan(text: string): Plan {
+export function deserializePlan(text: string): Plan {
   return JSON.parse(text, (_, value: unknown) => (value === UNLIMITED_RATE ? Infinity : value)) as Plan;
 }
 
@@ -75,7 +75,7 @@ export function relocatePlan(plan: Plan, from: string, to: string): Plan {
     typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`)
       ? to + value.slice(from.length)
       : value;
-  return unpackedPlan(JSON.stringify(JSON.parse(packedPlan(plan), moved)));
+  return deserializePlan(JSON.stringify(JSON.parse(serializePlan(plan), moved)));
 }
 
 export function queueNameOf(campaign: string): string {

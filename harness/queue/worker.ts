@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { builtModule } from '../built.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { folderOf } from '../explore/outcome.ts';
-import { seedProcesses } from '../explore/processes.ts';
-import { seedThreads, type Threads } from '../explore/threads.ts';
+import { createSeedProcessPool } from '../explore/processes.ts';
+import { createSeedThreadPool, type SeedRunnerPool } from '../explore/threads.ts';
 import { abortAfterGrace, unlessAborted } from '../grace.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { resolveQueuedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
@@ -25,12 +25,12 @@ import { QueueUnusable, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
   relocatePlan,
-  packedPlan,
+  serializePlan,
   queueNameOf,
-  unpackedPlan,
+  deserializePlan,
   type CampaignNotice,
   type PackedRun,
-  type Result,
+  type JobResult,
   type SeedResult,
   type JobPayload,
   type WorkerNotice,
@@ -42,8 +42,8 @@ export interface WorkerOptions {
   readonly name: string;
   readonly abilities: WorkerAbilities;
   readonly threads: number;
-  /** Starts the threads for one campaign. Defaults to `seedThreads`. */
-  readonly startThreads?: typeof seedThreads;
+  /** Starts the threads for one campaign. Defaults to `createSeedThreadPool`. */
+  readonly startThreads?: typeof createSeedThreadPool;
   /** Memory limit per thread, in bytes. */
   readonly memory: number;
   /** The worker exits after this many ms without a job. */
@@ -65,13 +65,13 @@ const MAX_REASSIGNMENTS = 5;
 
 interface ServedCampaign {
   readonly campaign: CampaignNotice;
-  readonly worker: BullWorker<JobPayload, Result>;
-  readonly threads: Threads;
+  readonly worker: BullWorker<JobPayload, JobResult>;
+  readonly threads: SeedRunnerPool;
 }
 
 /** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
 export async function runWorker(options: WorkerOptions): Promise<void> {
-  const { server, name, abilities, threads, idle, onEvent, startThreads = seedThreads } = options;
+  const { server, name, abilities, threads, idle, onEvent, startThreads = createSeedThreadPool } = options;
   const signal = AbortSignal.any([options.signal, server.lostSignal]);
   /** Aborts when batches in progress are to be handed back unfinished. */
   const giveUp = AbortSignal.any([abortAfterGrace(options.signal), server.lostSignal]);
@@ -117,13 +117,13 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 
   function serve(campaign: CampaignNotice): ServedCampaign {
     const { limit, fallback, project } = campaign;
-    const isCheap = trialOf(campaign).cost === 'thread';
+    const isCheap = selectTrialRunner(campaign).cost === 'thread';
     // Run a JavaScript system on real processes one seed at a time, because concurrent runs would disturb the timing.
     const jobs = isCheap || project !== undefined ? threads : 1;
     const pool = isCheap
       ? startThreads({ threads, limit, memory: options.memory })
-      : seedProcesses({ jobs, limit, fallback, resultsFolder, reproduce: () => [] });
-    const worker = new server.bull.Worker<JobPayload, Result>(
+      : createSeedProcessPool({ jobs, limit, fallback, resultsFolder, reproduce: () => [] });
+    const worker = new server.bull.Worker<JobPayload, JobResult>(
       queueNameOf(campaign.id),
       async (job, token) => {
         busy++;
@@ -161,14 +161,14 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   }
 
   async function answer(
-    job: Job<JobPayload, Result>,
+    job: Job<JobPayload, JobResult>,
     campaign: CampaignNotice,
-    pool: Threads,
-  ): Promise<Result> {
+    pool: SeedRunnerPool,
+  ): Promise<JobResult> {
     const { data } = job;
     const fitted = (text: string): Plan => {
       try {
-        return resolveQueuedPlan(unpackedPlan(text), campaign, abilities);
+        return resolveQueuedPlan(deserializePlan(text), campaign, abilities);
       } catch (error) {
         // Every other worker would reject the plan too, so do not retry.
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));
@@ -176,18 +176,18 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     };
     /** Serializes a plan with its paths mapped back to the machine that started the campaign. */
     const returned = (plan: Plan): string =>
-      packedPlan(
+      serializePlan(
         campaign.project && abilities.programs
           ? relocatePlan(plan, abilities.programs, campaign.project)
           : plan,
       );
-    const isCheap = trialOf(campaign).cost === 'thread';
+    const isCheap = selectTrialRunner(campaign).cost === 'thread';
     if (data.kind !== 'seeds') {
       const task = { kind: data.kind, plan: fitted(data.plan), out: join(resultsFolder, randomUUID()) };
       try {
         const run = await (isCheap ? runInThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
         if (!isCheap) signal.throwIfAborted();
-        return { kind: 'run', run: run && { ...run, plan: returned(unpackedPlan(run.plan)) } };
+        return { kind: 'run', run: run && { ...run, plan: returned(deserializePlan(run.plan)) } };
       } finally {
         rmSync(task.out, { recursive: true, force: true });
       }

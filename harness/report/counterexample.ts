@@ -9,7 +9,7 @@ import { isSystemPath } from '../hosts/system.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { Counterexample } from './page/data.ts';
-import { ordersOf } from './steps.ts';
+import { buildLinearizationOrders } from './steps.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
@@ -45,7 +45,9 @@ export function counterexampleOf(
     ),
     // Omit the linearization orders if the list of operations was truncated.
     orders:
-      model === undefined || keptOperations.length < sorted.length ? [] : ordersOf(key.counterexample, model),
+      model === undefined || keptOperations.length < sorted.length
+        ? []
+        : buildLinearizationOrders(key.counterexample, model),
   };
 }
 

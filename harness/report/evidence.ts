@@ -3,7 +3,7 @@ import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
-import { proofsIn } from './proofs.ts';
+import { extractTransactionProofs } from './proofs.ts';
 
 export interface Evidence {
   /** Indexes of invocations or completions, most relevant first. */
@@ -29,36 +29,39 @@ export function evidenceOf(
     ...(blocked === undefined ? [] : [blocked]),
     ...operations.map(({ invoke }) => invoke),
     // List the latest transaction first, because it completes the dependency cycle.
-    ...proofsIn(failed).flatMap(({ transactions }) =>
+    ...extractTransactionProofs(failed).flatMap(({ transactions }) =>
       transactions.map(({ begin }) => begin).sort((a, b) => b - a),
     ),
   ];
   const others = failed.filter(({ checker }) => checker !== 'linearizable' && checker !== 'transactions');
   const details = others.map((check) => (check.details ?? null) as Json);
   const mentioned = [...(explanation?.sentences ?? []), ...others.map(({ summary }) => summary)].flatMap(
-    opsNamedIn,
+    parseOpIndexes,
   );
   return {
-    indexes: [...new Set([...proven, ...mentioned, ...details.flatMap(indexesIn)])].slice(0, MAX_INDEXES),
-    values: details.flatMap(valuesIn).slice(0, MAX_VALUES),
+    indexes: [...new Set([...proven, ...mentioned, ...details.flatMap(collectOpIndexes)])].slice(
+      0,
+      MAX_INDEXES,
+    ),
+    values: details.flatMap(collectEvidenceValues).slice(0, MAX_VALUES),
   };
 }
 
-function opsNamedIn(text: string): number[] {
+function parseOpIndexes(text: string): number[] {
   return [...text.matchAll(/\bop (\d+)\b/g)].map(([, index]) => Number(index));
 }
 
-function indexesIn(details: Json): number[] {
-  if (typeof details === 'string') return opsNamedIn(details);
+function collectOpIndexes(details: Json): number[] {
+  if (typeof details === 'string') return parseOpIndexes(details);
   if (typeof details !== 'object' || details === null) return [];
   return Object.entries(details).flatMap(([name, value]) => {
     if (typeof value === 'number') return INDEX_FIELDS.includes(name) ? [value] : [];
     // The fields `recovered` and `stale` are informational and do not list violations.
-    return name === 'recovered' || name === 'stale' ? [] : indexesIn(value);
+    return name === 'recovered' || name === 'stale' ? [] : collectOpIndexes(value);
   });
 }
 
-function valuesIn(details: Json): string[] {
+function collectEvidenceValues(details: Json): string[] {
   if (!isObject(details)) return [];
   return VALUE_FIELDS.flatMap((name) => {
     const list = details[name];

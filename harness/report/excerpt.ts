@@ -19,8 +19,8 @@ interface PairedOperation {
 
 /** Takes all ops of a history in order, in constant memory. */
 export class Excerpt {
-  readonly #indexes: ReadonlySet<number>;
-  readonly #values: ReadonlySet<string>;
+  readonly #evidenceOpIndexes: ReadonlySet<number>;
+  readonly #evidenceValues: ReadonlySet<string>;
   /** The op to center on. If it is undefined, the first operation with one of the values is used. */
   #centerIndex: number | undefined;
   readonly #openOperations = new Map<ProcessId, PairedOperation>();
@@ -33,8 +33,8 @@ export class Excerpt {
   #hasDroppedLater = false;
 
   constructor({ indexes, values }: Evidence) {
-    this.#indexes = new Set(indexes);
-    this.#values = new Set(values);
+    this.#evidenceOpIndexes = new Set(indexes);
+    this.#evidenceValues = new Set(values);
     this.#centerIndex = indexes[0];
   }
 
@@ -43,7 +43,7 @@ export class Excerpt {
     this.#hasTimes ||= op.time > 0;
     const pair = op.type === 'invoke' ? this.#onInvocation(op) : this.#onCompletion(op);
     if (pair === undefined || pair.isInvolved) return;
-    const isNamed = this.#indexes.has(op.index);
+    const isNamed = this.#evidenceOpIndexes.has(op.index);
     if (!isNamed && (this.#involvedPairs.length >= MAX_INVOLVED_OPERATIONS || !this.#hasValue(op))) return;
     pair.isInvolved = true;
     this.#involvedPairs.push(pair);
@@ -65,7 +65,7 @@ export class Excerpt {
       (pair) => pair.invocation.index === center || pair.completion?.index === center,
     );
     const involved = [...this.#involvedPairs].sort((a, b) => a.invocation.index - b.invocation.index);
-    const operations = nearby.map((pair) => this.#operationOf(pair));
+    const operations = nearby.map((pair) => this.#buildHistoryOperation(pair));
     const hasEarlier = this.#hasDroppedEarlier || before.length - start < this.#pairsBefore.length;
     return {
       hasTimes: this.#hasTimes,
@@ -75,7 +75,7 @@ export class Excerpt {
         from: hasEarlier ? operations[0]!.from : null,
         until: this.#hasDroppedLater ? operations.at(-1)!.from : null,
       },
-      involved: involved.map((pair) => this.#operationOf(pair)),
+      involved: involved.map((pair) => this.#buildHistoryOperation(pair)),
     };
   }
 
@@ -100,10 +100,12 @@ export class Excerpt {
   }
 
   #hasValue({ value }: Op): boolean {
-    return this.#values.size > 0 && value !== undefined && this.#values.has(JSON.stringify(value));
+    return (
+      this.#evidenceValues.size > 0 && value !== undefined && this.#evidenceValues.has(JSON.stringify(value))
+    );
   }
 
-  #operationOf({ invocation, completion, isInvolved }: PairedOperation): HistoryOperation {
+  #buildHistoryOperation({ invocation, completion, isInvolved }: PairedOperation): HistoryOperation {
     const position = ({ time, index }: Op): number => (this.#hasTimes ? time / 1e6 : index);
     return {
       id: invocation.index,

@@ -1,6 +1,6 @@
 /** Extracts the fault windows for the report, with the client results during each fault. */
 import type { AvailabilityDetails } from '../../checkers/run/availability.ts';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { MANUAL_LANE_NAME } from '../../nemesis/index.ts';
 import type { Json } from '../../systems/contract.ts';
@@ -20,7 +20,7 @@ export class FaultDescriptions {
     this.end = Math.max(this.end, time);
     if (typeof process !== 'string' || !f.endsWith('.start')) return;
     if (type === 'invoke') return void this.#lastInvokedAt.set(process, time);
-    const description = memberOf(value, 'about');
+    const description = getOwnProperty(value, 'about');
     if (typeof description !== 'string') return;
     for (const start of [time, this.#lastInvokedAt.get(process)])
       this.#descriptionsByStart.set(`${process} ${start}`, truncateText(description));

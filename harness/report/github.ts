@@ -50,7 +50,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
     '|---|---|---|---|---|---|',
     ...rows,
   ].join('\n');
-  return fitFailures(
+  return joinFailuresWithinLimit(
     MAX_SUMMARY_BYTES,
     head,
     cases.filter(({ status }) => isFailingStatus(status)).map(failureText),
@@ -58,7 +58,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
 }
 
 /** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
-function fitFailures(bytes: number, head: string, failureTexts: readonly string[]): string {
+function joinFailuresWithinLimit(bytes: number, head: string, failureTexts: readonly string[]): string {
   const texts = [head];
   let left = bytes - Buffer.byteLength(head);
   for (const [index, text] of failureTexts.entries()) {
@@ -79,14 +79,14 @@ function failureText({ name, failure }: TestCase): string {
     `#### ${escapeCell(name)}`,
     '',
     ...reasons.map((line) => `- ${escapeCell(line)}`),
-    ...(proof.length === 0 ? [] : ['', ...inCodeFence(proof), '']),
+    ...(proof.length === 0 ? [] : ['', ...wrapInCodeFence(proof), '']),
     ...commands.map((command) => `- to reproduce: ${inlineCode(command)}`),
     ...(folder === undefined ? [] : [`- everything: ${inlineCode(folder)}`]),
   ].join('\n');
 }
 
 /** Wraps lines in a code fence longer than any run of backticks that they contain. */
-function inCodeFence(lines: readonly string[]): readonly string[] {
+function wrapInCodeFence(lines: readonly string[]): readonly string[] {
   const fence = '`'.repeat(Math.max(3, 1 + longestBacktickRun(lines.join('\n'))));
   return [fence, ...lines.map(printableLine), fence];
 }

@@ -2,17 +2,17 @@
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
-import { prepare, type CheckRequest } from '../judge/prepare.ts';
+import { prepareHistory, type CheckRequest } from '../judge/prepare.ts';
 import { judgePreparedHistory } from '../judge/judged.ts';
 import { readTranslatedOps } from '../interpret/read-translated.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 import { counterexampleOf, truncateText } from './counterexample.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
-import { drawnProofs } from './proofs.ts';
+import { proofsForHtmlReport } from './proofs.ts';
 import { runPageHtml } from './html/run-page.ts';
 import { Series } from './series.ts';
 
@@ -30,7 +30,7 @@ export async function reportOfHistory(
   progress: Progress,
 ): Promise<HistoryReport> {
   const { preparedHistory, judged, explanation } = await judgePreparedHistory(
-    await prepare(path, checkRequest, false, progress),
+    await prepareHistory(path, checkRequest, false, progress),
     checkRequest,
     progress,
   );
@@ -51,14 +51,14 @@ export async function reportOfHistory(
     title: path,
     status: { text: judged.verdict, tone: judged.verdict },
     facts: [
-      ['Operations', count(judged.ops)],
+      ['Operations', formatWithCommas(judged.ops)],
       ['Checked as', about],
     ],
     explanation: explanation ?? null,
     checks: checks.map((check) => ({ ...check, summary: truncateText(check.summary) })),
     counterexample: counterexampleOf(checks, judgeOptions.workload.model) ?? null,
     history: excerpt?.finish() ?? null,
-    proofs: drawnProofs(checks),
+    proofs: proofsForHtmlReport(checks),
     diagrams: [],
     series: series.finish(),
     faults: faultsOf(checks, descriptions),

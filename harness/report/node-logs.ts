@@ -16,7 +16,7 @@ const MAX_RECORD_LENGTH = 1024 * 1024;
  * `from` and `until` are ms since the start of the run. `epoch` is the start of the run in Unix ms, for the logs of
  * real processes. Pass undefined for a simulation, whose log times are already relative.
  */
-export function logsAround(
+export function readLogsInInterval(
   folder: string,
   from: number,
   until: number,

@@ -74,7 +74,7 @@ export function failureSummaryOf({
   };
 }
 
-export function runCase(run: ReportedRun): TestCase {
+export function testCaseForRun(run: ReportedRun): TestCase {
   const { file, plan, seed, seconds, verdict } = run;
   const standing = runStatusOf(run);
   return {

@@ -3,7 +3,7 @@ import { describeOrigin, titleOf } from '../../checkers/transactions/explain.ts'
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { cycleDrawing } from '../words/circle.ts';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 import type { TransactionProof } from './page/data.ts';
 
 /** A run with an SQL client adds the `statements` of the proof's transactions. */
@@ -11,7 +11,7 @@ export type Proof = TransactionsDetails['broken'][number] & { readonly statement
 
 /** Returns a suffix such as ` · 3 more like it`, or '' if `similarCount` is 0. */
 export function similarCountSuffix(similarCount = 0): string {
-  return similarCount === 0 ? '' : ` · ${count(similarCount)} more like it`;
+  return similarCount === 0 ? '' : ` · ${formatWithCommas(similarCount)} more like it`;
 }
 
 /** Formats the heading of a proof, such as `write skew (G2-item)`. */
@@ -22,16 +22,18 @@ export function headingOf(proof: Proof): string {
 /** Returns whether an explanation only repeats a proof or a check's summary, so that a view which shows those can omit it. */
 export function repeatsProof(
   { sentences }: { readonly sentences: readonly string[] },
-  checks: Parameters<typeof proofsIn>[0],
+  checks: Parameters<typeof extractTransactionProofs>[0],
 ): boolean {
   if (sentences.length === 1 && sentences[0]!.startsWith('Result: ')) return true;
-  const [proof] = proofsIn(checks);
+  const [proof] = extractTransactionProofs(checks);
   return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
 }
 
 /** Converts the proofs for the HTML report. */
-export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly TransactionProof[] {
-  return proofsIn(checks).map((proof) => ({
+export function proofsForHtmlReport(
+  checks: Parameters<typeof extractTransactionProofs>[0],
+): readonly TransactionProof[] {
+  return extractTransactionProofs(checks).map((proof) => ({
     name: headingOf(proof),
     level: `${proof.level}${similarCountSuffix(proof.more)}`,
     transactions: proof.transactions.map((row) => ({
@@ -45,7 +47,9 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
 }
 
 /** Returns no proofs if the `transactions` check found nothing or did not run. */
-export function proofsIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): readonly Proof[] {
+export function extractTransactionProofs(
+  checks: readonly Pick<CheckResult, 'checker' | 'details'>[],
+): readonly Proof[] {
   const found = checks.find(({ checker }) => checker === 'transactions')?.details;
   // The checker documents this type for its details, but a crashed checker has different ones.
   const { broken = [], others = [] } = (found ?? {}) as Partial<TransactionsDetails>;

@@ -5,12 +5,13 @@ import { validateXML } from 'xmllint-wasm';
 import type { RunVerdict } from '../store/verdict.ts';
 import * as github from './github.ts';
 import * as junit from './junit.ts';
-import { runCase, runStatusOf, type ReportedRun } from './outcome.ts';
+import { testCaseForRun, runStatusOf, type ReportedRun } from './outcome.ts';
 import { isFailingStatus } from './test-case.ts';
 
-const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(runs.map(runCase));
-const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(runCase));
-const junitXml = (runs: readonly ReportedRun[], started: Date) => junit.junitXml(runs.map(runCase), started);
+const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(runs.map(testCaseForRun));
+const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(testCaseForRun));
+const junitXml = (runs: readonly ReportedRun[], started: Date) =>
+  junit.junitXml(runs.map(testCaseForRun), started);
 
 const junitSchema = readFileSync(new URL('./fixtures/junit.xsd', import.meta.url), 'utf8');
 const START_TIME = new Date('2026-01-02T03:04:05.678Z');

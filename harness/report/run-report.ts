@@ -9,7 +9,7 @@ import { readVerdict } from '../store/read-verdict.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readWhy } from '../store/why.ts';
-import { count } from '../words/text.ts';
+import { formatWithCommas } from '../words/text.ts';
 import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
 import { evidenceOf } from './evidence.ts';
@@ -17,13 +17,13 @@ import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
 import { formatUtc } from './html/components.ts';
 import { filesSection } from './html/files-section.ts';
-import { REPORT_FILE, savedLinks, type Links } from './html/links.ts';
+import { REPORT_FILE, linksForSavedPage, type Links } from './html/links.ts';
 import { runPageHtml, type RunPage } from './html/run-page.ts';
 import { runStatus } from './html/run-status.ts';
 import { selectLogs } from './log-selection.ts';
 import { logFilesIn } from './node-logs.ts';
 import type { RunData } from './page/data.ts';
-import { drawnProofs } from './proofs.ts';
+import { proofsForHtmlReport } from './proofs.ts';
 import { relevantOps } from './relevant-ops.ts';
 import { diagnosticCommands } from './run-commands.ts';
 import { Series } from './series.ts';
@@ -43,7 +43,7 @@ export class NoRunError extends Error {
 /** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
 export async function renderRunReport(
   folder: RunFolder,
-  links: Links = savedLinks(join(folder.path, REPORT_FILE)),
+  links: Links = linksForSavedPage(join(folder.path, REPORT_FILE)),
 ): Promise<string> {
   const verdict = verdictOf(folder);
   const { invoked, ...fromHistory } = await readRunHistory(folder, verdict);
@@ -61,12 +61,12 @@ export async function renderRunReport(
     facts: [
       ['Seed', verdict.seed],
       ['Host', verdict.host],
-      ['Operations', count(verdict.ops)],
+      ['Operations', formatWithCommas(verdict.ops)],
       ['Expected', verdict.expect],
       ['Started (UTC)', [formatUtc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
     ],
     explanation: verdict.explanation,
-    checks: checksOf(verdict, invoked),
+    checks: checksForRunPage(verdict, invoked),
     commands: [
       ...verdict.reproduce.map((line) => ({
         purpose: line.startsWith('faultline replay') ? 'Replay' : 'Run again',
@@ -76,7 +76,7 @@ export async function renderRunReport(
     ],
     stacks: readStackLines(folder.path),
     whyReport: readWhy(folder.path),
-    proofs: drawnProofs(verdict.checks),
+    proofs: proofsForHtmlReport(verdict.checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
     files: filesSection(folder.path, links),
@@ -122,7 +122,7 @@ function timesOfInterest({ counterexample, history, faults, series }: Omit<RunDa
   return [...new Set(operations.length > 0 ? times : [...times, series.end])];
 }
 
-function checksOf(verdict: RunVerdict, invoked: number): RunPage['checks'] {
+function checksForRunPage(verdict: RunVerdict, invoked: number): RunPage['checks'] {
   // A node that exited, for example with a panic, usually explains the other results.
   const rank = (check: RunVerdict['checks'][number]): number =>
     Number(check.checker === 'nodes' && check.verdict !== 'valid');

@@ -4,7 +4,7 @@ import type { TimeSeries } from './page/data.ts';
 
 /** Maximum number of buckets, and their minimum width in ms. A screen could not show more detail. */
 const MAX_BUCKETS = 300;
-const MIN_WIDTH = 12.5;
+const MIN_BUCKET_WIDTH_MS = 12.5;
 /** A bucket with fewer operations shows mostly noise. Buckets are widened to reach this mean, while enough remain. */
 const MIN_OPERATIONS = 30;
 const MIN_BUCKETS = 8;
@@ -23,7 +23,7 @@ interface OpenBucket {
 
 /** Takes all ops in order. Memory does not grow with their number. */
 export class Series {
-  #width = MIN_WIDTH;
+  #bucketWidthMs = MIN_BUCKET_WIDTH_MS;
   #buckets: OpenBucket[] = [];
   /** The time of the last completion. */
   #lastCompletionTime = 0;
@@ -37,8 +37,8 @@ export class Series {
     }
     const ms = op.time / 1e6;
     this.#lastCompletionTime = Math.max(this.#lastCompletionTime, ms);
-    while (ms >= this.#width * MAX_BUCKETS) this.#widenBuckets();
-    const bucket = this.#bucketAt(Math.floor(ms / this.#width));
+    while (ms >= this.#bucketWidthMs * MAX_BUCKETS) this.#widenBuckets();
+    const bucket = this.#bucketAt(Math.floor(ms / this.#bucketWidthMs));
     bucket[op.type]++;
     const invoked = this.#invocationTimes.get(op.process);
     this.#invocationTimes.delete(op.process);
@@ -49,10 +49,11 @@ export class Series {
   finish(): TimeSeries {
     while (this.#hasSparseBuckets) this.#widenBuckets();
     // The rate of a very short last bucket would be far from the others by chance.
-    const isShort = this.#lastCompletionTime - (this.#buckets.length - 1) * this.#width < this.#width / 2;
+    const isShort =
+      this.#lastCompletionTime - (this.#buckets.length - 1) * this.#bucketWidthMs < this.#bucketWidthMs / 2;
     if (isShort && this.#buckets.length > 1) mergeBuckets(this.#buckets.at(-2)!, this.#buckets.pop()!);
     return {
-      width: this.#width,
+      width: this.#bucketWidthMs,
       end: this.#lastCompletionTime,
       buckets: (this.#lastCompletionTime > 0 ? this.#buckets : []).map(({ ok, fail, info, latencies }) => {
         const sorted = Float64Array.from(latencies).sort();
@@ -80,7 +81,7 @@ export class Series {
 
   /** Merges adjacent buckets in pairs, doubling their width. */
   #widenBuckets(): void {
-    this.#width *= 2;
+    this.#bucketWidthMs *= 2;
     const joinedBuckets: OpenBucket[] = [];
     for (let at = 0; at < this.#buckets.length; at += 2) {
       const [a, b] = [this.#buckets[at]!, this.#buckets[at + 1]];

@@ -3,7 +3,7 @@ import type { LinearizableDetails, OperationDetails } from '../../checkers/linea
 import { workloads } from '../../workloads/index.ts';
 import type { Op } from '../../history/op.ts';
 import { RunningCheck } from '../judge/judge.ts';
-import { ordersOf } from './steps.ts';
+import { buildLinearizationOrders } from './steps.ts';
 
 const { model } = workloads['register']!;
 
@@ -34,7 +34,7 @@ test('an attempted linearization lists each state from the start, and why each r
   for (const op of ops) judgement.push(op);
   const { checks } = await judgement.finish();
   const details = checks[0]!.details as unknown as LinearizableDetails;
-  const [order] = ordersOf(details.keys[0]!.counterexample!, model!);
+  const [order] = buildLinearizationOrders(details.keys[0]!.counterexample!, model!);
   // The read of 2 shows that the second write happened before the last read began. The cas is not needed for the proof.
   expect(order!.steps.map(({ operation, state }) => [operation, state])).toEqual([
     [undefined, 'null'],
@@ -77,7 +77,7 @@ test('each step of a linearization lists the states that other orders of the sam
     node: null,
   });
   // The writes of 1 and 2 are concurrent and the write of 3 may have happened, but no order lets a read return 4.
-  const [order] = ordersOf(
+  const [order] = buildLinearizationOrders(
     {
       operations: [
         operation(0, 3, 'write', 1, null),

@@ -15,7 +15,7 @@ const MAX_ORDERS = 4;
 const MAX_PREFIXES = 500;
 const MAX_STATES = 8;
 
-export function ordersOf(
+export function buildLinearizationOrders(
   { operations, configurations }: CounterexampleDetails,
   model: Model,
 ): readonly LinearizationOrder[] {
@@ -26,7 +26,7 @@ export function ordersOf(
     let left = [...operations];
     const add = (operation: number | undefined): void => {
       steps.push(
-        stepOf(operation, state, left, model, reachable[steps.length] ?? { states: [], more: true }),
+        buildOrderStep(operation, state, left, model, reachable[steps.length] ?? { states: [], more: true }),
       );
     };
     add(undefined);
@@ -43,7 +43,7 @@ export function ordersOf(
   });
 }
 
-function stepOf(
+function buildOrderStep(
   operation: number | undefined,
   state: unknown,
   left: readonly OperationDetails[],

@@ -40,7 +40,7 @@ export function isFailingStatus(runStatus: RunStatus): boolean {
 }
 
 /** Returns the test case of a finding. It is named by its signature, so that a CI server can track it across runs. */
-export function findingCase(
+export function testCaseForFinding(
   finding: Finding,
   {
     isKnown,

@@ -1,13 +1,13 @@
 /** A branch keeps the run before its time, and draws the rest anew. */
 import { expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../history/op.ts';
-import { withBranch } from '../../nemesis/branching.ts';
+import { addBranch } from '../../nemesis/branching.ts';
 import { findExecutable } from '../hosts/executables.ts';
-import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse, lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { loadCatalogue, resolvePlan, stringifyPlan, type Plan } from '../plan/index.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const canTraceRedis =
   (await lockstepAvailability()).available &&
   findExecutable('redis-server', process.env['PATH'] ?? '') !== undefined;
@@ -29,12 +29,13 @@ time: 1500ms
 seed: 2`;
 
 function planOf(text: string): Plan {
-  const resolved = resolvePlan(text, 'plan.yaml', {}, catalogue);
+  const resolved = resolvePlan(text, 'plan.yaml', {}, componentCatalogue);
   if ('plan' in resolved) return resolved.plan;
   throw new Error(JSON.stringify(resolved.problems));
 }
 
-const historyOf = async (plan: Plan): Promise<readonly Op[]> => (await trialOf(plan).run(plan)).history;
+const historyOf = async (plan: Plan): Promise<readonly Op[]> =>
+  (await selectTrialRunner(plan).run(plan)).history;
 const opsBetween = (history: readonly Op[], from: number, to = Infinity): readonly Op[] =>
   history.filter(({ time }) => time >= from * 1e6 && time < to * 1e6);
 const faultStarts = (history: readonly Op[]): readonly number[] =>
@@ -43,8 +44,8 @@ const requestsOf = (history: readonly Op[]): readonly string[] =>
   history.filter((op) => isClientOp(op) && op.type === 'invoke').map(({ f, key }) => `${f} ${key}`);
 
 async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
-  const oneBranchPlan = withBranch(plan, { at: first, seed: 7 });
-  const twoBranchPlan = withBranch(oneBranchPlan, { at: second, seed: 8 });
+  const oneBranchPlan = addBranch(plan, { at: first, seed: 7 });
+  const twoBranchPlan = addBranch(oneBranchPlan, { at: second, seed: 8 });
   const [original, child, grandchild] = [
     await historyOf(plan),
     await historyOf(oneBranchPlan),
@@ -68,7 +69,7 @@ test.runIf(canTraceRedis)(
   'a branch of a deterministic run of real programs repeats its prefix, makes new random choices, and can be saved and rebranched',
   { tags: ['deep'] },
   () => {
-    const release = keepTracers();
+    const release = enableTracerReuse();
     return expectBranches(planOf(TRACED_PLAN), 700.5, 1100).finally(release);
   },
 );
@@ -77,7 +78,7 @@ test('a run that branches from another with `faults: false` starts no fault afte
   const plan = planOf(SIMULATED_PLAN);
   const [original, calm] = [
     await historyOf(plan),
-    await historyOf(withBranch(plan, { at: 1200, seed: 7, faults: false })),
+    await historyOf(addBranch(plan, { at: 1200, seed: 7, faults: false })),
   ];
   expect(faultStarts(opsBetween(original, 1200))).not.toEqual([]);
   expect(faultStarts(calm)).toEqual(faultStarts(opsBetween(original, 0, 1200)));

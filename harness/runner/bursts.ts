@@ -21,7 +21,7 @@ export class BurstClock {
   }
 
   /** Returns how long to wait from `now` until the source's time has advanced by `ms`, or its speed changes. */
-  wait(now: number, ms: number): number {
+  waitDurationMs(now: number, ms: number): number {
     const { after, every, for: length } = this.#burst;
     const phase = (now - after) % every;
     const isBurst = now >= after && phase < length;

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import type { SandboxEnd, SandboxProcess } from '../hosts/definition.ts';
 import {
-  inOuterContainer,
+  buildOuterContainerCommand,
   nodeExecutableFor,
   type OuterContainer,
 } from '../hosts/containers/outer-container.ts';
@@ -26,7 +26,10 @@ const MACHINE_VARIABLES = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PA
 export function startContainedSandbox(container: OuterContainer, start: SandboxStartRequest): SandboxProcess {
   const main = fileURLToPath(builtModule(import.meta.url, 'container-main'));
   const paths = { readOnly: start.run.visiblePaths, writable: start.run.folder };
-  const [program = '', ...args] = inOuterContainer(container, paths, [nodeExecutableFor(container), main]);
+  const [program = '', ...args] = buildOuterContainerCommand(container, paths, [
+    nodeExecutableFor(container),
+    main,
+  ]);
   const client = spawn(program, args, { detached: true });
   const relay = new StreamChannel(client.stdout, client.stdin);
   const post = (message: MessageToContainer): void => relay.postMessage(message);

@@ -11,7 +11,7 @@ let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'divergence-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function fileOf(name: string, lines: readonly string[]): string {
+function writeLinesToFile(name: string, lines: readonly string[]): string {
   const file = join(folder, name);
   writeFileSync(file, lines.map((line) => `${line}\n`).join(''));
   return file;
@@ -20,13 +20,15 @@ function fileOf(name: string, lines: readonly string[]): string {
 const COMMON_LINES = Array.from({ length: 20 }, (_, n) => `line ${n}`);
 
 test('comparing the traces of two identical runs finds no divergence', async () => {
-  expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', COMMON_LINES))).toBeUndefined();
+  expect(
+    await firstDivergence(writeLinesToFile('a', COMMON_LINES), writeLinesToFile('b', COMMON_LINES)),
+  ).toBeUndefined();
 });
 
 test("a divergence between two runs' traces reports the first differing line and the lines before it", async () => {
   const [a, b] = [
-    fileOf('a', [...COMMON_LINES, 'x', 'same again']),
-    fileOf('b', [...COMMON_LINES, 'y', 'same again']),
+    writeLinesToFile('a', [...COMMON_LINES, 'x', 'same again']),
+    writeLinesToFile('b', [...COMMON_LINES, 'y', 'same again']),
   ];
   expect(await firstDivergence(a, b)).toEqual({
     line: 21,
@@ -37,7 +39,12 @@ test("a divergence between two runs' traces reports the first differing line and
 });
 
 test("a run's trace that is a prefix of another's is reported as diverging at its end", async () => {
-  expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', [...COMMON_LINES, 'more']))).toEqual({
+  expect(
+    await firstDivergence(
+      writeLinesToFile('a', COMMON_LINES),
+      writeLinesToFile('b', [...COMMON_LINES, 'more']),
+    ),
+  ).toEqual({
     line: 21,
     first: undefined,
     second: 'more',
@@ -57,7 +64,7 @@ test('a simulation with one different random number diverges there, and the numb
   };
   const [one, rerun, other] = [await traced(), await traced(), await traced('seeds.disks=9')];
   expect(rerun).toEqual(one);
-  const divergence = await firstDivergence(fileOf('one', one), fileOf('other', other));
+  const divergence = await firstDivergence(writeLinesToFile('one', one), writeLinesToFile('other', other));
   expect(divergence?.first).toMatch(/^draw n\d: fsync = /);
   expect(divergence?.second).toMatch(/^draw n\d: fsync = /);
 });

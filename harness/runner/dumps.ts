@@ -22,7 +22,7 @@ export function dropIrrelevantDumps(
   });
 }
 
-export async function unwindRun(folder: string): Promise<readonly Dump[]> {
+export async function unwindRunStacks(folder: string): Promise<readonly Dump[]> {
   if (readDumps(folder).length === 0) return [];
   const { unwindDumps } = await import('../hosts/lockstep/stacks/unwind.ts');
   const { path, shownAs } = readSurroundings(folder)?.project ?? {};
@@ -32,7 +32,7 @@ export async function unwindRun(folder: string): Promise<readonly Dump[]> {
 const unwoundSignatures = new Set<string>();
 
 /** For a campaign: unwinds only the first run of this process with each set of findings. */
-export async function unwindIfNew({
+export async function unwindStacksForNewFindings({
   folder,
   verdict,
 }: {
@@ -42,5 +42,5 @@ export async function unwindIfNew({
   const key = JSON.stringify([verdict.verdict, verdict.findings?.map(({ signature }) => signature)]);
   if (unwoundSignatures.has(key) || readDumps(folder).length === 0) return;
   unwoundSignatures.add(key);
-  await unwindRun(folder);
+  await unwindRunStacks(folder);
 }

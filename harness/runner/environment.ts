@@ -19,7 +19,7 @@ export function packageVersion(): string {
   return 'unknown';
 }
 
-export function environment(programs: readonly ProgramVersion[] = []): Record<string, string> {
+export function describeEnvironment(programs: readonly ProgramVersion[] = []): Record<string, string> {
   const machine: Record<string, string> = {
     faultline: packageVersion(),
     node: process.version,

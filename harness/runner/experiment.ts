@@ -4,7 +4,7 @@
  *
  * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
-import { branchingOf, type Branching } from '../../nemesis/branching.ts';
+import { createBranching, type Branching } from '../../nemesis/branching.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import {
   assignLanes,
@@ -27,23 +27,23 @@ import type { Host, HostEvent } from '../hosts/host.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { finalOperations, untilAborted } from './final-phase.ts';
+import { runFinalOperations, untilAborted } from './final-phase.ts';
 import type { WriteSource } from './final-write.ts';
-import { neededNodes } from './needed-nodes.ts';
+import { nodesNeededByClients } from './needed-nodes.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import { Load } from './load.ts';
 import { PerSecondStats } from './per-second-stats.ts';
 import { restartAgain } from './second-restart.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 import { watchSteps } from './step-limit.ts';
 import { createRandom, subSeed, type Random } from '../../nemesis/random.ts';
 import {
   needsFrequentPolls,
   POLL_INTERVAL_MS,
   pollStatuses,
-  recordsStatuses,
+  shouldRecordStatuses,
   recordStatuses,
   TRACE_EVERY_MS,
   type PolledNode,
@@ -107,10 +107,10 @@ export async function runExperiment(
     () => onEvent({ kind: 'first-op', ms: ms() }),
     options.onFailure,
   );
-  const needed = neededNodes(plan, stage.system);
+  const needed = nodesNeededByClients(plan, stage.system);
   if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
-  const isRecorded = recordsStatuses(plan);
+  const isRecorded = shouldRecordStatuses(plan);
   const interval = needsFrequentPolls(plan) || liveControl ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const endController = new AbortController();
   const onPolled =
@@ -175,7 +175,7 @@ export async function runExperiment(
       onEvent({ kind: 'final-reads', ms: ms() });
       const phase = { load, writes, succeededFunctions, host, timeline, faults: happened, signal };
       let hasStatuses = false;
-      const { write, stuckEntry } = await finalOperations(plan, phase, async (isStuck) => {
+      const { write, stuckEntry } = await runFinalOperations(plan, phase, async (isStuck) => {
         // Record the interruption: a final read that was still being retried does not prove data loss.
         if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
         endController.abort('over');
@@ -228,7 +228,7 @@ function injectFaults(
     clients,
     leaderRole: system.leaderRole,
     time: plan.time,
-    branching: branchingOf(plan.branches, () => timeline.now()),
+    branching: createBranching(plan.branches, () => timeline.now()),
     clock: {
       now: () => timeline.now() - start,
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
@@ -248,7 +248,7 @@ function injectFaults(
   };
   return schedule
     ? runSchedule({ schedule, ...setting })
-    : runNemesis({ entries: plan.nemesis, seed: seedOf(plan, 'faults', 'nemesis'), ...setting });
+    : runNemesis({ entries: plan.nemesis, seed: deriveStreamSeed(plan, 'faults', 'nemesis'), ...setting });
 }
 
 /** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
@@ -286,8 +286,10 @@ function createRunHandle(
  * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
  * variation elsewhere.
  */
-function scatterRandomOf(plan: Plan, branching: Branching | undefined): Random | undefined {
-  return isSimulator(plan.host) ? undefined : createRandom(seedOf(plan, 'workload', 'times'), branching);
+function createJitterRandom(plan: Plan, branching: Branching | undefined): Random | undefined {
+  return isSimulator(plan.host)
+    ? undefined
+    : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
 }
 
 /**
@@ -308,11 +310,11 @@ function makeLoad(
 ): { readonly load: Load; readonly writes: WriteSource; readonly succeededFunctions: ReadonlySet<string> } {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
   const workload = adaptWorkload(system, asked, keys);
-  const clientSeed = seedOf(plan, 'workload', CLIENTS);
-  const branching = branchingOf(plan.branches, () => timeline.now());
+  const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
+  const branching = createBranching(plan.branches, () => timeline.now());
   const baseGenerator = workload.generator(
     plan.workload,
-    createRandom(seedOf(plan, 'workload', 'workload'), branching),
+    createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
   );
   const generator = retriesFinalReadsForAppends(plan)
     ? withAppendVisibilityWait(baseGenerator)
@@ -327,7 +329,7 @@ function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator.final(), generator)
-      : new GeneratedSource(generator, rate, scatterRandomOf(plan, branching), burst),
+      : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
     clients,
     opTimeout,
     timeline,

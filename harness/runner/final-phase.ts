@@ -7,7 +7,7 @@ import type { Host } from '../hosts/host.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { Plan } from '../plan/index.ts';
-import { finalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
+import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
 import type { Load } from './load.ts';
 
 /** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
@@ -37,7 +37,7 @@ export interface FinalResult {
  * Performs the final reads, calls `afterReads`, and then performs the final write. A system that does not answer is stuck
  * only in virtual time, where no machine can be slow.
  */
-export async function finalOperations(
+export async function runFinalOperations(
   plan: Plan,
   phase: FinalPhase,
   afterReads: (isStuck: boolean) => Promise<void>,
@@ -46,14 +46,14 @@ export async function finalOperations(
   const isVirtual = timeline.isVirtual || hosts[plan.host].isVirtual;
   const isDecided = (): boolean => isVirtual && succeededFunctions.size > 0 && mustRecover(phase);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
-  const unanswered = await finalReads(plan, phase, limit);
+  const unanswered = await runFinalReads(plan, phase, limit);
   // A simulated system is expected to recover from every fault of its plan.
   const areReadsStuck =
     unanswered.length > 0 &&
     (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeededFunctions.has(f))));
   await afterReads(areReadsStuck);
   const attemptWrite = (timeLimit: number): Promise<FinalWrite | undefined> =>
-    untilAborted(finalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
+    untilAborted(runFinalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
   if (signal.aborted || unanswered.length > 0) {
     // One successful write shows that the system answers, and so that its data is unreadable.
     const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
@@ -88,7 +88,7 @@ function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
 }
 
 /** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
-async function finalReads(
+async function runFinalReads(
   plan: Plan,
   { load, timeline, signal }: FinalPhase,
   limit: number,

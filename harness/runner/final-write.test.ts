@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Completion } from '../../systems/contract.ts';
 import type { Timeline } from '../hosts/timeline.ts';
-import { finalWrite } from './final-write.ts';
+import { runFinalWrite } from './final-write.ts';
 
 const OK: Completion = { type: 'ok' };
 const REFUSED: Completion = { type: 'fail', error: 'no leader' };
@@ -13,9 +13,9 @@ function attemptFinalWrite(
 ) {
   let [now, drawCount] = [0, 0];
   const timeline = { now: () => now, sleepUntil: async (time: number) => void (now = time) };
-  return finalWrite({
+  return runFinalWrite({
     load: {
-      processes: [0, 1, 2],
+      clientProcessNumbers: [0, 1, 2],
       invokeUnrecorded: async (writes) =>
         writes.map(({ invocation, client }) => answer(invocation.f, client, now)),
     },

@@ -40,7 +40,7 @@ export interface WriteSource {
 }
 
 export interface FinalWriteOptions extends WriteSource {
-  readonly load: Pick<Load, 'processes' | 'invokeUnrecorded'>;
+  readonly load: Pick<Load, 'clientProcessNumbers' | 'invokeUnrecorded'>;
   readonly timeline: Timeline;
   /** How long to retry, in ms. */
   readonly limit: number;
@@ -55,7 +55,7 @@ export interface FinalWrite {
 }
 
 /** Resolves with undefined if the workload offers no write that a working system must accept. */
-export async function finalWrite(options: FinalWriteOptions): Promise<FinalWrite | undefined> {
+export async function runFinalWrite(options: FinalWriteOptions): Promise<FinalWrite | undefined> {
   const { load, generator, timeline, limit, signal } = options;
   const deadline = timeline.now() + limit;
   /** The last failure of each function that the system has never answered with a result. */
@@ -64,10 +64,12 @@ export async function finalWrite(options: FinalWriteOptions): Promise<FinalWrite
   let attempts = 0;
   for (let round = 0; !signal.aborted && options.functions.size > 0; round++) {
     // One client suffices for a healthy system. Later rounds use all, since only some may reach a node that takes writes.
-    const writes = load.processes.slice(0, round === 0 ? 1 : undefined).flatMap((process, client) => {
-      const invocation = nextWrite(process, options);
-      return invocation === undefined ? [] : [{ client, invocation }];
-    });
+    const writes = load.clientProcessNumbers
+      .slice(0, round === 0 ? 1 : undefined)
+      .flatMap((process, client) => {
+        const invocation = nextWrite(process, options);
+        return invocation === undefined ? [] : [{ client, invocation }];
+      });
     attempts += writes.length;
     const results = await load.invokeUnrecorded(writes);
     for (const [index, completion] of results.entries()) {

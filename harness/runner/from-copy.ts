@@ -10,7 +10,7 @@ import { SetupError } from '../hosts/prepare.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
-import { systemOf } from '../programs/system-of.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 
@@ -37,17 +37,17 @@ process.on('exit', () => keptPreparations.forEach(removePreparation));
 export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
   if (hasImages(settings.described ?? settings.extension))
     return 'nodes from images keep files outside their data folders';
-  const system = await systemOf(settings);
+  const system = await loadPlanSystem(settings);
   return isProgram(system) && system.program.copied !== 'never'
     ? undefined
     : `${system.name} cannot start again after all of its nodes have shut down`;
 }
 
-export function withClusterCopy(runExecutor: RunExecutor): RunExecutor {
+export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
-    const preparation = preparationFor(runExecutor, await preparationPlan(plan), options);
+    const preparation = getOrStartPreparation(runExecutor, await preparationPlan(plan), options);
     let isUsable = false;
     try {
       const ending = await preparation.result;
@@ -55,7 +55,7 @@ export function withClusterCopy(runExecutor: RunExecutor): RunExecutor {
       // The run that began the preparation may have been aborted while this one goes on.
       if (ending.interrupted && !options.signal.aborted) {
         forgetPreparation(preparation);
-        return await withClusterCopy(runExecutor)(plan, folder, options);
+        return await createClusterCopyExecutor(runExecutor)(plan, folder, options);
       }
       if (!isUsable) {
         folder.write(folder.history, '');
@@ -73,7 +73,7 @@ export function withClusterCopy(runExecutor: RunExecutor): RunExecutor {
 
 /** Returns the plan without what differs between the runs that can share a preparation. */
 async function preparationPlan(plan: Plan): Promise<Plan> {
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   const relevant = isProgram(system) ? system.program.copiedOptions : undefined;
   const irrelevant = Object.entries(system.options ?? {}).filter(
     ([name]) => relevant?.includes(name) === false,
@@ -94,7 +94,7 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
   };
 }
 
-function preparationFor(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
+function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
   const key = JSON.stringify([
     resolve(options.resultsFolder),
     plan.host,
@@ -134,17 +134,17 @@ function startPreparation(
     reproduce: () => [],
     copy: { kind: 'save' },
   }).then((result) => {
-    if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) setTimes(folder.nodes);
+    if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) normalizeFileTimes(folder.nodes);
     return result;
   });
   return { key, folder, result: ending, referenceCount: 0 };
 }
 
 /** Replaces the real times of the files, which would differ between two preparations. */
-function setTimes(folder: string): void {
+function normalizeFileTimes(folder: string): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) setTimes(path);
+    if (entry.isDirectory()) normalizeFileTimes(path);
     lutimesSync(path, PREPARED_FILE_TIME_S, PREPARED_FILE_TIME_S);
   }
 }

@@ -46,7 +46,7 @@ export class GeneratedSource implements OperationSource {
     if (this.#rate !== Infinity) {
       const now = this.#bursts?.toSourceTime(time) ?? time;
       const due = this.#firstDueTime + (this.#nextDueTime() * 1000) / this.#rate;
-      if (due > now) return { wait: this.#bursts?.wait(time, due - now) ?? due - now };
+      if (due > now) return { wait: this.#bursts?.waitDurationMs(time, due - now) ?? due - now };
       if (now - due > MAX_LAG_MS) this.#firstDueTime += now - due - MAX_LAG_MS;
     }
     this.#startedCount++;

@@ -7,7 +7,7 @@ import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { readSurroundings } from '../store/surroundings.ts';
-import { withFolderReplaced } from '../store/project.ts';
+import { replaceFolderInPaths } from '../store/project.ts';
 
 const MODULE_SUFFIXES = ['', '.js', '.mjs', '.ts', '/index.js', '/index.mjs', '/index.ts'];
 const RELATIVE_IMPORT = /(?<=\b(?:from|import|require)[\s(]*['"])\.\.?\/[^'"\n]+/g;
@@ -24,7 +24,7 @@ export function recordInputs(plan: Plan, programs: readonly ProgramVersion[], fo
     [...new Set(paths)].flatMap((path) => {
       const sha256 = hashOfFile(path);
       const displayPath =
-        project === undefined ? path : withFolderReplaced(path, project.path, project.shownAs);
+        project === undefined ? path : replaceFolderInPaths(path, project.path, project.shownAs);
       return sha256 === undefined ? [] : [{ path: displayPath, kind, sha256 }];
     });
   const added = [
@@ -36,14 +36,14 @@ export function recordInputs(plan: Plan, programs: readonly ProgramVersion[], fo
 
 /** Returns the files of some modules, and of the modules that they import by relative paths. */
 export function sourceFiles(modules: readonly string[]): readonly string[] {
-  const files = new Set(modules.flatMap(fileOf));
+  const files = new Set(modules.flatMap(findModuleFile));
   for (const file of files)
     for (const path of readFileSync(file, 'utf8').match(RELATIVE_IMPORT) ?? [])
-      for (const imported of fileOf(resolve(dirname(file), path))) files.add(imported);
+      for (const imported of findModuleFile(resolve(dirname(file), path))) files.add(imported);
   return [...files];
 }
 
-function fileOf(module: string): readonly string[] {
+function findModuleFile(module: string): readonly string[] {
   return MODULE_SUFFIXES.map((ending) => module + ending)
     .filter((path) => existsSync(path) && statSync(path).isFile())
     .slice(0, 1);

@@ -73,7 +73,7 @@ export class Load {
   async drain(): Promise<void> {
     this.#phase = 'draining';
     this.#cancelPump();
-    await this.#allIdle();
+    await this.#waitUntilAllIdle();
   }
 
   /**
@@ -88,12 +88,12 @@ export class Load {
       .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
     this.#finalReads.begin(reads, timeout, limit);
     this.#pump();
-    await this.#allIdle();
+    await this.#waitUntilAllIdle();
     return this.#finalReads.pendingReads;
   }
 
   /** The current process of each client. */
-  get processes(): readonly number[] {
+  get clientProcessNumbers(): readonly number[] {
     return this.#pool.workers.map(({ process }) => process);
   }
 
@@ -152,7 +152,7 @@ export class Load {
   #dispatchDue(): void {
     let burst = MAX_CONSECUTIVE_DISPATCHES;
     while (this.#pool.idleWorkers.length > 0) {
-      const next = this.#nextDue();
+      const next = this.#takeDueOperation();
       if (next === undefined) break;
       this.#dispatch(this.#pool.takeIdleWorker(next.by), next.invocation, this.#phase === 'final');
       if (--burst === 0) {
@@ -165,7 +165,7 @@ export class Load {
   readonly #onWorkDue = (): void => this.#pump();
 
   /** Returns the operation that is due now. If there is none, a timer or the next completion resumes dispatching. */
-  #nextDue(): Extract<NextOperation, { by: number }> | undefined {
+  #takeDueOperation(): Extract<NextOperation, { by: number }> | undefined {
     if (this.#phase === 'final') {
       const invocation = this.#finalReads.takeDueRead();
       return invocation && { invocation, by: this.#pool.idleWorkers.length - 1 };
@@ -193,7 +193,7 @@ export class Load {
       isFinalRead,
     };
     worker.currentOperation = pending;
-    const typed = this.#pool.withObjectType(translated);
+    const typed = this.#pool.addObjectType(translated);
     const request = isFinalRead
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
@@ -285,7 +285,7 @@ export class Load {
     );
   }
 
-  #allIdle(): Promise<void> {
+  #waitUntilAllIdle(): Promise<void> {
     return new Promise((resolve) => {
       // Assign to a local first. V8 allocates a function that is assigned directly to a property in the old generation,
       // where the function would keep the whole run alive until the next full garbage collection.

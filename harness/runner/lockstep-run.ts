@@ -2,17 +2,17 @@
  * Runs an experiment on Maelstrom nodes in lockstep (`hosts/stdio/lockstep.ts`). The plan and its seeds determine the
  * run, provided that no node uses its own timers.
  */
-import { branchingOf } from '../../nemesis/branching.ts';
+import { createBranching } from '../../nemesis/branching.ts';
 import { Lockstep } from '../hosts/stdio/lockstep.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
-import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
-import { systemOf } from '../programs/system-of.ts';
+import { nodeNames, loadPlanWorkload, type Plan } from '../plan/index.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import { hostEventToEntry } from './experiment.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 import {
   runInVirtualTime,
   createCheckedRecorder,
@@ -32,9 +32,9 @@ async function runPlanInLockstep(
   options: LockstepOptions,
 ): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
   const { directory, onEvent, listeners, signal } = options;
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   await prepareSystem(system, plan.system);
-  const workload = await workloadNamed(plan.workload);
+  const workload = await loadPlanWorkload(plan.workload);
   const lockstep = new Lockstep();
   const { timeline } = lockstep;
   const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
@@ -45,8 +45,8 @@ async function runPlanInLockstep(
     signal,
     nodes: nodeNames(plan),
     directory,
-    seed: seedOf(plan, 'nodes', 'nodes'),
-    branching: branchingOf(plan.branches, ms),
+    seed: deriveStreamSeed(plan, 'nodes', 'nodes'),
+    branching: createBranching(plan.branches, ms),
     now: ms,
     lockstep,
     onEvent: (event) => {

@@ -13,7 +13,7 @@ export function messageLine(
   message: string | { readonly src: string; readonly dest: string; readonly body: Message },
   process?: number,
 ): string {
-  const text = typeof message === 'string' ? message : JSON.stringify(message, withoutBytes);
+  const text = typeof message === 'string' ? message : JSON.stringify(message, replaceBytesWithLength);
   const processField = process === undefined ? '' : `"process":${process},`;
   return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${processField}"message":${text}}`;
 }
@@ -25,7 +25,7 @@ function formatNanoseconds(ns: number): string {
 }
 
 /** JSON replacer that substitutes the length for the file contents in a message body. */
-function withoutBytes(name: string, value: unknown): unknown {
+function replaceBytesWithLength(name: string, value: unknown): unknown {
   if (name !== 'body') return value;
   const bytes = bytesOf(value as Message);
   return bytes === undefined ? value : { ...(value as object), bytes: bytes.length };

@@ -8,7 +8,7 @@ import { planTopology } from '../plan/node-names.ts';
  * Returns the nodes of the kinds that clients use, and of the kinds that those wait for at startup. Returns undefined if
  * these are all nodes. A built-in system has no bystanders.
  */
-export function neededNodes(plan: Plan, system: SystemTraits): readonly NodeId[] | undefined {
+export function nodesNeededByClients(plan: Plan, system: SystemTraits): readonly NodeId[] | undefined {
   const { described, extension } = plan.system;
   if (!isProgram(system) || (described ?? extension?.compose) === undefined) return undefined;
   const { nodes, kinds, clientNodes } = planTopology(plan);

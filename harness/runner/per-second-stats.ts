@@ -16,7 +16,7 @@ export class PerSecondStats {
     let count = 0;
     const next = (): void => {
       this.#stop = timeline.setTimer(from + ++count * 1000 - timeline.now(), () => {
-        onSecond(this.#takeSecond());
+        onSecond(this.#takeCurrentStats());
         next();
       });
     };
@@ -32,7 +32,7 @@ export class PerSecondStats {
     this.#stop();
   }
 
-  #takeSecond(): SecondStats {
+  #takeCurrentStats(): SecondStats {
     const { ok, fail, info } = this.#counts;
     const hasCompletions = ok + fail + info > 0;
     const [p50, p99] = this.#latencies

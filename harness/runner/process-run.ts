@@ -1,16 +1,16 @@
 /** Executes and records a run on real processes, for any host that uses them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
-import { branchingOf } from '../../nemesis/branching.ts';
+import { createBranching } from '../../nemesis/branching.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem, SetupError } from '../hosts/prepare.ts';
-import { executionOf } from '../hosts/execution.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
-import { systemOf } from '../programs/system-of.ts';
-import { attributeError, catchUncaughtErrors, userCodeOf } from '../programs/user-code.ts';
-import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
+import { attributeErrorToUserCode, catchUncaughtErrors, describeUserModules } from '../programs/user-code.ts';
+import { nodeNames, loadPlanWorkload, type Plan } from '../plan/index.ts';
 import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { runExperiment, hostEventToEntry } from './experiment.ts';
@@ -21,10 +21,10 @@ import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordMark } from './reached.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
-import { recordsStatuses, statusEntry } from './statuses.ts';
+import { shouldRecordStatuses, statusEntry } from './statuses.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './statement-log.ts';
 
@@ -50,14 +50,14 @@ export async function runInRealTime(
     throw new SetupError(
       'SQL scripts drop and create a fixed schema, so they do not run on a system with `at`',
     );
-  const system = await systemOf(plan.system);
-  const userCode = userCodeOf(plan);
+  const system = await loadPlanSystem(plan.system);
+  const userCode = describeUserModules(plan);
   // For an external program, this is the sandbox process, so uncaught errors may come from the user's client code.
   if (isProgram(system)) catchUncaughtErrors(userCode, fail);
   await prepareSystem(system, plan.system);
-  const workload = await workloadNamed(plan.workload);
+  const workload = await loadPlanWorkload(plan.workload);
   const { model } = workload;
-  const { isVirtual } = executionOf(plan);
+  const { isVirtual } = resolveExecutionMode(plan);
   const timeline = new RealTime();
   const ms = (): number => timeline.now();
 
@@ -119,8 +119,8 @@ export async function runInRealTime(
       options: plan.system.options,
       nodes: nodeNames(plan),
       directory: folder.nodes,
-      seed: seedOf(plan, 'nodes', 'nodes'),
-      branching: branchingOf(plan.branches, ms),
+      seed: deriveStreamSeed(plan, 'nodes', 'nodes'),
+      branching: createBranching(plan.branches, ms),
       onEvent: (event) => {
         history.record(hostEventToEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });
@@ -132,7 +132,7 @@ export async function runInRealTime(
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordMark(history, mark, node),
       onStatus: (node, status) => {
-        if (recordsStatuses(plan)) history.record(statusEntry(node, 'up', status));
+        if (shouldRecordStatuses(plan)) history.record(statusEntry(node, 'up', status));
       },
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
@@ -166,7 +166,7 @@ export async function runInRealTime(
           onEvent,
           schedule,
           liveControl,
-          onFailure: (error) => fail(attributeError(userCode, error)),
+          onFailure: (error) => fail(attributeErrorToUserCode(userCode, error)),
         },
       );
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
@@ -178,7 +178,7 @@ export async function runInRealTime(
     const wasStartInterrupted = host === undefined && options.signal.aborted;
     if (!wasStartInterrupted) fail(error);
   } finally {
-    await keepMessages(host, folder, timeline).catch(fail);
+    await saveMessageLog(host, folder, timeline).catch(fail);
     await host?.stop();
     if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
     statements.close();
@@ -191,7 +191,7 @@ export async function runInRealTime(
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
-async function keepMessages(host: Host | undefined, folder: RunFolder, timeline: RealTime): Promise<void> {
+async function saveMessageLog(host: Host | undefined, folder: RunFolder, timeline: RealTime): Promise<void> {
   const messages = await host?.messages?.();
   if (messages === undefined) return;
   const start = performance.now() - timeline.now();

@@ -10,7 +10,7 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
 const timingArbitraries = {
   every: fc.constantFrom('300ms', { min: '200ms', max: '250ms' }),
@@ -78,10 +78,10 @@ test('any plan that loads can be saved, run and replayed', async () => {
   await fc.assert(
     fc.asyncProperty(planArbitrary, async (fields) => {
       const text = JSON.stringify({ ...fields, host: 'sim', time: '500ms', seed: 7 });
-      const first = resolvePlan(text, 'plan.yaml', {}, catalogue);
+      const first = resolvePlan(text, 'plan.yaml', {}, componentCatalogue);
       fc.pre(!('problems' in first));
       const written = stringifyPlan(first.plan);
-      const reloaded = resolvePlan(written, 'plan.yaml', {}, catalogue);
+      const reloaded = resolvePlan(written, 'plan.yaml', {}, componentCatalogue);
       if ('problems' in reloaded) throw new Error(`${JSON.stringify(reloaded.problems)}\n${written}`);
       expect(reloaded.plan).toEqual(first.plan);
       const [run, replayed] = [await simulate(first.plan), await simulate(reloaded.plan)];
@@ -101,15 +101,15 @@ const planWithOperations = (count: number): string =>
   });
 
 test('a saved plan with thousands of scripted operations can be loaded again', { tags: ['deep'] }, () => {
-  const first = resolvePlan(planWithOperations(3000), 'plan.yaml', { seed: '1' }, catalogue);
+  const first = resolvePlan(planWithOperations(3000), 'plan.yaml', { seed: '1' }, componentCatalogue);
   if ('problems' in first) throw new Error(JSON.stringify(first.problems));
-  expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);
+  expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, componentCatalogue)).toEqual(first);
 });
 
 test('a scripted operation without its argument is rejected before the run', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv, operations: [{ at: 0s, client: 0, f: put, key: k1 }] }`;
-  expect(resolvePlan(text, 'plan.yaml', {}, catalogue)).toMatchObject({
+  expect(resolvePlan(text, 'plan.yaml', {}, componentCatalogue)).toMatchObject({
     problems: [
       { path: 'workload.operations.0.value', message: expect.stringContaining('missing') as string },
     ],
@@ -119,7 +119,7 @@ workload: { name: kv, operations: [{ at: 0s, client: 0, f: put, key: k1 }] }`;
 test('a network partition with a target node and no specified shape isolates that node', () => {
   const text =
     'system: { name: raft-kv }\nworkload: { name: kv }\nnemesis: [{ fault: partition, target: n1 }]';
-  expect(resolvePlan(text, 'plan.yaml', {}, catalogue)).toMatchObject({
+  expect(resolvePlan(text, 'plan.yaml', {}, componentCatalogue)).toMatchObject({
     plan: { nemesis: [{ fault: 'partition', shape: 'one', target: { node: 'n1' } }] },
   });
 });

@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { keepTracers, lockstepAvailability, readSummary } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse, lockstepAvailability, readSummary } from '../hosts/lockstep/index.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../plan/index.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
 import { runPlan } from './run.ts';
@@ -61,7 +61,7 @@ function driverPids(pid = String(process.pid)): string[] {
 
 describe.runIf(available && hasRedis)('a campaign', { tags: ['deep'] }, () => {
   test('one sandbox process serves several runs, and a later run has the same hash as when it runs alone', async () => {
-    const closeTracers = keepTracers();
+    const closeTracers = enableTracerReuse();
     onTestFinished(closeTracers);
     const first = await runRedis(1);
     const keptPids = driverPids();

@@ -6,7 +6,7 @@ import { loadCatalogue, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const PLAN = `
 name: simulated
 system: { name: raft-kv, nodes: 5 }
@@ -21,24 +21,24 @@ seed: 1
 require: { okOps: 100 }
 `;
 
-function planOf(...set: string[]): Plan {
-  const resolved = resolvePlan(PLAN, 'plan.yaml', { set }, catalogue);
+function resolveTestPlan(...set: string[]): Plan {
+  const resolved = resolvePlan(PLAN, 'plan.yaml', { set }, componentCatalogue);
   if ('plan' in resolved) return resolved.plan;
   throw new Error(JSON.stringify(resolved.problems));
 }
 
-const textOf = (ops: readonly unknown[]): string => ops.map((op) => JSON.stringify(op)).join('\n');
+const formatJsonLines = (ops: readonly unknown[]): string => ops.map((op) => JSON.stringify(op)).join('\n');
 
 test('the same plan and seed give the same run, and another seed a different one', async () => {
   const [first, rerun, other] = [
-    await simulate(planOf()),
-    await simulate(planOf()),
-    await simulate(planOf('seed=2')),
+    await simulate(resolveTestPlan()),
+    await simulate(resolveTestPlan()),
+    await simulate(resolveTestPlan('seed=2')),
   ];
-  expect(textOf(rerun.history)).toBe(textOf(first.history));
+  expect(formatJsonLines(rerun.history)).toBe(formatJsonLines(first.history));
   expect(rerun.schedule).toEqual(first.schedule);
   expect(rerun.marks).toEqual(first.marks);
-  expect(textOf(other.history)).not.toBe(textOf(first.history));
+  expect(formatJsonLines(other.history)).not.toBe(formatJsonLines(first.history));
 });
 
 test(
@@ -48,7 +48,9 @@ test(
     const runs = 12;
     const before = queryObjects(SimHost, { format: 'count' });
     for (let seed = 1; seed <= runs; seed++)
-      expect((await simulate(planOf(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe('unknown');
+      expect((await simulate(resolveTestPlan(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe(
+        'unknown',
+      );
     // The JIT compiler may still reference the last few hosts.
     expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
   },
@@ -56,7 +58,7 @@ test(
 
 test('a correct system is valid under all faults', async () => {
   for (let seed = 1; seed <= 10; seed++) {
-    const { verdict, checks, schedule } = await simulate(planOf(`seed=${seed}`));
+    const { verdict, checks, schedule } = await simulate(resolveTestPlan(`seed=${seed}`));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
     expect(schedule.length).toBeGreaterThan(3);
   }
@@ -64,7 +66,10 @@ test('a correct system is valid under all faults', async () => {
 
 test('changing only the network seed leaves the operations and the faults unchanged', async () => {
   const quiet = 'nemesis=[{ fault: crash, target: n2, every: 2s, for: 500ms }]';
-  const [one, other] = [await simulate(planOf(quiet)), await simulate(planOf(quiet, 'seeds.network=7'))];
+  const [one, other] = [
+    await simulate(resolveTestPlan(quiet)),
+    await simulate(resolveTestPlan(quiet, 'seeds.network=7')),
+  ];
   const requestsOf = ({ history }: typeof one): unknown[] =>
     history.flatMap(({ type, f, key, process }) =>
       type === 'invoke' && typeof process === 'number' ? [[f, key]] : [],
@@ -72,14 +77,14 @@ test('changing only the network seed leaves the operations and the faults unchan
   const common = Math.min(requestsOf(one).length, requestsOf(other).length, 300);
   expect(requestsOf(other).slice(0, common)).toEqual(requestsOf(one).slice(0, common));
   expect(other.schedule).toEqual(one.schedule);
-  expect(textOf(other.history)).not.toBe(textOf(one.history));
+  expect(formatJsonLines(other.history)).not.toBe(formatJsonLines(one.history));
 });
 
 test('a simulation finds a seeded bug, and ends at the violation', async () => {
   const found: boolean[] = [];
   for (let seed = 1; seed <= 20 && !found.includes(true); seed++) {
     const { verdict, onlineViolation } = await simulate(
-      planOf(`seed=${seed}`, 'system.bugs=[ack-before-commit]', 'time=20s'),
+      resolveTestPlan(`seed=${seed}`, 'system.bugs=[ack-before-commit]', 'time=20s'),
     );
     found.push(verdict === 'invalid' && onlineViolation !== undefined);
   }
@@ -89,14 +94,14 @@ test('a simulation finds a seeded bug, and ends at the violation', async () => {
 test('membership actions add and remove nodes, and are rejected for a system without them', async () => {
   const change = (run: string): string => `{ fault: do, run: ${run}, target: one, every: 300ms }`;
   const members = `nemesis=[${change('add-member')}, ${change('remove-member')}]`;
-  const { verdict, checks, history } = await simulate(planOf('system.options.members=3', members));
+  const { verdict, checks, history } = await simulate(resolveTestPlan('system.options.members=3', members));
   expect(verdict, JSON.stringify(checks)).toBe('valid');
   const answers = history.map(({ value }) => JSON.stringify(value) ?? '');
   for (const done of ['"added"', '"removed"', 'is a member already'])
     expect(answers.some((answer) => answer.includes(done))).toBe(true);
-  expect(() => planOf('system={ name: gfs, nodes: 4 }', 'workload={ name: gfs-file }', members)).toThrow(
-    'this system has no actions',
-  );
+  expect(() =>
+    resolveTestPlan('system={ name: gfs, nodes: 4 }', 'workload={ name: gfs-file }', members),
+  ).toThrow('this system has no actions');
 });
 
 test(
@@ -109,9 +114,9 @@ test(
       'nemesis=[{ fault: packet, links: nodes, reorder: 20%, always: true }]',
       'checks=[gfs-regions]',
     ];
-    const broken = await simulate(planOf(...regions('secondaries-unordered')));
+    const broken = await simulate(resolveTestPlan(...regions('secondaries-unordered')));
     expect(broken.checks.find(({ checker }) => checker === 'gfs-regions')!.verdict).toBe('invalid');
-    const { verdict, checks } = await simulate(planOf(...regions('')));
+    const { verdict, checks } = await simulate(resolveTestPlan(...regions('')));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
   },
 );

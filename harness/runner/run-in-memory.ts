@@ -5,8 +5,8 @@ import { MemoryHistory } from '../../history/recorder.ts';
 import type { Op } from '../../history/op.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
 import type { TraceListener } from '../hosts/sim/draws.ts';
-import { workloadNamed, type Plan } from '../plan/index.ts';
-import { systemOf } from '../programs/system-of.ts';
+import { loadPlanWorkload, type Plan } from '../plan/index.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { RunningCheck } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
@@ -63,7 +63,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   });
   const ops = history?.ops ?? [];
   const judgement = new RunningCheck({
-    ...planJudgeOptions(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
+    ...planJudgeOptions(plan, await loadPlanSystem(plan.system), await loadPlanWorkload(plan.workload)),
     timeout: checkTimeout,
     includesMeasurements: measured,
   });

@@ -10,21 +10,21 @@ import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
 import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system.ts';
-import { systemOf } from '../programs/system-of.ts';
-import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
+import { nodeNames, runsPrograms, stringifyPlan, loadPlanWorkload, type Plan } from '../plan/index.ts';
 import { metadataText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
 import { followUpCommands } from '../store/follow-up-commands.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { environment, packageVersion } from './environment.ts';
+import { describeEnvironment, packageVersion } from './environment.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
-import { dropIrrelevantDumps, unwindRun } from './dumps.ts';
+import { dropIrrelevantDumps, unwindRunStacks } from './dumps.ts';
 import { recordInputs } from './inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { REFUSED_CALL_MESSAGE } from '../hosts/lockstep/protocol.ts';
 import { recordProject } from './surroundings.ts';
-import { withStatements } from './statement-log.ts';
+import { addStatementsToProofs } from './statement-log.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -32,7 +32,7 @@ export interface RunOutcome {
 }
 
 /** Returns the execution phase of a run, which is loaded lazily. */
-async function executorOf(start: HostStart): Promise<RunExecutor> {
+async function loadExecutor(start: HostStart): Promise<RunExecutor> {
   switch (start.kind) {
     case 'simulation':
       return (await import('./simulated-run.ts')).simulationExecutor;
@@ -56,7 +56,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const invariants = plan.checks.includes('invariants')
     ? await (await import('../judge/program-invariants.ts')).programInvariants(plan)
     : undefined;
-  const { folder, startedAt, programs, result: ending } = await recordPlan(plan, options);
+  const { folder, startedAt, programs, result: ending } = await runPlanWithoutChecking(plan, options);
   const { interrupted, seen, abandoned } = ending;
   recordInputs(plan, programs, folder);
   options.onEvent({ kind: 'judging', ops: 0 });
@@ -67,9 +67,9 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const { readTranslatedOps: readMeant } = await import('../interpret/read-translated.ts');
   const { withLinearizableAnomalies } = await import('../explain/anomalies.ts');
   const { meetsExpectation, storedFindings } = await import('../judge/findings.ts');
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   const checked = await judge(folder.history, {
-    ...planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
+    ...planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload)),
     ...(invariants && { invariants }),
     wasCallRefused: abandoned?.includes(REFUSED_CALL_MESSAGE) === true,
   });
@@ -96,7 +96,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     host: plan.host,
     started: startedAt.toISOString(),
     ...judgeResult,
-    checks: await withStatements(checks, folder.history),
+    checks: await addStatementsToProofs(checks, folder.history),
     findings: storedFindings(result, options.knownSignatures),
     rate: plannedRateOf(plan),
     expect: plan.expect,
@@ -106,13 +106,13 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
-    environment: environment(programs),
+    environment: describeEnvironment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
   dropIrrelevantDumps(folder.path, verdict);
-  if (options.unwindsStacks !== false) await unwindRun(folder.path);
+  if (options.unwindsStacks !== false) await unwindRunStacks(folder.path);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
@@ -126,7 +126,7 @@ interface RecordedRun {
 }
 
 /** Runs a plan without checking its history. */
-export async function recordPlan(plan: Plan, options: RunOptions): Promise<RecordedRun> {
+export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): Promise<RecordedRun> {
   const startedAt = new Date();
   const folder = createRunFolder(options.resultsFolder, plan.name, plan.seed, startedAt, options.isLatest);
   const { name } = plan.system;
@@ -138,9 +138,9 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const executor = await executorOf(hosts[plan.host].start);
+  const executor = await loadExecutor(hosts[plan.host].start);
   const running =
-    plan.fromCopy === true ? (await import('./from-copy.ts')).withClusterCopy(executor) : executor;
+    plan.fromCopy === true ? (await import('./from-copy.ts')).createClusterCopyExecutor(executor) : executor;
   const programs: ProgramVersion[] = [];
   const onEvent: RunOptions['onEvent'] = (event) => {
     if (event.kind === 'programs') programs.push(...event.programs);
@@ -150,7 +150,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
     return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
     // A node may have crashed as it started.
-    const dumps = options.unwindsStacks === false ? [] : await unwindRun(folder.path);
+    const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });
     throw error;
   }

@@ -2,7 +2,7 @@
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { resetRunState } from '../../systems/programs/kit/run-state.ts';
-import { withCredentials } from '../hosts/attached/access.ts';
+import { createCredentialInjector } from '../hosts/attached/access.ts';
 import { createRedactor } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
 import { diskPlanOf, plannedMoments } from '../hosts/program/disk/disk-plan.ts';
@@ -18,7 +18,7 @@ import { hosts } from '../hosts/registry.ts';
 import type { RunExecutor, RunOptions } from './executor.ts';
 import { runInRealTime } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
-import { sandboxRunOf, sandboxStartOf, upgradeFolders } from './sandbox-run-of.ts';
+import { buildSandboxRun, sandboxStartForPlan, listUpgradeFolders } from './sandbox-run-of.ts';
 
 restoreCertificates();
 let stopController = new AbortController();
@@ -42,7 +42,7 @@ async function startHost(
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
   const { program, user, described, extension } = plan.system;
-  const start = sandboxStartOf(plan);
+  const start = sandboxStartForPlan(plan);
   const topology = planTopology(plan);
   const portOf = portResolver(system, (described ?? extension)?.client, topology.kinds);
   if ('attach' in start)
@@ -67,20 +67,20 @@ async function startHost(
     portOf,
     aliasesOf: (node) => run.identities[node]?.aliases ?? [],
     redact: createRedactor(described ?? extension ?? {}),
-    upgrades: upgradeFolders(run.faults),
+    upgrades: listUpgradeFolders(run.faults),
     executable: program,
     bin: plan.system.bin,
     user,
     copy,
     planFolder: (described ?? extension)?.folder,
-    withCredentials: withCredentials({ folder: '/', ...(described ?? extension) }),
+    withCredentials: createCredentialInjector({ folder: '/', ...(described ?? extension) }),
     moments: plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }
 
 const programExecutor: RunExecutor = (plan, folder, options) => {
-  const run = sandboxRunOf(plan, folder.path, options);
+  const run = buildSandboxRun(plan, folder.path, options);
   return runInRealTime((...args) => startHost(...args, run, options), plan, folder, options);
 };
 
@@ -123,7 +123,7 @@ async function executeRequest({
   } catch (error) {
     await harnessPeer.emit('failed', serializeError(error));
   }
-  const start = sandboxStartOf(plan);
+  const start = sandboxStartForPlan(plan);
   if ('endRun' in start && (await start.endRun())) return;
   // Exit explicitly, which also ends any remaining client programs and connections.
   process.exit();

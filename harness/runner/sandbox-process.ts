@@ -5,7 +5,7 @@ import { builtModule } from '../built.ts';
 import type { SandboxProcess, SandboxRun } from '../hosts/definition.ts';
 import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../hosts/sandbox/enter.ts';
 import type { Plan } from '../plan/index.ts';
-import { sandboxStartOf } from './sandbox-run-of.ts';
+import { sandboxStartForPlan } from './sandbox-run-of.ts';
 
 export interface SandboxStartRequest {
   readonly plan: Plan;
@@ -15,7 +15,7 @@ export interface SandboxStartRequest {
 
 export async function startSandbox({ plan, run, env }: SandboxStartRequest): Promise<SandboxProcess> {
   const main = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
-  const start = sandboxStartOf(plan);
+  const start = sandboxStartForPlan(plan);
   if ('spawn' in start) return start.spawn([process.execPath, main], run, env);
   const launch = await start.launch([process.execPath, main], run);
   const [program = '', ...args] = launch.argv;

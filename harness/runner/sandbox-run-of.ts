@@ -3,20 +3,20 @@ import { codeFolder } from '../built.ts';
 import { mountedHostPaths } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
-import { executionOf } from '../hosts/execution.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { startupEntries } from '../plan/startup-field.ts';
 import type { RunOptions } from './executor.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 
 /** Returns how the plan's sandbox starts. */
-export function sandboxStartOf(plan: Plan): SandboxStart {
-  const { start } = executionOf(plan);
+export function sandboxStartForPlan(plan: Plan): SandboxStart {
+  const { start } = resolveExecutionMode(plan);
   if (start.kind !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
   return start;
 }
 
-export function sandboxRunOf(
+export function buildSandboxRun(
   plan: Plan,
   folder: string,
   { schedule = [], copy, coverage }: Pick<RunOptions, 'schedule' | 'copy' | 'coverage'> = {},
@@ -41,7 +41,10 @@ export function sandboxRunOf(
     nodes: nodeNames(plan),
     identities: system.launches?.identities ?? {},
     folder,
-    seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
+    seeds: {
+      nodes: deriveStreamSeed(plan, 'nodes', 'nodes'),
+      network: deriveStreamSeed(plan, 'network', 'network'),
+    },
     branches: plan.branches,
     cpus: plan.cpus,
     holds: canHoldThreads(plan.host) ? holdOptionsOf(plan.holds) : undefined,
@@ -50,13 +53,13 @@ export function sandboxRunOf(
     visiblePaths: [
       ...harnessPaths,
       ...planPaths.flatMap((path) => path ?? []),
-      ...upgradeFolders(faults),
+      ...listUpgradeFolders(faults),
       ...mountedHostPaths(system.launches),
     ],
   };
 }
 
 /** Returns the folders of the releases that the faults upgrade to. */
-export function upgradeFolders(faults: SandboxRun['faults']): readonly string[] {
+export function listUpgradeFolders(faults: SandboxRun['faults']): readonly string[] {
   return faults.flatMap((one) => (one.fault === 'upgrade' && 'to' in one ? [String(one.to)] : []));
 }

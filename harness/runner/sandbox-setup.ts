@@ -1,7 +1,7 @@
 /** Prepares what a sandbox needs from a container engine: the images of the nodes, and its own container if it has one. */
-import type { Launches } from '../compose/launches.ts';
+import type { LaunchSpecs } from '../compose/launches.ts';
 import { resolvedLogin } from '../compose/login.ts';
-import { launchesOfImages, launchesOfProject } from '../compose/prepare.ts';
+import { prepareImageLaunchSpecs, prepareProjectLaunchSpecs } from '../compose/prepare.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
 import { localImageCache } from '../hosts/containers/image-cache.ts';
 import { ImageSource } from '../hosts/containers/images.ts';
@@ -24,10 +24,10 @@ export interface SandboxSetup {
   readonly container: OuterContainer | undefined;
 }
 
-type Options = Pick<RunOptions, 'signal' | 'onEvent'>;
+type SandboxSetupOptions = Pick<RunOptions, 'signal' | 'onEvent'>;
 
 /** Rejects with `SetupError`. */
-export async function setUpSandbox(plan: Plan, options: Options): Promise<SandboxSetup> {
+export async function setUpSandbox(plan: Plan, options: SandboxSetupOptions): Promise<SandboxSetup> {
   if (hosts[plan.host].runsImages !== true) return { plan, container: undefined };
   const notice = (text: string): void => options.onEvent({ kind: 'notice', text });
   const needs = { hasImages: hasImages(plan.system.described ?? plan.system.extension) };
@@ -39,29 +39,29 @@ export async function setUpSandbox(plan: Plan, options: Options): Promise<Sandbo
     await ensureImage(place.container, () => notice("building the sandbox's image"), options.signal);
   }
   if (!needs.hasImages) return { plan, container };
-  const launches = await launchesOf(plan, container, options);
+  const launches = await resolveContainerLaunchSpecs(plan, container, options);
   const containers = [...Object.values(launches.nodes), ...Object.values(launches.jobs)].map(
     (one) => one.container,
   );
   const images = new Map(containers.map(({ image, imageId }) => [image, imageId]));
   const programs = [...images].map(([name, version]) => ({ name, version, path: 'image' }));
   options.onEvent({ kind: 'programs', programs });
-  return { plan: { ...plan, system: { ...withLogin(plan.system), launches } }, container };
+  return { plan: { ...plan, system: { ...resolveLoginReferences(plan.system), launches } }, container };
 }
 
 /** Replaces the references in `login` that only the compose project can resolve. */
-function withLogin(system: Plan['system']): Plan['system'] {
+function resolveLoginReferences(system: Plan['system']): Plan['system'] {
   const part = system.described === undefined ? 'extension' : 'described';
   const { compose, services, login } = system[part]!;
   if (compose === undefined || login === undefined) return system;
   return { ...system, [part]: { ...system[part], login: resolvedLogin(login, { compose, services }) } };
 }
 
-async function launchesOf(
+async function resolveContainerLaunchSpecs(
   plan: Plan,
   container: OuterContainer | undefined,
-  { signal, onEvent }: Options,
-): Promise<Launches> {
+  { signal, onEvent }: SandboxSetupOptions,
+): Promise<LaunchSpecs> {
   const fields = (plan.system.described ?? plan.system.extension)!;
   const engine = await findEngine();
   if ('why' in engine) throw new SetupError(`images need a container engine, but ${engine.why}`);
@@ -73,6 +73,6 @@ async function launchesOf(
   });
   const { compose, services, jobs } = fields;
   return compose === undefined
-    ? launchesOfImages(imagesOf(fields), source)
-    : launchesOfProject({ compose, services, jobs }, planTopology(plan).kinds, source);
+    ? prepareImageLaunchSpecs(imagesOf(fields), source)
+    : prepareProjectLaunchSpecs({ compose, services, jobs }, planTopology(plan).kinds, source);
 }

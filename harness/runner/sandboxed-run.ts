@@ -8,12 +8,12 @@ import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirectingVariables } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT_BYTES } from '../hosts/os/output-limit.ts';
-import { executionOf } from '../hosts/execution.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
-import { connect, errorFrom, type Peer, type SerializedError } from '../rpc.ts';
+import { connect, deserializeError, type Peer, type SerializedError } from '../rpc.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
@@ -22,7 +22,7 @@ import { isSandboxReusable } from './reusable-sandbox.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox } from './sandbox-process.ts';
-import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
+import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 
@@ -34,7 +34,7 @@ const END_TIMEOUT_MS = 15_000;
 export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
-  const live = executionOf(plan).isDeterministic ? undefined : options.liveControl;
+  const live = resolveExecutionMode(plan).isDeterministic ? undefined : options.liveControl;
   const sandbox = await startSandboxFor(plan, folder.path, options);
   if (sandbox === undefined) {
     appendFileSync(folder.history, '');
@@ -93,7 +93,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     };
   }
   if (failure !== undefined)
-    throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
+    throw failure.name === 'SetupError' ? new SetupError(failure.message) : deserializeError(failure);
   if (mistake !== undefined && executionResult?.seen === undefined && !signal.aborted)
     throw new SetupError(mistake);
   if (executionResult !== undefined) return { ...executionResult, interrupted: signal.aborted };
@@ -117,14 +117,14 @@ async function startSandboxFor(
   if (setup === undefined) return undefined;
   const { container } = setup;
   const isShipped = givenPlan.system.described === undefined && !isSystemPath(givenPlan.system.name);
-  const isTraced = 'spawn' in sandboxStartOf(givenPlan);
+  const isTraced = 'spawn' in sandboxStartForPlan(givenPlan);
   const { plan, env, alias } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
   const { tools = { dumps: true } } = options;
-  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable, alias, tools }, env };
+  const request = { plan, run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, tools }, env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

@@ -11,12 +11,12 @@ import type { TraceListener } from '../hosts/sim/draws.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
 import { SimHost, type FateListener } from '../hosts/sim/index.ts';
 import { loadModuleSystem } from '../hosts/system.ts';
-import { workloadNamed, type Plan } from '../plan/index.ts';
+import { loadPlanWorkload, type Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { runExperiment, hostEventToEntry, type RunContext } from './experiment.ts';
 import { longestDuration } from './final-phase.ts';
 import { watchRequiredMarks } from './reached.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
@@ -57,16 +57,16 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
   const { onEvent, onLog, onFate, trace } = options;
   const system = await loadModuleSystem(plan.system.name);
   await prepareSystem(system, plan.system);
-  const workload = await workloadNamed(plan.workload);
+  const workload = await loadPlanWorkload(plan.workload);
   const host = new SimHost({
     system,
     config: { bugs: plan.system.bugs, options: plan.system.options },
     nodes: Array.from({ length: plan.system.nodes }, (_, i) => `n${i + 1}`),
     settings: plan.sim,
     seeds: {
-      network: seedOf(plan, 'network', 'network'),
-      disks: seedOf(plan, 'disks', 'disks'),
-      nodes: seedOf(plan, 'nodes', 'nodes'),
+      network: deriveStreamSeed(plan, 'network', 'network'),
+      disks: deriveStreamSeed(plan, 'disks', 'disks'),
+      nodes: deriveStreamSeed(plan, 'nodes', 'nodes'),
     },
     branches: plan.branches,
     onEvent: (event) => {

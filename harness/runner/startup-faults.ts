@@ -1,6 +1,6 @@
 /** Injects the faults of a plan's `startup` while its host starts. */
 import type { Entry, Recorder } from '../../history/recorder.ts';
-import { branchingOf } from '../../nemesis/branching.ts';
+import { createBranching } from '../../nemesis/branching.ts';
 import { runNemesis } from '../../nemesis/index.ts';
 import type { HostOptions } from '../hosts/host.ts';
 import type { Timeline } from '../hosts/timeline.ts';
@@ -8,7 +8,7 @@ import type { Plan } from '../plan/index.ts';
 import { STARTUP_MS } from '../plan/startup-field.ts';
 import { ClientHolds } from './client-holds.ts';
 import type { RunEvent } from './events.ts';
-import { seedOf } from './seeds.ts';
+import { deriveStreamSeed } from './seeds.ts';
 
 interface RecordingContext {
   readonly timeline: Timeline;
@@ -31,9 +31,9 @@ export function startupFaults(
     const faults = runNemesis({
       entries,
       firstLane,
-      seed: seedOf(plan, 'faults', phase),
+      seed: deriveStreamSeed(plan, 'faults', phase),
       host,
-      branching: branchingOf(plan.branches, () => timeline.now()),
+      branching: createBranching(plan.branches, () => timeline.now()),
       clients: new ClientHolds(0, () => undefined),
       time: STARTUP_MS,
       clock: {

@@ -6,7 +6,7 @@ import type { Timeline } from '../hosts/timeline.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { readStatements, findStatementsFile, type OpStatements } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { answerText, statementLine } from '../words/statements.ts';
+import { formatStatementResult, statementLine } from '../words/statements.ts';
 import { LineFile } from './line-file.ts';
 
 const MAX_BYTES = 512 * 2 ** 20;
@@ -39,7 +39,7 @@ export class StatementLog {
 }
 
 /** Gives each proof the `statements` of its transactions, in the order in which they were sent. */
-export async function withStatements(
+export async function addStatementsToProofs(
   checks: RunVerdict['checks'],
   history: string,
 ): Promise<RunVerdict['checks']> {
@@ -69,5 +69,7 @@ function statementLines(transactions: readonly (OpStatements | undefined)[]): re
   return transactions
     .flatMap((record, at) => record?.statements.map((statement) => ({ statement, at })) ?? [])
     .sort((a, b) => a.statement.sent - b.statement.sent)
-    .map(({ statement, at }) => statementLine(statement.text, `T${at + 1}`, answerText(statement)));
+    .map(({ statement, at }) =>
+      statementLine(statement.text, `T${at + 1}`, formatStatementResult(statement)),
+    );
 }

@@ -7,7 +7,7 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
 import { POLL_INTERVAL_MS } from './statuses.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 const PLAN = `
 name: asked
 system: { name: raft-kv, nodes: 5, options: { snapshotEvery: 50 } }
@@ -22,7 +22,7 @@ seed: 1
 `;
 
 function planOf(...set: string[]): Plan {
-  const resolved = resolvePlan(PLAN, 'plan.yaml', { set }, catalogue);
+  const resolved = resolvePlan(PLAN, 'plan.yaml', { set }, componentCatalogue);
   if ('plan' in resolved) return resolved.plan;
   throw new Error(JSON.stringify(resolved.problems));
 }
@@ -85,7 +85,7 @@ test('a correct system violates no invariant', async () => {
 
 test('a violated invariant ends the run before any client observes an anomaly', async () => {
   const file = fileURLToPath(new URL('../../plans/bugs/raft-kv/two-leaders-one-term.yaml', import.meta.url));
-  const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH_CHECKS_OVERRIDE] }, catalogue);
+  const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH_CHECKS_OVERRIDE] }, componentCatalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const { verdict, onlineViolation, checks, history, virtual } = await simulate(loaded.plan);
   expect(verdict).toBe('invalid');
@@ -113,7 +113,7 @@ test.each([
   ['committed-mutations-survive', 'gfs/ack-before-secondaries'],
 ])('the invariant %s is the only check that fails with the seeded bug %s', async (invariant, bug) => {
   const file = fileURLToPath(new URL(`../../plans/bugs/${bug}.yaml`, import.meta.url));
-  const loaded = loadPlan(file, { host: 'sim', set: ['checks=[invariants]'] }, catalogue);
+  const loaded = loadPlan(file, { host: 'sim', set: ['checks=[invariants]'] }, componentCatalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const { onlineViolation, history } = await simulate(loaded.plan);
   expect(onlineViolation).toMatchObject({ checker: 'invariants' });

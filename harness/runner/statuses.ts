@@ -48,7 +48,7 @@ export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatu
   return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...status } };
 }
 
-export function recordsStatuses({ checks, traceStatus }: Plan): boolean {
+export function shouldRecordStatuses({ checks, traceStatus }: Plan): boolean {
   return checks.includes('invariants') || traceStatus === true;
 }
 

@@ -1,5 +1,5 @@
 /** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
-import { executionOf } from '../hosts/execution.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
@@ -14,7 +14,7 @@ const MAX_MESSAGES = 256 * 1024 * 1024;
 
 /** In lockstep, the nodes run under the tracer if it is available. Otherwise only message delivery is in lockstep. */
 export const stdioExecutor: RunExecutor = async (plan, folder, options) => {
-  if (!executionOf(plan).isTraced) return runStdioNodes('real time', plan, folder, options);
+  if (!resolveExecutionMode(plan).isTraced) return runStdioNodes('real time', plan, folder, options);
   if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
     return runStdioNodes('lockstep messages', plan, folder, options);
   return (await import('./sandboxed-run.ts')).sandboxExecutor(plan, folder, options);
@@ -35,7 +35,7 @@ async function runStdioNodes(
   const print = (source: string, line: string): void => options.onEvent({ kind: 'log', source, line });
   const listeners: StdioListeners = {
     onFate(fate, sent, at, _message, line) {
-      messages.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), line));
+      messages.write(messageLine(fate, msToNanoseconds(sent), msToNanoseconds(at), line));
       if (fate === 'ok' && log.includes('recv')) print('recv', line);
     },
     onSend: log.includes('send') ? (line) => print('send', line) : undefined,
@@ -63,6 +63,6 @@ async function runStdioNodes(
   }
 }
 
-function nanoseconds(ms: number): number {
+function msToNanoseconds(ms: number): number {
   return Math.round(ms * 1e6);
 }

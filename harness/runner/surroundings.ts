@@ -7,7 +7,7 @@ import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { inheritedVariablePatterns } from '../plan/inherit-field.ts';
-import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store/project.ts';
+import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
 import type { ReplaySettings } from './executor.ts';
 
@@ -39,7 +39,7 @@ export function recordSurroundings(
 ): PlanAndEnvironment & { readonly alias?: FolderAlias } {
   const { folder, isTraced, usesOwnVariables } = runLocation;
   const { surroundings, project, alias } = locateProjectFor(planFolderOf(plan), runLocation);
-  const aliased = replaceFolder({ plan, env }, alias);
+  const aliased = applyFolderAlias({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
   const inherited = surroundings?.environment
     ? aliased.env
@@ -68,7 +68,7 @@ export function recordCommandSurroundings(
     folder,
     isTraced: true,
   });
-  const { env, record } = tracedEnvironment(replaceFolder(sandboxEnvironment(), alias), {
+  const { env, record } = tracedEnvironment(applyFolderAlias(sandboxEnvironment(), alias), {
     recordedEnvironment: surroundings?.environment,
     usesOwnVariables: replaySettings.usesOwnVariables,
     isCommand: true,
@@ -99,7 +99,7 @@ function locateProjectFor(
 } {
   const surroundings = recording === undefined ? undefined : readSurroundings(recording);
   const root = surroundings?.project && locateProject(surroundings.project, recording!);
-  const project = inside === undefined ? undefined : projectOf(inside, realpathSync(folder), root);
+  const project = inside === undefined ? undefined : describeProject(inside, realpathSync(folder), root);
   const shownAs = surroundings?.project?.shownAs;
   const alias =
     isTraced && project !== undefined && shownAs !== undefined && isAliasSafe(project.path, shownAs, folder)
@@ -121,13 +121,13 @@ function isAliasSafe(path: string, shownAs: string, folder: string): boolean {
   return !isWithin(shownAs, path) && !needed.some((neededPath) => isWithin(neededPath, shownAs));
 }
 
-function replaceFolder<Value>(value: Value, alias: FolderAlias | undefined): Value {
+function applyFolderAlias<Value>(value: Value, alias: FolderAlias | undefined): Value {
   if (alias === undefined) return value;
-  if (typeof value === 'string') return withFolderReplaced(value, alias.path, alias.shownAs) as Value;
-  if (Array.isArray(value)) return value.map((item: unknown) => replaceFolder(item, alias)) as Value;
+  if (typeof value === 'string') return replaceFolderInPaths(value, alias.path, alias.shownAs) as Value;
+  if (Array.isArray(value)) return value.map((item: unknown) => applyFolderAlias(item, alias)) as Value;
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
     return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, replaceFolder(inner, alias)]),
+    Object.entries(value).map(([name, inner]) => [name, applyFolderAlias(inner, alias)]),
   ) as Value;
 }

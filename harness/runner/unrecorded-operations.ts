@@ -48,7 +48,7 @@ export function invokeUnrecorded(
     for (const [index, { client, invocation }] of operations.entries())
       runGuarded(() =>
         pool.workers[client]!.connection.invoke(
-          pool.withObjectType(workload.toClient(invocation)),
+          pool.addObjectType(workload.toClient(invocation)),
           opTimeout,
           (answer) => runGuarded(() => complete(index, answer)),
         ),

@@ -94,7 +94,7 @@ export class WorkerPool {
   }
 
   /** Adds the type of the object to an invocation for an external program. */
-  withObjectType(invocation: Invocation): Invocation {
+  addObjectType(invocation: Invocation): Invocation {
     const object = this.#objectTypeOf?.(invocation);
     return object === undefined ? invocation : extendObject(invocation, { object });
   }

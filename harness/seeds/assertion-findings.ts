@@ -1,5 +1,5 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
-import { Assertions, type AssertionsDetails } from '../../checkers/run/assertions.ts';
+import { AssertionsChecker, type AssertionsDetails } from '../../checkers/run/assertions.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import type { SeedFinding } from './engine.ts';
 
 /** `lines` is the SDK's output. */
 export function assertionFindings(lines: Iterable<string>): readonly SeedFinding[] {
-  const { details } = new Assertions([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
+  const { details } = new AssertionsChecker([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
   return (details as AssertionsDetails).failed.map(({ message, location }) => ({
     checker: 'assertions',
     kind: anomalyKindFromOutput(`an assertion failed: ${message}`),

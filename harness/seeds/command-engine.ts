@@ -5,12 +5,12 @@ import { basename, join } from 'node:path';
 import { OUTPUT_FILE } from '../hosts/lockstep/command.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
 import { dropCores } from '../hosts/lockstep/stacks/dump.ts';
-import { outcomeOf, type CommandOutcome } from './command-findings.ts';
+import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { CoreQuota } from './core-quota.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
 import type { HoldDropReason } from './sound-run.ts';
-import { tracedRuns, type TracedRunOptions, type TracedRuns } from './traced-runs.ts';
+import { createTracedRuns, type TracedRunOptions, type TracedRuns } from './traced-runs.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
@@ -44,7 +44,7 @@ export function commandEngine(
     failOnCrash,
   }: Pick<TracedRunOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
 ): CommandEngine {
-  const runs = tracedRuns(settings, { parent, onOutput, dumps: true });
+  const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
   const cores = new CoreQuota();
   return {
     runs,
@@ -54,7 +54,7 @@ export function commandEngine(
         const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
         const keptFolder = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
         const comparisonWithEarlier = compareRuns(keptFolder, folder);
-        const outcome = outcomeOf(traced, settings.timeout, failOnCrash);
+        const outcome = determineCommandOutcome(traced, settings.timeout, failOnCrash);
         const run = {
           test,
           seed,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { signatureOf } from '../findings/finding.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
-import { outcomeOf } from './command-findings.ts';
+import { determineCommandOutcome } from './command-findings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,7 +17,7 @@ function signaturesOf(end: TracerEnd | number, output: string, failOnCrash = fal
     folder,
     outputFile,
   };
-  return outcomeOf(run, 1000, failOnCrash).findings.map(signatureOf);
+  return determineCommandOutcome(run, 1000, failOnCrash).findings.map(signatureOf);
 }
 
 const GO_PANIC =

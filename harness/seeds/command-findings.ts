@@ -1,11 +1,11 @@
 /** Derives the findings of a command from how it ended and what it printed. */
 import { stripVTControlCharacters } from 'node:util';
-import { crashReportsIn, type CrashReport } from '../../checkers/run/crash-reports.ts';
+import { findCrashReports, type CrashReport } from '../../checkers/run/crash-reports.ts';
 import { formatLogLine } from '../../checkers/run/log-lines.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
 import { readLogLines } from '../judge/logs.ts';
-import { milliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../words/text.ts';
 import { readAssertionFindings } from './assertion-findings.ts';
 import type { SeedFinding } from './engine.ts';
 import { parseFailedTests, type FailedTest } from './failed-tests.ts';
@@ -32,10 +32,10 @@ const ERROR_LINE = /^(?!\s|\S+\(.*\)$|SUMMARY: |==\d+==).*(?:error|exception|fat
 /** A complaint that is further from the end of the output does not explain the exit. */
 const MAX_ERROR_DISTANCE = 30;
 /** Runtimes print long reports, such as the stacks of all threads, between the cause and their exit. */
-const REPORT_LINES = 2000;
+const MAX_CRASH_REPORT_LINES = 2000;
 
 /** With `failOnCrash`, a crash in the output is a finding even if the command exits with 0. */
-export function outcomeOf(
+export function determineCommandOutcome(
   { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
   timeout: number,
   failOnCrash: boolean,
@@ -47,7 +47,7 @@ export function outcomeOf(
   if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: assertions };
   if (end.kind !== 'exited' || end.code !== 0)
     return { status: 'failed', reason, findings: [...failureFindings(end, timeout, output), ...assertions] };
-  const crashes = crashReportsIn(output());
+  const crashes = findCrashReports(output());
   const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
   const [first] = findings;
   if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
@@ -71,7 +71,7 @@ export function describeEnd(end: TracerEnd, timeout: number): string {
     case 'deadlock':
       return `deadlock: ${end.reason}`;
     case 'timeout':
-      return `still running after ${milliseconds(timeout)} of virtual time`;
+      return `still running after ${formatMilliseconds(timeout)} of virtual time`;
     case 'unsupported':
       return end.reason;
   }
@@ -84,8 +84,8 @@ function crashFinding({ text, template }: CrashReport): SeedFinding {
 /** Returns at least one finding for a command that has failed. */
 function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): readonly SeedFinding[] {
   const failed = parseFailedTests(withoutColors(output()));
-  const tests = failed.tests.map(testFinding);
-  const crashes = crashReportsIn(output());
+  const tests = failed.tests.map(findingForFailedTest);
+  const crashes = findCrashReports(output());
   const summary = describeEnd(end, timeout);
   if (end.kind === 'deadlock' || end.kind === 'timeout') {
     const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${deadlockedCalls(end.reason)}`;
@@ -98,8 +98,8 @@ function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): 
   const crash = crashes.at(-1);
   const isFatal =
     crash !== undefined &&
-    count - crash.line < REPORT_LINES &&
-    (errorLine === undefined || belongsTo(errorLine, crash));
+    count - crash.line < MAX_CRASH_REPORT_LINES &&
+    (errorLine === undefined || isBeforeOrInCrash(errorLine, crash));
   // A program that a signal kills has had no chance to say why, so only a complaint in its last line is a cause.
   const cause = isFatal
     ? crash.text
@@ -119,7 +119,7 @@ function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): 
   return [...tests, exit, ...crashes.slice(0, isFatal ? -1 : undefined).map(crashFinding)];
 }
 
-function testFinding({ name, cause }: FailedTest): SeedFinding {
+function findingForFailedTest({ name, cause }: FailedTest): SeedFinding {
   if (cause === undefined) return { checker: 'test', kind: name, summary: `${name} failed` };
   const message = cause.replace(/^[\w.-]+\.go:\d+: /, '');
   return { checker: 'test', kind: `${name}: ${kindOfMessage(message)}`, summary: `${name} failed: ${cause}` };
@@ -137,7 +137,7 @@ interface NumberedLine {
 }
 
 /** Whether a complaint precedes a crash report or is a part of it. */
-function belongsTo({ text, number }: NumberedLine, crash: CrashReport): boolean {
+function isBeforeOrInCrash({ text, number }: NumberedLine, crash: CrashReport): boolean {
   return number <= crash.line + 1 || crash.text.includes(text);
 }
 

@@ -2,7 +2,7 @@
 import { signatureOf } from '../findings/finding.ts';
 import { readHolds, type HeldThread, type Hold } from '../hosts/lockstep/holds/hold.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
-import { outcomeOf } from './command-findings.ts';
+import { determineCommandOutcome } from './command-findings.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';
 
 export interface HoldExplanation {
@@ -37,7 +37,7 @@ export async function explainHolds(
   const original = await runs
     .run(argv, seed, signal, (run) => ({
       signatures: signaturesOf(run),
-      holds: holdsOf(run),
+      holds: readRecordedHolds(run),
       loops: run.holds?.loops,
     }))
     .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)));
@@ -52,8 +52,8 @@ export async function explainHolds(
     best = await fewestHolds(best, async (list) => {
       if (performance.now() > deadline) throw new OutOfTimeError();
       onProgress?.(best.length, count++);
-      const heldThreads = await runs.runWith(argv, seed, { list, loops }, signal, (run) =>
-        recurs(run) ? holdsOf(run) : undefined,
+      const heldThreads = await runs.runWithHolds(argv, seed, { list, loops }, signal, (run) =>
+        recurs(run) ? readRecordedHolds(run) : undefined,
       );
       if (heldThreads !== undefined && heldThreads.length <= best.length) best = heldThreads;
       return heldThreads;
@@ -62,7 +62,7 @@ export async function explainHolds(
     if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
     isMinimal = false;
   }
-  return runs.runWith(argv, seed, { list: best, loops, locates: true }, undefined, (run) => {
+  return runs.runWithHolds(argv, seed, { list: best, loops, locates: true }, undefined, (run) => {
     if (!recurs(run)) return undefined;
     const heldThreads = readHolds(run.folder)?.held ?? [];
     onShrunk?.(run);
@@ -70,11 +70,11 @@ export async function explainHolds(
   });
 }
 
-function holdsOf({ folder }: TracedRun): readonly Hold[] {
+function readRecordedHolds({ folder }: TracedRun): readonly Hold[] {
   return readHolds(folder)?.held.map(({ hold }) => hold) ?? [];
 }
 
 /** Includes crashes in a run that exits with 0, which may be what made the seed fail. No signature has the timeout. */
 function signaturesOf(run: TracedRun): readonly string[] {
-  return outcomeOf(run, 0, true).findings.map(signatureOf);
+  return determineCommandOutcome(run, 0, true).findings.map(signatureOf);
 }

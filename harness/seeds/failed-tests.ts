@@ -23,12 +23,17 @@ export interface FailedTests {
   readonly isComplete: boolean;
 }
 
-const GO_LOG = /^ +([\w.-]+\.go:\d+: .*)/;
+const GO_LOG_LINE_PATTERN = /^ +([\w.-]+\.go:\d+: .*)/;
 const EXCEPTION_LINE = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)/;
 
 const RUNNER_FORMATS: readonly RunnerFormat[] = [
   // Go prints a test's log before the result with -v, and otherwise after it.
-  { failure: /--- FAIL: (\S+) \(/, causeBefore: GO_LOG, causeAfter: GO_LOG, end: /^FAIL$/ },
+  {
+    failure: /--- FAIL: (\S+) \(/,
+    causeBefore: GO_LOG_LINE_PATTERN,
+    causeAfter: GO_LOG_LINE_PATTERN,
+    end: /^FAIL$/,
+  },
   // unittest, pytest
   { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, causeAfter: EXCEPTION_LINE, end: /^FAILED \(/ },
   {
@@ -71,11 +76,11 @@ const RUNNER_FORMATS: readonly RunnerFormat[] = [
   { failure: /^\t *\d+ - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/, end: /^/ },
 ];
 
-const ANY_FAILURE = new RegExp(RUNNER_FORMATS.map(({ failure }) => failure.source).join('|'));
+const ANY_FAILURE_PATTERN = new RegExp(RUNNER_FORMATS.map(({ failure }) => failure.source).join('|'));
 /** Matches the start of a test or the result of a successful one, which end the previous test's lines. */
 const TEST_BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN {6}\] |\s*ok\b)/;
 /** Printed for each test program that fails, when `go test` or `cargo test` has built several. */
-const PROGRAM_FAILED = /^FAIL \S+ in \S/;
+const PROGRAM_FAILED_PATTERN = /^FAIL \S+ in \S/;
 const CONTEXT_LINES = 100;
 const MAX_TESTS = 1000;
 const MAX_LINE_LENGTH = 1000;
@@ -90,14 +95,14 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
   let isComplete = true;
   for (const rawLine of withMochaTitlesJoined(output)) {
     const line = rawLine.slice(0, MAX_LINE_LENGTH).trimEnd();
-    const runner = ANY_FAILURE.test(line)
+    const runner = ANY_FAILURE_PATTERN.test(line)
       ? RUNNER_FORMATS.find(({ failure }) => failure.test(line))
       : undefined;
     const [, name = '', given] = runner?.failure.exec(line) ?? [];
     // Some runners list the failures again after their end.
     if (runner !== undefined && !(hasEnded && tests.has(name))) runnerFormat = runner;
     if (runnerFormat?.end.test(line) === true) [runnerFormat, hasEnded] = [undefined, true];
-    if (PROGRAM_FAILED.test(line)) {
+    if (PROGRAM_FAILED_PATTERN.test(line)) {
       isComplete &&= hasEnded && runnerFormat === undefined;
       [runnerFormat, hasEnded] = [undefined, false];
     }
@@ -120,7 +125,10 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
         [open, recent] = [undefined, recent.slice(CONTEXT_LINES / 2)];
     }
   }
-  return { tests: withoutParents([...tests.values()]), isComplete: isComplete && runnerFormat === undefined };
+  return {
+    tests: dropParentTests([...tests.values()]),
+    isComplete: isComplete && runnerFormat === undefined,
+  };
 }
 
 /** Mocha's final list spreads a title over one line for each suite. Yields each such title as one line. */
@@ -141,7 +149,7 @@ function* withMochaTitlesJoined(output: Iterable<string>): Iterable<string> {
 }
 
 /** A test or suite fails whenever one of its subtests does. */
-function withoutParents(tests: readonly FailedTest[]): readonly FailedTest[] {
+function dropParentTests(tests: readonly FailedTest[]): readonly FailedTest[] {
   const parents = new Set(
     tests.flatMap(({ name }) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index))),
   );

@@ -1,5 +1,5 @@
 /** Groups the findings of many runs. The result does not depend on the order in which the runs finish. */
-import { isListed, signatureOf } from '../findings/finding.ts';
+import { matchesAnySignature, signatureOf } from '../findings/finding.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import type { SeedRun, TestCase } from './engine.ts';
 
@@ -38,7 +38,7 @@ export class FindingGroups<Run extends SeedRun> {
     return findings.filter((finding) => {
       const key = [test, signatureOf(finding), finding.place].join('\n');
       const group = this.#groups.get(key);
-      const isKnown = isListed(finding, this.#knownSignatures);
+      const isKnown = matchesAnySignature(finding, this.#knownSignatures);
       const seeds = group?.seeds ?? [];
       if (seeds.at(-1) !== seed) seeds.push(seed);
       if (group === undefined || seed < group.firstCase.seed)

@@ -14,7 +14,7 @@ export class HoldNotes {
   #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
   #preemptedSeeds = 0;
-  #slowedFailures = 0;
+  #slowedFailureCount = 0;
 
   constructor(options: HoldOptions | undefined) {
     this.#hasHoldList = (options?.list?.length ?? 0) > 0;
@@ -26,7 +26,7 @@ export class HoldNotes {
     if (!hasPassed(run)) this.#failedSeeds.add(key);
     const summary = run.holds;
     if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
-    if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailures++;
+    if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailureCount++;
     if (holdDropReason !== undefined)
       this.#droppedCounts.set(holdDropReason, (this.#droppedCounts.get(holdDropReason) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
@@ -53,10 +53,10 @@ export class HoldNotes {
         : [
             `In ${plural(this.#preemptedSeeds, 'seed')}, a loop without system calls was preempted, so it made far fewer iterations than it would natively.`,
           ]),
-      ...(this.#slowedFailures === 0
+      ...(this.#slowedFailureCount === 0
         ? []
         : [
-            `In ${plural(this.#slowedFailures, 'failing seed')}, a busy loop was slowed down, because it outlasted --limit at full speed. Raise --limit if it may end later.`,
+            `In ${plural(this.#slowedFailureCount, 'failing seed')}, a busy loop was slowed down, because it outlasted --limit at full speed. Raise --limit if it may end later.`,
           ]),
       ...(compilers === ''
         ? []

@@ -5,26 +5,28 @@ import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { RunSettings } from './engine.ts';
 
-const recordSchema = z.object({ held: z.array(z.object({ hold: holdSchema })) });
+const recordedHoldsSchema = z.object({ held: z.array(z.object({ hold: holdSchema })) });
 
 export class HoldSettingsError extends Error {
   override readonly name = 'HoldSettingsError';
 }
 
-export function holdsThreads({ holds, holdsIn, holdsFrom }: RunSettings): boolean {
+export function shouldHoldThreads({ holds, holdsIn, holdsFrom }: RunSettings): boolean {
   return holds === true || holdsIn !== undefined || holdsFrom !== undefined;
 }
 
 export function holdOptionsOf(settings: RunSettings): HoldOptions | undefined {
   const { holds, holdsIn, holdsFrom } = settings;
-  if (!holdsThreads(settings)) return undefined;
+  if (!shouldHoldThreads(settings)) return undefined;
   if (holds === false)
     throw new HoldSettingsError('--no-holds cannot be used with --holds-in or --holds-from');
   if (holdsFrom === undefined) return { only: holdsIn };
   try {
     return {
       only: holdsIn,
-      list: recordSchema.parse(JSON.parse(readFileSync(holdsFrom, 'utf8'))).held.map(({ hold }) => hold),
+      list: recordedHoldsSchema
+        .parse(JSON.parse(readFileSync(holdsFrom, 'utf8')))
+        .held.map(({ hold }) => hold),
     };
   } catch (error) {
     const reason =

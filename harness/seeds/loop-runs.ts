@@ -7,7 +7,7 @@ import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 import type { EndlessLoop, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 
 /** Runs the seed, or the one that is `seedOffset` after it. */
-export type RunSeed<Run> = (holds: HoldOptions | undefined, seedOffset?: number) => Promise<Run>;
+export type SeedRunFunction<Run> = (holds: HoldOptions | undefined, seedOffset?: number) => Promise<Run>;
 
 /** A failure after this many virtual ms may be a hang, which would take as long in CPU time at full speed. */
 const HANG_MS = 30_000;
@@ -21,10 +21,10 @@ const PREEMPTION_REASON =
   'perhaps only because the loop is then slow';
 
 export const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
-export const hasSpun = ({ end }: TracerSummary): boolean =>
+export const endedInSpinLoop = ({ end }: TracerSummary): boolean =>
   end.kind === 'unsupported' && end.reason.includes(' spins: ');
 
-export class LoopRuns {
+export class SpinLoopAwareRunner {
   /** Finding a loop costs the whole spin limit, so all seeds share them. */
   readonly #endlessLoops: EndlessLoop[];
   readonly #minFullSpeedMs: number;
@@ -36,31 +36,33 @@ export class LoopRuns {
   }
 
   /** Returns the run that counts as the seed's result. */
-  async run<Run extends TracerSummary>(holds: HoldOptions, runSeed: RunSeed<Run>): Promise<Run> {
-    let run = await this.#runFindingLoops(runSeed, holds, 0);
+  async run<Run extends TracerSummary>(holds: HoldOptions, runSeed: SeedRunFunction<Run>): Promise<Run> {
+    let run = await this.#rerunUntilLoopsKnown(runSeed, holds, 0);
     if (hasPassed(run)) return run;
     let control: Promise<Run | undefined> | undefined;
-    const findControl = (): Promise<Run | undefined> => (control ??= this.#findControl(runSeed));
-    if (isSlowedHang(run)) {
+    const findControl = (): Promise<Run | undefined> => (control ??= this.#findPassingControlRun(runSeed));
+    if (isHangWithSlowedLoops(run)) {
       const passingMs = (await findControl())?.virtualMs;
       if (passingMs !== undefined) {
         const slowFrom = Math.max(this.#minFullSpeedMs, FULL_SPEED_FACTOR * passingMs);
-        const rerun = await this.#runFindingLoops(runSeed, holds, slowFrom);
+        const rerun = await this.#rerunUntilLoopsKnown(runSeed, holds, slowFrom);
         if (hasPassed(rerun)) return rerun;
         // The first run is much cheaper to shrink and to debug.
-        if (isSlowedHang(rerun)) return isDeepStrictEqual(rerun.end, run.end) ? run : rerun;
+        if (isHangWithSlowedLoops(rerun)) return isDeepStrictEqual(rerun.end, run.end) ? run : rerun;
         run = rerun;
       }
     }
-    if (run.holds?.hasSlowedLoops === true) run = await this.#runFindingLoops(runSeed, holds, undefined);
+    if (run.holds?.hasSlowedLoops === true) run = await this.#rerunUntilLoopsKnown(runSeed, holds, undefined);
     if (hasPassed(run) || run.end.kind === 'unsupported' || run.holds?.hasPreemptedLoops !== true) return run;
     // A preempted loop is never at full speed. That is not the cause if the command passes with even slower loops.
     return (await findControl()) ? run : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON } };
   }
 
-  async #findControl<Run extends TracerSummary>(runSeed: RunSeed<Run>): Promise<Run | undefined> {
+  async #findPassingControlRun<Run extends TracerSummary>(
+    runSeed: SeedRunFunction<Run>,
+  ): Promise<Run | undefined> {
     for (let offset = 0; offset < CONTROL_SEEDS; offset++) {
-      const run = await this.#runFindingLoops((holds) => runSeed(holds, offset), { list: [] }, 0);
+      const run = await this.#rerunUntilLoopsKnown((holds) => runSeed(holds, offset), { list: [] }, 0);
       if (hasPassed(run)) return run;
       if (run.end.kind === 'unsupported') break;
     }
@@ -68,8 +70,8 @@ export class LoopRuns {
   }
 
   /** Repeats a run for as long as it ends in a loop that it did not know. */
-  async #runFindingLoops<Run extends TracerSummary>(
-    runSeed: RunSeed<Run>,
+  async #rerunUntilLoopsKnown<Run extends TracerSummary>(
+    runSeed: SeedRunFunction<Run>,
     holds: HoldOptions,
     slowFrom: number | undefined,
   ): Promise<Run> {
@@ -78,7 +80,7 @@ export class LoopRuns {
       const run = await runSeed({ ...holds, loops });
       let loop = run.holds?.stalledLoop;
       // A loop that stalls during a hold is not reported, because it may only wait for the held thread.
-      if (loop === undefined && hasSpun(run) && (run.holds?.count ?? 0) > 0)
+      if (loop === undefined && endedInSpinLoop(run) && (run.holds?.count ?? 0) > 0)
         loop = (await runSeed({ list: [], loops })).holds?.stalledLoop;
       if (loop === undefined || includesLoop(loops.endless, loop)) return run;
       if (!includesLoop(this.#endlessLoops, loop)) this.#endlessLoops.push(loop);
@@ -86,7 +88,7 @@ export class LoopRuns {
   }
 }
 
-function isSlowedHang({ holds, end, virtualMs }: TracerSummary): boolean {
+function isHangWithSlowedLoops({ holds, end, virtualMs }: TracerSummary): boolean {
   return holds?.hasSlowedLoops === true && end.kind !== 'unsupported' && virtualMs >= HANG_MS;
 }
 

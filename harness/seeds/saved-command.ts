@@ -3,13 +3,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HOLDS_FILE } from '../hosts/lockstep/holds/hold.ts';
-import { locateProject, withFolderReplaced } from '../store/project.ts';
+import { locateProject, replaceFolderInPaths } from '../store/project.ts';
 import { readSurroundings } from '../store/surroundings.ts';
 import type { SeedSettings } from './traced-runs.ts';
 
 const COMMAND_FILE = 'command.json';
 
-const schema = z.object({
+const savedCommandSchema = z.object({
   argv: z.array(z.string()).min(1).readonly(),
   cwd: z.string(),
   seed: z.int(),
@@ -38,20 +38,20 @@ export interface SavedCommand {
 export const isCommandFolder = (folder: string): boolean => existsSync(join(folder, COMMAND_FILE));
 
 export function saveCommand(folder: string, command: Omit<SavedCommand, 'cwd'>, cwd = process.cwd()): void {
-  const saved = schema.parse({ ...command, cwd });
+  const saved = savedCommandSchema.parse({ ...command, cwd });
   writeFileSync(join(folder, COMMAND_FILE), `${JSON.stringify(saved, null, 2)}\n`);
 }
 
 /**
  * Returns the command with its working directory where the project is now, or undefined if the record is damaged. To run
- * it as it was recorded, pass `folder` as `recording` to `tracedRuns`.
+ * it as it was recorded, pass `folder` as `recording` to `createTracedRuns`.
  */
 export function readCommand(folder: string): SavedCommand | undefined {
   try {
-    const saved = schema.parse(JSON.parse(readFileSync(join(folder, COMMAND_FILE), 'utf8')));
+    const saved = savedCommandSchema.parse(JSON.parse(readFileSync(join(folder, COMMAND_FILE), 'utf8')));
     const project = readSurroundings(folder)?.project;
     const cwd = project
-      ? withFolderReplaced(saved.cwd, project.path, locateProject(project, folder))
+      ? replaceFolderInPaths(saved.cwd, project.path, locateProject(project, folder))
       : saved.cwd;
     // The file that listed the holds may be gone, but the seed's folder has those that took place.
     const listed = saved.settings.holdsFrom !== undefined && { holdsFrom: join(folder, HOLDS_FILE) };

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { verdictOfSeeds } from '../findings/gate.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
-import { gateCounts, runSeeds, type LoopOptions } from './seed-loop.ts';
+import { countsExcludingSkipped, runSeeds, type LoopOptions } from './seed-loop.ts';
 
 async function runSeedLoop(
   statusOf: (testCase: TestCase) => SeedRun['status'],
@@ -103,7 +103,9 @@ test("a multi-seed campaign's valid verdict always means that every finding is k
           (one, at) => one === 'failed' && !knownSignatures.includes(`test: ${'ab'[at % 2]}`),
         );
         const isEnough = having('unknown') < tested && having('unknown') / tested <= maxUnknown;
-        expect(verdictOfSeeds(gateCounts(counts), maxUnknown) === 'valid').toBe(!isNew && isEnough);
+        expect(verdictOfSeeds(countsExcludingSkipped(counts), maxUnknown) === 'valid').toBe(
+          !isNew && isEnough,
+        );
       },
     ),
   );

@@ -1,13 +1,13 @@
 /** Runs every test of an engine with every seed, in parallel. */
-import { isListed } from '../findings/finding.ts';
+import { matchesAnySignature } from '../findings/finding.ts';
 import type { SeedCounts } from '../findings/gate.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
 
 /** A run is `failed` if it has a finding that is not known, and `known` if it is conclusive and has only known ones. */
-export type Result = 'passed' | 'failed' | 'known' | 'unknown' | 'skipped';
+export type RunCategory = 'passed' | 'failed' | 'known' | 'unknown' | 'skipped';
 
-export interface Counts extends Record<Result, number> {
+export interface RunCounts extends Record<RunCategory, number> {
   runs: number;
   /** Runs that were not started because the test hung with an earlier seed. */
   omitted: number;
@@ -25,10 +25,10 @@ export interface LoopOptions<Run> {
   /** Stops the runs. Unfinished runs are not counted. */
   readonly signal: AbortSignal;
   /** Called in the order in which runs finish. `counts` includes the run. */
-  readonly onRun: (run: Run, result: Result, counts: Readonly<Counts>) => void;
+  readonly onRun: (run: Run, result: RunCategory, counts: Readonly<RunCounts>) => void;
 }
 
-export const NO_RUNS: Readonly<Counts> = {
+export const NO_RUNS: Readonly<RunCounts> = {
   runs: 0,
   passed: 0,
   failed: 0,
@@ -45,7 +45,7 @@ const MAX_INITIAL_UNKNOWN_SEEDS = 5;
 export async function runSeeds<Run extends SeedRun>(
   engine: Engine<Run>,
   options: LoopOptions<Run>,
-): Promise<Counts> {
+): Promise<RunCounts> {
   const { tests } = engine;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
@@ -65,7 +65,7 @@ export async function runSeeds<Run extends SeedRun>(
         continue;
       }
       const run = await engine.run(testCase, signal);
-      const result = resultOf(run, options.knownSignatures);
+      const result = classifyRun(run, options.knownSignatures);
       counts.runs++;
       counts[result]++;
       counts.virtualMs += run.virtualMs;
@@ -89,12 +89,12 @@ export async function runSeeds<Run extends SeedRun>(
 }
 
 /** A skipped run tested nothing, so it counts neither for nor against the campaign. */
-export function gateCounts({ runs, skipped, failed, unknown }: Readonly<Counts>): SeedCounts {
+export function countsExcludingSkipped({ runs, skipped, failed, unknown }: Readonly<RunCounts>): SeedCounts {
   return { seeds: runs - skipped, invalid: failed, unknown };
 }
 
-function resultOf({ status, findings }: SeedRun, knownSignatures: KnownSignatures): Result {
-  if (findings.some((finding) => !isListed(finding, knownSignatures))) return 'failed';
+function classifyRun({ status, findings }: SeedRun, knownSignatures: KnownSignatures): RunCategory {
+  if (findings.some((finding) => !matchesAnySignature(finding, knownSignatures))) return 'failed';
   if (status === 'unknown' || status === 'skipped') return status;
   if (findings.length > 0) return 'known';
   if (status !== 'passed') throw new Error('a failed run has no finding');

@@ -1,7 +1,7 @@
 /** Runs a seed with holds, and makes sure that a failure comes from the program and not from the way of holding it. */
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
-import { hasPassed, hasSpun, type LoopRuns, type RunSeed } from './loop-runs.ts';
+import { hasPassed, endedInSpinLoop, type SpinLoopAwareRunner, type SeedRunFunction } from './loop-runs.ts';
 
 /** Why the result of a seed is that of a run without holds. */
 export type HoldDropReason = 'notices breakpoints' | 'spins';
@@ -14,15 +14,15 @@ export const DROP_REASONS: Readonly<Record<HoldDropReason, string>> = {
 /** `run` runs the seed once. The result is that of one of its calls. */
 export async function runWithHoldFallback<Run extends TracerSummary>(
   holds: HoldOptions | undefined,
-  loopRuns: LoopRuns,
-  run: RunSeed<Run>,
+  loopRuns: SpinLoopAwareRunner,
+  run: SeedRunFunction<Run>,
 ): Promise<{ readonly run: Run; readonly holdDropReason?: HoldDropReason }> {
   const runWithHolds = await (holds === undefined ? run(undefined) : loopRuns.run(holds, run));
   const { count = 0, loops } = runWithHolds.holds ?? {};
   if (hasPassed(runWithHolds) || (runWithHolds.holds?.hasBreakpoints !== true && count === 0))
     return { run: runWithHolds };
   if (runWithHolds.end.kind === 'unsupported') {
-    if (count === 0 || !hasSpun(runWithHolds) || runWithHolds.holds?.hasPreemptedLoops === true)
+    if (count === 0 || !endedInSpinLoop(runWithHolds) || runWithHolds.holds?.hasPreemptedLoops === true)
       return { run: runWithHolds };
     const runWithoutHolds = await run(undefined);
     return runWithoutHolds.end.kind === 'unsupported'

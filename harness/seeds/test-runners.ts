@@ -24,15 +24,15 @@ export class BuildError extends Error {
 
 interface TestRunner {
   /** Returns the command that makes the tool start `recorder` with each program and its arguments. */
-  withRecorder(argv: readonly string[], recorder: string): readonly string[];
+  addRecorderArguments(argv: readonly string[], recorder: string): readonly string[];
   /** The variables that the tool sets for its programs. */
   readonly variables: RegExp;
   /** Returns the arguments with which a program reports the tests that it skips. */
-  readonly withSkipReporting: (args: readonly string[]) => readonly string[];
+  readonly addSkipReportingArguments: (args: readonly string[]) => readonly string[];
 }
 
 const GO_RUNNER: TestRunner = {
-  withRecorder([go, verb, ...rest], recorder) {
+  addRecorderArguments([go, verb, ...rest], recorder) {
     // `-C` must come first.
     const first = rest[0] === '-C' ? 2 : rest[0]?.startsWith('-C=') === true ? 1 : 0;
     return [go!, verb!, ...rest.toSpliced(first, 0, '-exec', `sh '${recorder}'`)];
@@ -40,18 +40,18 @@ const GO_RUNNER: TestRunner = {
   variables: /^(?:PATH|GODEBUG)$/,
   // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority, except the one for `-json`,
   // whose control characters are meant for the tool.
-  withSkipReporting: (args) =>
+  addSkipReportingArguments: (args) =>
     args[0]?.startsWith('-test.') === true
       ? ['-test.v=true', ...args.filter((arg) => arg !== '-test.v=test2json')]
       : args,
 };
 const CARGO_RUNNER: TestRunner = {
-  withRecorder(argv, recorder) {
+  addRecorderArguments(argv, recorder) {
     const setting = `target.'cfg(all())'.runner = ${JSON.stringify(['sh', recorder])}`;
-    return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
+    return argv.toSpliced(subcommandIndex(argv) + 1, 0, '--config', setting);
   },
   variables: /^(?:CARGO(?:_(?:PKG|MANIFEST|BIN_EXE)_.*)?|LD_LIBRARY_PATH|OUT_DIR|RUSTUP_TOOLCHAIN)$/,
-  withSkipReporting: (args) => args,
+  addSkipReportingArguments: (args) => args,
 };
 
 /** Saves the program, which the tool may delete, with its folder, arguments and environment. */
@@ -62,17 +62,17 @@ printf '%s\\0' "$PWD" "$@" > "$record/command"
 env -0 > "$record/environment"
 `;
 /** These arguments name files in Go's temporary folder, which is gone when the seeds run. */
-const TEMPORARY_ARGUMENT = /^-test\.(?:gocoverdir|coverprofile|testlogfile)=/;
+const TEMP_FILE_ARGUMENT_PATTERN = /^-test\.(?:gocoverdir|coverprofile|testlogfile)=/;
 
-const verbIndex = (argv: readonly string[]): number => (argv[1]?.startsWith('+') === true ? 2 : 1);
+const subcommandIndex = (argv: readonly string[]): number => (argv[1]?.startsWith('+') === true ? 2 : 1);
 
-function runnerOf(argv: readonly string[]): TestRunner | undefined {
-  const [tool, verb] = [basename(argv[0]!), argv[verbIndex(argv)]];
+function detectTestRunner(argv: readonly string[]): TestRunner | undefined {
+  const [tool, verb] = [basename(argv[0]!), argv[subcommandIndex(argv)]];
   if (verb !== 'test' && verb !== 'run') return undefined;
   return tool === 'go' ? GO_RUNNER : tool === 'cargo' ? CARGO_RUNNER : undefined;
 }
 
-export const needsBuildStep = (argv: readonly string[]): boolean => runnerOf(argv) !== undefined;
+export const needsBuildStep = (argv: readonly string[]): boolean => detectTestRunner(argv) !== undefined;
 
 /**
  * Builds the programs into `folder`, at the same paths each time, because a path can affect the run. Returns a command
@@ -83,20 +83,20 @@ export async function buildTests(
   folder: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const runner = runnerOf(argv)!;
+  const runner = detectTestRunner(argv)!;
   makeFolder(folder);
   const scratch = mkdtempSync(join(resolve(folder), '.building-'));
   try {
     const recorder = join(scratch, 'record.sh');
     writeFileSync(recorder, RECORDER_SCRIPT);
-    const [tool, ...args] = runner.withRecorder(argv, recorder);
+    const [tool, ...args] = runner.addRecorderArguments(argv, recorder);
     const options = { all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
     const { failed, all, shortMessage } = await execa(tool!, args, options);
     signal.throwIfAborted();
     if (failed) throw new BuildError(`the build failed:\n${all || shortMessage}`);
     const records = readdirSync(scratch)
       .filter((name) => name.startsWith('record-'))
-      .map((name) => readRecord(join(scratch, name), runner))
+      .map((name) => readRecordedCommand(join(scratch, name), runner))
       .sort((one, other) => (one.order < other.order ? -1 : 1));
     if (records.length === 0) throw new BuildError(`the command has no tests to run:\n${all}`);
     const lines = records.map(({ program, original, name, cwd, variables, args: given }, index) => {
@@ -119,7 +119,7 @@ export async function buildTests(
   }
 }
 
-function readRecord(folder: string, { variables, withSkipReporting }: TestRunner) {
+function readRecordedCommand(folder: string, { variables, addSkipReportingArguments }: TestRunner) {
   const read = (name: string): string[] => readFileSync(join(folder, name), 'utf8').split('\0').slice(0, -1);
   const [cwd = '', path = '', ...args] = read('command');
   const program = join(folder, 'program');
@@ -129,7 +129,7 @@ function readRecord(folder: string, { variables, withSkipReporting }: TestRunner
     original: resolve(cwd, path),
     name,
     cwd,
-    args: withSkipReporting(args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg))),
+    args: addSkipReportingArguments(args.filter((arg) => !TEMP_FILE_ARGUMENT_PATTERN.test(arg))),
     variables: read('environment')
       .filter((entry) => variables.test(entry.split('=', 1)[0]!))
       .sort(),

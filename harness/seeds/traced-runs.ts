@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { readSummary } from '../hosts/lockstep/comparison.ts';
-import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
+import {
+  enableTracerReuse,
+  OUTPUT_FILE,
+  runInLockstep,
+  type TracerSummary,
+} from '../hosts/lockstep/index.ts';
 import type { ReplaySettings } from '../runner/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
@@ -12,7 +17,7 @@ import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
-import { LoopRuns } from './loop-runs.ts';
+import { SpinLoopAwareRunner } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
@@ -61,7 +66,7 @@ export interface TracedRuns {
     use: RunCallback<T>,
   ): Promise<T>;
   /** Runs a seed once with other holds, and without showing its output. */
-  runWith<T>(
+  runWithHolds<T>(
     argv: readonly string[],
     seed: number,
     holds: HoldOptions | undefined,
@@ -72,7 +77,7 @@ export interface TracedRuns {
   close(): Promise<void>;
 }
 
-export function tracedRuns(
+export function createTracedRuns(
   settings: SeedSettings,
   { parent, cwd, onOutput, dumps, ...replaying }: TracedRunOptions,
 ): TracedRuns {
@@ -91,7 +96,7 @@ export function tracedRuns(
   const notes = new HoldNotes(configured);
   const recordedLoops =
     replaying.recording === undefined ? undefined : readSummary(replaying.recording)?.holds?.loops;
-  const loopRuns = new LoopRuns(settings.limit, recordedLoops?.endless);
+  const loopRuns = new SpinLoopAwareRunner(settings.limit, recordedLoops?.endless);
 
   /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
   async function withRuns<T>(
@@ -153,7 +158,7 @@ export function tracedRuns(
         }
         return use({ ...run, holdDropReason });
       }),
-    runWith: (argv, seed, holds, signal, use, variation) =>
+    runWithHolds: (argv, seed, holds, signal, use, variation) =>
       withRuns(
         argv,
         seed,
@@ -162,7 +167,7 @@ export function tracedRuns(
           use(await runOnce(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
         variation,
       ),
-    close: keepTracers(),
+    close: enableTracerReuse(),
   };
 }
 

@@ -1,16 +1,22 @@
 /** Plan transformations that remove parts and rename the rest to keep the plan valid. They do not run the plan. */
-import { nodeOf } from '../../nemesis/among.ts';
+import { owningNodeId } from '../../nemesis/among.ts';
 import type { Effect } from '../../nemesis/faults.ts';
 import type { Link } from '../../nemesis/host.ts';
-import { nanoseconds, nodeNames, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
+import {
+  roundToNanoseconds,
+  nodeNames,
+  normalizeScheduledFault,
+  type Plan,
+  type PlanOperation,
+} from '../plan/index.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
-export function withOperations(plan: Plan, operations: readonly PlanOperation[]): Plan {
+export function replaceOperations(plan: Plan, operations: readonly PlanOperation[]): Plan {
   return { ...plan, workload: { ...plan.workload, operations } };
 }
 
-export function withSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
+export function replaceSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
   return { ...plan, schedule };
 }
 
@@ -49,7 +55,7 @@ export function withoutNodes(plan: Plan, removedNodes: readonly string[]): Plan 
   };
   const names = nodeNames({ system });
   const nameOf = (end: string): string | undefined => {
-    const node = nodeOf(end);
+    const node = owningNodeId(end);
     if (!all.includes(node)) return end;
     return keptNodes.includes(node) ? names[keptNodes.indexOf(node)]! + end.slice(node.length) : undefined;
   };
@@ -70,7 +76,7 @@ export function withoutNodes(plan: Plan, removedNodes: readonly string[]): Plan 
 /** Moves a fault from each node to the node that is `shift` places later in `nodes`, wrapping around. */
 export function rotateNodes(fault: Fault, nodes: readonly string[], shift: number): Fault {
   return renameNodes(fault, (end) => {
-    const node = nodeOf(end);
+    const node = owningNodeId(end);
     const index = nodes.indexOf(node);
     return index < 0 ? end : nodes[(index + shift) % nodes.length]! + end.slice(node.length);
   })[0]!;
@@ -86,19 +92,19 @@ function renameNodes(givenFault: Fault, nameOf: (end: string) => string | undefi
       const [newFrom, newTo] = [nameOf(from), nameOf(to)];
       return newFrom === undefined || newTo === undefined ? [] : [{ from: newFrom, to: newTo }];
     });
-    return links.length === 0 ? [] : [withEffect(fault, { ...effect, links })];
+    return links.length === 0 ? [] : [replaceFaultEffect(fault, { ...effect, links })];
   }
   if (!('nodes' in effect)) return [fault];
   const nodes = effect.nodes.flatMap((node) => nameOf(node) ?? []);
   if (nodes.length === 0) return [];
-  if (effect.fault !== 'clock') return [withEffect(fault, { ...effect, nodes })];
+  if (effect.fault !== 'clock') return [replaceFaultEffect(fault, { ...effect, nodes })];
   const skews = Object.entries(effect.skews).map(([node, skew]) => [nameOf(node) ?? '', skew] as const);
-  return [withEffect(fault, { ...effect, nodes, skews: Object.fromEntries(skews) })];
+  return [replaceFaultEffect(fault, { ...effect, nodes, skews: Object.fromEntries(skews) })];
 }
 
 /** Replaces a fault's effect and regenerates its description. */
-export function withEffect({ at, until, on }: Fault, effect: Effect): Fault {
-  return scheduledFault({ at, until, on, effect });
+export function replaceFaultEffect({ at, until, on }: Fault, effect: Effect): Fault {
+  return normalizeScheduledFault({ at, until, on, effect });
 }
 
 /**
@@ -107,11 +113,11 @@ export function withEffect({ at, until, on }: Fault, effect: Effect): Fault {
  */
 export function shiftEarlier(plan: Plan, from: number, to: number): Plan {
   const shift = from - to;
-  return withTimes(plan, (time) => (time >= from ? Math.max(to, nanoseconds(time - shift)) : time));
+  return mapPlanTimes(plan, (time) => (time >= from ? Math.max(to, roundToNanoseconds(time - shift)) : time));
 }
 
 /** Maps every time in a plan, and its duration, with an order-preserving function. */
-export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
+export function mapPlanTimes(plan: Plan, moved: (time: number) => number): Plan {
   const { operations } = plan.workload;
   return {
     ...plan,
@@ -121,7 +127,7 @@ export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
     },
     ...(plan.schedule && {
       schedule: plan.schedule.map(({ at, until, on, effect }) =>
-        scheduledFault({ at: moved(at), until: moved(until), on, effect }),
+        normalizeScheduledFault({ at: moved(at), until: moved(until), on, effect }),
       ),
     }),
     ...(plan.branches && { branches: plan.branches.map((branch) => ({ ...branch, at: moved(branch.at) })) }),

@@ -3,7 +3,7 @@ import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { defaultHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { matchingFinding } from './violation.ts';
 
@@ -21,14 +21,14 @@ export async function confirmInRealTime(
   catalogue: Catalogue,
   signal: AbortSignal,
 ): Promise<RealTimeConfirmation | undefined> {
-  const host = trialOf(plan).isDeterministic
+  const host = selectTrialRunner(plan).isDeterministic
     ? defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)
     : plan.host;
   const real = revalidate({ ...plan, host }, catalogue).plan;
-  if (real === undefined || trialOf(real).isDeterministic) return undefined;
+  if (real === undefined || selectTrialRunner(real).isDeterministic) return undefined;
   let [runs, reproducedCount] = [0, 0];
   while (runs < times && !signal.aborted) {
-    const run = await trialOf(real).run(real, { signal });
+    const run = await selectTrialRunner(real).run(real, { signal });
     if (signal.aborted) break;
     runs++;
     if (matchingFinding(run, violation) !== undefined) reproducedCount++;

@@ -6,10 +6,10 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from '../runner/run-in-memory.ts';
 import { explicitPlan, isExplicit } from './explicit.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
 function planOf(text: string): Plan {
-  const resolved = resolvePlan(text, 'p.yaml', {}, catalogue);
+  const resolved = resolvePlan(text, 'p.yaml', {}, componentCatalogue);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   return resolved.plan;
 }
@@ -30,7 +30,7 @@ const clientOps = (history: readonly Op[]) =>
     .filter(isClientOp)
     .map(({ time, process, type, f, key, value }) => ({ time, process, type, f, key, value }));
 
-const expectSame = async (nemesis: string): Promise<number> => {
+const expectExplicitPlanMatches = async (nemesis: string): Promise<number> => {
   let renumbered = 0;
   for (const seed of [1, 2, 3]) {
     const plan = randomPlan(seed, nemesis);
@@ -58,12 +58,12 @@ test.each([
   "a plan that lists a run's operations and its faults %s repeats the same operations, results and times",
   async (_, nemesis) => {
     // Some clients must have continued under new process numbers, to test that they are still recognized.
-    expect(await expectSame(nemesis)).toBeGreaterThan(0);
+    expect(await expectExplicitPlanMatches(nemesis)).toBeGreaterThan(0);
   },
 );
 
 test("a plan that lists a run's operations and faults repeats faults that were triggered by a coverage mark", () =>
-  expectSame('{ fault: crash, target: trigger, on: leader, every: 1s, for: 100ms }'));
+  expectExplicitPlanMatches('{ fault: crash, target: trigger, on: leader, every: 1s, for: 100ms }'));
 
 test("a plan that lists a run's operations and faults round-trips through a file", async () => {
   const plan = randomPlan(1, '{ fault: partition, every: 1s, for: 500ms }');

@@ -5,7 +5,7 @@
  */
 import { isClientOp, type Op } from '../../history/op.ts';
 import { requiredKeyCount } from '../plan/fill-in.ts';
-import { nanoseconds, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
+import { roundToNanoseconds, normalizeScheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
 import { KEY_PATTERN } from '../plan/operation-fields.ts';
 import { hasValidTimes, type Fault } from './change.ts';
 import type { FailingRun } from './failing.ts';
@@ -28,14 +28,14 @@ export function explicitPlan({ plan, run }: FailingRun): Plan {
     schedule:
       plan.schedule ??
       run.schedule
-        .map((fault) => listedFault(fault, plan.time))
+        .map((fault) => fitFaultToPlan(fault, plan.time))
         .filter((fault) => hasValidTimes(fault, plan.time)),
   };
 }
 
 /** Returns a recorded fault as a plan of the length `time` lists it. */
-export function listedFault({ at, until, on, effect }: Fault, time: number): Fault {
-  return scheduledFault({
+export function fitFaultToPlan({ at, until, on, effect }: Fault, time: number): Fault {
+  return normalizeScheduledFault({
     at: roundUpToNanosecond(at),
     until: Math.min(roundUpToNanosecond(until), time),
     on,
@@ -70,7 +70,7 @@ function generatedOperations(history: readonly Op[], clients: number): readonly 
     const waited = free.get(client) === time;
     return [
       {
-        at: nanoseconds(Math.max(0, time - start - (waited ? 1 : 0)) / 1e6),
+        at: roundToNanoseconds(Math.max(0, time - start - (waited ? 1 : 0)) / 1e6),
         client,
         f,
         ...(key !== undefined && { key }),

@@ -15,7 +15,7 @@ export function toPlanTime({ plan, run }: FailingRun, time: number): number | un
 }
 
 /** Runs a candidate, possibly with other network seeds. Returns the plan and its run if it still fails. */
-export type Attempt = (candidate: Plan) => Promise<FailingRun | undefined>;
+export type CandidateRunner = (candidate: Plan) => Promise<FailingRun | undefined>;
 
 /** One way to make a failing plan smaller. */
 export interface Pass {
@@ -24,7 +24,7 @@ export interface Pass {
   /** Minimum number of extra runs of a candidate that does not fail. */
   readonly retries?: number;
   /** Returns the smallest failing plan found, or `from` if no candidate failed. */
-  shrink(from: FailingRun, attempt: Attempt): Promise<FailingRun>;
+  shrink(from: FailingRun, attempt: CandidateRunner): Promise<FailingRun>;
 }
 
 export interface PlanSize {
@@ -39,7 +39,7 @@ export interface PlanSize {
   readonly time: number;
 }
 
-export function sizeOf({ plan, run }: FailingRun): PlanSize {
+export function measurePlanSize({ plan, run }: FailingRun): PlanSize {
   const { clients, keys, operations } = plan.workload;
   return {
     nodes: plan.system.nodes,

@@ -10,9 +10,9 @@ import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
 import { runPlan, type RunOutcome } from '../runner/run.ts';
 import { updateLatestLink, RunFolder } from '../store/run-folder.ts';
-import { trialOf } from '../trial/index.ts';
+import { selectTrialRunner } from '../trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
-import { reportOf, type ShrinkReport } from './report.ts';
+import { buildShrinkReport, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { matchingFinding, violationText } from './violation.ts';
 
@@ -35,16 +35,17 @@ export interface RecordedShrink extends RunOutcome {
 export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
   const { resultsFolder, catalogue, confirmations, signal = new AbortController().signal } = options;
   const { recording } = shrunk.smallestRun.run;
-  if (recording === undefined || !existsSync(recording.folder)) return recordAgain(shrunk, options, signal);
+  if (recording === undefined || !existsSync(recording.folder))
+    return rerunAndRecord(shrunk, options, signal);
   const folder = new RunFolder(recording.folder);
   updateLatestLink(resolve(resultsFolder), folder.path);
   const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
-  const report = { ...reportOf(shrunk), ...(confirmation && { confirmation }) };
+  const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
   return { ...recording, report };
 }
 
-async function recordAgain(
+async function rerunAndRecord(
   shrunk: ShrinkResult,
   { resultsFolder, reproduce }: RecordOptions,
   interrupt: AbortSignal,
@@ -57,7 +58,7 @@ async function recordAgain(
     onEvent: () => undefined,
   });
   const folder = new RunFolder(outcome.folder);
-  const report = reportOf(shrunk);
+  const report = buildShrinkReport(shrunk);
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
   if (outcome.verdict.interrupted) return { ...outcome, report };
   const history = [...readHistory(folder.history)];
@@ -78,7 +79,7 @@ async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal:
   if ('problems' in loaded) {
     throw new Error(`the saved shrunk plan is invalid:\n${formatProblems(loaded.problems)}`);
   }
-  const rerun = await trialOf(loaded.plan).run(loaded.plan, { signal });
+  const rerun = await selectTrialRunner(loaded.plan).run(loaded.plan, { signal });
   if (signal.aborted) return;
   const isSame =
     rerun.history.length === history.length &&

@@ -1,8 +1,8 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
-import { isListed, signatureOf } from '../findings/finding.ts';
+import { matchesAnySignature, signatureOf } from '../findings/finding.ts';
 import type { RealTimeConfirmation } from './confirm.ts';
-import { sizeOf, type PlanSize } from './failing.ts';
+import { measurePlanSize, type PlanSize } from './failing.ts';
 import type { ShrinkStep } from './search.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { violationText } from './violation.ts';
@@ -31,7 +31,7 @@ export interface ShrinkReport {
   readonly confirmation?: RealTimeConfirmation;
 }
 
-export function reportOf({
+export function buildShrinkReport({
   violation,
   targetSignature,
   start,
@@ -45,9 +45,9 @@ export function reportOf({
     format: 1,
     violation: violationText(violation),
     signature: signatureOf(violation),
-    ...(!isListed(violation, new Set([targetSignature])) && { changedFrom: targetSignature }),
-    from: sizeOf(start),
-    to: sizeOf(smallestRun),
+    ...(!matchesAnySignature(violation, new Set([targetSignature])) && { changedFrom: targetSignature }),
+    from: measurePlanSize(start),
+    to: measurePlanSize(smallestRun),
     minimal: isMinimal,
     tried: attemptCount,
     elapsed: Math.round(elapsedMs),

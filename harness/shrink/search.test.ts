@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
 import type { SimulationResult } from '../runner/run-in-memory.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { sizeOf } from './failing.ts';
+import { measurePlanSize } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
 import { fewerOperations, removeUnusedIds } from './passes/operations.ts';
 import { search, type SearchResult, type Progress, type SearchOptions } from './search.ts';
@@ -12,12 +12,12 @@ import {
   listedOperation,
   pauseFault,
   planOf,
-  runOf,
+  fakeSimulationResult,
 } from './testing/oracle.ts';
-import { findingNamed } from './violation.ts';
+import { findingBySignature } from './violation.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
-  findingNamed(run, 'linearizable: no order explains it') !== undefined;
+  findingBySignature(run, 'linearizable: no order explains it') !== undefined;
 
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const initialPlan = planOf({
@@ -57,7 +57,8 @@ async function runShrink(
   return { ...found, runs };
 }
 
-const resultOf = (plan: Plan, fails: boolean): SimulationResult => runOf(plan, fails ? 'invalid' : 'valid');
+const resultOf = (plan: Plan, fails: boolean): SimulationResult =>
+  fakeSimulationResult(plan, fails ? 'invalid' : 'valid');
 const hasAllThreeCauses = (plan: Plan): boolean =>
   hasValue(plan, 'v300') && hasValue(plan, 'v1700') && hasPartition(plan);
 
@@ -80,8 +81,8 @@ test('the recorded shrinking steps lead from the original plan to the smallest, 
     'fewer operations',
     'unused clients and keys',
   ]);
-  expect(steps[0]!.from).toEqual(sizeOf(failingRun(initialPlan)));
-  expect(steps.at(-1)!.to).toEqual(sizeOf(smallestRun));
+  expect(steps[0]!.from).toEqual(measurePlanSize(failingRun(initialPlan)));
+  expect(steps.at(-1)!.to).toEqual(measurePlanSize(smallestRun));
   for (const [i, step] of steps.slice(1).entries()) expect(step.from).toEqual(steps[i]!.to);
   for (const step of steps) expect(step.failed).toBeGreaterThan(0);
   expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(attemptCount);
@@ -146,10 +147,10 @@ describe('retrying with another network seed', () => {
 test('shrinking rejects a candidate plan with a different violation or an unknown verdict', async () => {
   const { smallestRun } = await runShrink(initialPlan, {
     judge: (plan) => {
-      if (hasAllThreeCauses(plan)) return runOf(plan, 'invalid');
+      if (hasAllThreeCauses(plan)) return fakeSimulationResult(plan, 'invalid');
       return (plan.workload.operations?.length ?? 0) % 2 === 0
-        ? runOf(plan, 'invalid', 'stuck')
-        : runOf(plan, 'unknown');
+        ? fakeSimulationResult(plan, 'invalid', 'stuck')
+        : fakeSimulationResult(plan, 'unknown');
     },
   });
   expect(hasAllThreeCauses(smallestRun.plan)).toBe(true);

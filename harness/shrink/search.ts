@@ -13,7 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
-import { sizeOf, type FailingRun, type Pass, type PlanSize } from './failing.ts';
+import { measurePlanSize, type FailingRun, type Pass, type PlanSize } from './failing.ts';
 import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
@@ -99,7 +99,7 @@ export async function search(
         options.onFailing?.(smallestRun);
         if (plan.workload.operations === undefined) smallestGeneratedRun = smallestRun;
       } else missed.set(key, draw + 1);
-      onProgress({ passName: running, size: sizeOf(smallestRun), attemptCount });
+      onProgress({ passName: running, size: measurePlanSize(smallestRun), attemptCount });
       if (isFailing) return smallestRun;
     }
     return undefined;
@@ -119,8 +119,8 @@ export async function search(
         hasProgressed = true;
         steps.push({
           pass: pass.name,
-          from: sizeOf(before),
-          to: sizeOf(smallestRun),
+          from: measurePlanSize(before),
+          to: measurePlanSize(smallestRun),
           tried: attemptCount - triedBefore,
           failed: failed - failedBefore,
         });

@@ -1,17 +1,17 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
-import { executionOf } from '../hosts/execution.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf, type Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
-import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
+import { selectTrialRunner, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
 import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
-import { passesFor } from './passes/index.ts';
+import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
-import { matchingFinding, findingNamed } from './violation.ts';
+import { matchingFinding, findingBySignature } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
 export const FINDING_SHRINK_LIMITS = {
@@ -53,7 +53,7 @@ const INITIAL_RUNS = 5;
  * standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
 export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<ShrinkResult | undefined> {
-  const { catalogue, budget, onProgress = () => undefined, trial = trialOf(plan) } = options;
+  const { catalogue, budget, onProgress = () => undefined, trial = selectTrialRunner(plan) } = options;
   const signal = options.signal ?? new AbortController().signal;
   const begin = performance.now();
   const elapsed = (): number => performance.now() - begin;
@@ -63,7 +63,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     trial.run(candidate, { signal, ...keptRuns.prepareNextRun() });
   let result: FailingRun | undefined;
   try {
-    const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
+    const failing = prepareForShrinking(plan, resolveExecutionMode(plan).ordersMessages);
     const [expectedSignature] = plan.expectedFindings ?? [];
     const tries = {
       times: trial.isDeterministic ? 1 : INITIAL_RUNS,
@@ -76,13 +76,13 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     // In real time, the operation that first observes a wrong order varies from run to run.
     const findingIn = (trialRun: TrialRun): Finding | undefined =>
       trial.isDeterministic
-        ? findingNamed(trialRun, signatureOf(finding))
+        ? findingBySignature(trialRun, signatureOf(finding))
         : matchingFinding(trialRun, finding);
     keptRuns.keepRun(start);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       run: async (candidate) =>
         trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
-      passes: passesFor(system, finding.checker, trial),
+      passes: selectShrinkPasses(system, finding.checker, trial),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
       hasTimeLeft: () => elapsed() < budget,
@@ -127,7 +127,8 @@ async function firstFailure(
     const result = await run(plan);
     if (signal.aborted) return undefined;
     const findings = findingsOf(result);
-    const finding = expectedSignature === undefined ? findings[0] : findingNamed(result, expectedSignature);
+    const finding =
+      expectedSignature === undefined ? findings[0] : findingBySignature(result, expectedSignature);
     if (finding !== undefined)
       return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
     if (findings[0] === undefined) continue;

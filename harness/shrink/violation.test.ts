@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matchingFinding, findingNamed } from './violation.ts';
+import { matchingFinding, findingBySignature } from './violation.ts';
 
 const runWithAnomalies = (checker: string, ...kinds: string[]) => ({
   checks: [
@@ -14,21 +14,21 @@ const runWithAnomalies = (checker: string, ...kinds: string[]) => ({
 
 test('a check without a verdict does not count as reproducing a finding', () => {
   const checks = [{ checker: 'set', verdict: 'unknown' as const, summary: 'lost element' }];
-  expect(findingNamed({ checks }, 'set: lost element')).toBeUndefined();
+  expect(findingBySignature({ checks }, 'set: lost element')).toBeUndefined();
 });
 
 test('shrinking counts a finding as reproduced if it recurs among others, but not if only another kind or check fails', () => {
   expect(
-    findingNamed(
+    findingBySignature(
       runWithAnomalies('transactions', 'write skew', 'duplicate element'),
       'transactions: duplicate element',
     ),
   ).toBeDefined();
   expect(
-    findingNamed(runWithAnomalies('transactions', 'write skew'), 'transactions: duplicate element'),
+    findingBySignature(runWithAnomalies('transactions', 'write skew'), 'transactions: duplicate element'),
   ).toBeUndefined();
   expect(
-    findingNamed(runWithAnomalies('set', 'duplicate element'), 'transactions: duplicate element'),
+    findingBySignature(runWithAnomalies('set', 'duplicate element'), 'transactions: duplicate element'),
   ).toBeUndefined();
 });
 

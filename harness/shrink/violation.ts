@@ -4,8 +4,8 @@
  */
 import { kindOfCrash } from '../../checkers/run/exits.ts';
 import { reasonLine } from '../../checkers/run/nodes.ts';
-import { listAt, memberOf } from '../../history/json.ts';
-import { isListed, type Finding } from '../findings/finding.ts';
+import { listAt, getOwnProperty } from '../../history/json.ts';
+import { matchesAnySignature, type Finding } from '../findings/finding.ts';
 import { findingsOf, type CheckedRun } from '../judge/findings.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
@@ -13,8 +13,8 @@ import type { TrialRun } from '../trial/trial.ts';
 const VALUE_VIOLATION_PATTERN = /^(phantom|early|dirty|duplicate) /;
 
 /** Returns the finding of a run that has the given signature, if any. */
-export function findingNamed(run: CheckedRun, signature: string): Finding | undefined {
-  return findingsOf(run).find((finding) => isListed(finding, new Set([signature])));
+export function findingBySignature(run: CheckedRun, signature: string): Finding | undefined {
+  return findingsOf(run).find((finding) => matchesAnySignature(finding, new Set([signature])));
 }
 
 /**
@@ -31,7 +31,7 @@ export function matchingFinding(
     targetFinding.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
   return (
     checkerFindings.find((finding) =>
-      isListed(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
+      matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
     ) ?? (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
   );
 }
@@ -40,8 +40,8 @@ export function matchingFinding(
 export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
   const ended = listAt(checks.find(({ checker }) => checker === 'nodes')?.details, 'ended');
   return ended
-    .filter((end) => memberOf(end, 'because') === null)
-    .map((end) => kindOfCrash(reasonLine(String(memberOf(end, 'reason')))));
+    .filter((end) => getOwnProperty(end, 'because') === null)
+    .map((end) => kindOfCrash(reasonLine(String(getOwnProperty(end, 'reason')))));
 }
 
 export function violationText({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {

@@ -1,7 +1,7 @@
 /** Collects from a run folder what a reproducer needs. */
 import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
-import { isList, memberOf } from '../../history/json.ts';
+import { isList, getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
@@ -72,7 +72,7 @@ function overlappingSqlActions(ops: readonly Op[], from: number, to: number): re
         answered: ms,
       });
     const { sent = Infinity, answered = 0 } = started.get(process) ?? {};
-    const [texts] = Object.values(memberOf(memberOf(value, 'evidence'), 'answers') ?? {});
+    const [texts] = Object.values(getOwnProperty(getOwnProperty(value, 'evidence'), 'answers') ?? {});
     if (!Array.isArray(texts) || texts.length === 0 || sent > to || answered < from) return [];
     const timePerStatement = (answered - sent) / texts.length;
     const statements = texts.map((text, at) => ({

@@ -1,7 +1,7 @@
 /** Tests which anomalies each isolation level allows, with one script per anomaly, as the Hermitage test suite does. */
-import { fillPlaceholders, textOf } from '../../systems/programs/sql/catalogue.ts';
+import { fillPlaceholders, statementSql } from '../../systems/programs/sql/catalogue.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { answerText } from '../words/statements.ts';
+import { formatStatementResult } from '../words/statements.ts';
 import { playScript, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
@@ -21,7 +21,7 @@ const updateSql = (id: number, amount: number): string =>
   `update stock set amount = ${amount} where id = ${id}`;
 const selectSql = (id: number): string => `select amount from stock where id = ${id}`;
 const SELECT_ALL = 'select amount from stock order by id';
-const SELECT_LARGE = 'select id from stock where amount >= 300';
+const SELECT_LARGE_AMOUNTS = 'select id from stock where amount >= 300';
 const insertSql = (id: number): string => `insert into stock values (${id}, 300)`;
 
 const SETUP_SQL = [
@@ -87,10 +87,10 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
     anomaly: 'PMP',
     description: 'predicate-many-preceders',
     steps: [
-      `T1 ${SELECT_LARGE} → no rows`,
+      `T1 ${SELECT_LARGE_AMOUNTS} → no rows`,
       `T2 ${insertSql(3)}`,
       'T2 commit',
-      `T1 ${SELECT_LARGE} → (3)`,
+      `T1 ${SELECT_LARGE_AMOUNTS} → (3)`,
       'T1 commit',
     ],
   },
@@ -99,7 +99,7 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
     description: 'predicate-many-preceders',
     isObserverAlsoWriter: true,
     steps: [
-      `T1 ${SELECT_LARGE} → no rows`,
+      `T1 ${SELECT_LARGE_AMOUNTS} → no rows`,
       `T2 ${insertSql(3)}`,
       'T2 commit',
       'T1 delete from stock where amount >= 300 → 1 row',
@@ -150,8 +150,8 @@ export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
     anomaly: 'G2',
     description: 'write skew on a predicate',
     steps: [
-      `T1 ${SELECT_LARGE} → no rows`,
-      `T2 ${SELECT_LARGE} → no rows`,
+      `T1 ${SELECT_LARGE_AMOUNTS} → no rows`,
+      `T2 ${SELECT_LARGE_AMOUNTS} → no rows`,
       `T1 ${insertSql(3)}`,
       `T2 ${insertSql(4)}`,
       'T1 commit',
@@ -181,19 +181,19 @@ export async function isolationTable(server: Server, signal: AbortSignal): Promi
     const scripts: LevelRow['scripts'][number][] = [];
     for (const { anomaly, isObserverAlsoWriter: isByWriter, steps } of ANOMALY_PROBES) {
       if (signal.aborted) return rows;
-      const played = await playScript(server, scriptOf(server, level, steps), {
+      const played = await playScript(server, buildProbeScript(server, level, steps), {
         shouldAbort: ({ error }) => error !== undefined,
       });
-      refuseFailures(server, played);
+      throwOnFailedStatement(server, played);
       const occurred = played.every(
         (one) =>
           one.answered !== undefined &&
           one.error === undefined &&
-          (one.step.expected ?? answerText(one)) === answerText(one),
+          (one.step.expected ?? formatStatementResult(one)) === formatStatementResult(one),
       );
       if (isByWriter !== true) anomalies[anomaly] = occurred ? 'allowed' : 'prevented';
       else if (occurred && anomalies[anomaly] === 'prevented') anomalies[anomaly] = 'read-only';
-      scripts.push({ anomaly, occurred, steps: played.map(withResult) });
+      scripts.push({ anomaly, occurred, steps: played.map(stepExpectingActualResult) });
     }
     rows.push({ level, anomalies, scripts });
   }
@@ -201,18 +201,18 @@ export async function isolationTable(server: Server, signal: AbortSignal): Promi
 }
 
 /** Returns the step with its actual result as the expected one. */
-export function withResult(playedStatement: PlayedStatement<ScriptStep>): ScriptStep {
-  const answer = answerText(playedStatement);
+export function stepExpectingActualResult(playedStatement: PlayedStatement<ScriptStep>): ScriptStep {
+  const answer = formatStatementResult(playedStatement);
   const expected = playedStatement.waited ? `waits${answer === '' ? '' : `, then ${answer}`}` : answer;
   return { text: playedStatement.text, session: playedStatement.step.session, expected };
 }
 
-function scriptOf(
+function buildProbeScript(
   { dialect: { catalogue } }: Server,
   isolation: string,
   lines: readonly string[],
 ): readonly ScriptStep[] {
-  const begin = [...catalogue.session, ...catalogue.forms.begin[0]!.send.map(textOf)].map((text) =>
+  const begin = [...catalogue.session, ...catalogue.forms.begin[0]!.send.map(statementSql)].map((text) =>
     fillPlaceholders(text, { isolation }),
   );
   const begunSessions = new Set<string>();
@@ -226,13 +226,16 @@ function scriptOf(
 }
 
 /** Throws if a statement got no response or an error other than a conflict, because the test is then inconclusive. */
-function refuseFailures({ dialect }: Server, playedStatements: readonly PlayedStatement<ScriptStep>[]): void {
+function throwOnFailedStatement(
+  { dialect }: Server,
+  playedStatements: readonly PlayedStatement<ScriptStep>[],
+): void {
   const failed = playedStatements.find(
     ({ error, answered }) =>
       answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),
   );
   if (failed !== undefined)
     throw new SetupError(
-      `the isolation test cannot continue after \`${failed.text}\`: ${answerText(failed)}`,
+      `the isolation test cannot continue after \`${failed.text}\`: ${formatStatementResult(failed)}`,
     );
 }

@@ -3,7 +3,7 @@ import type { SentStatement } from '../../systems/contract.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import type { Connection, Dialect } from '../../systems/programs/sql/dialect.ts';
 import { rollBackPrepared } from '../../systems/programs/sql/prepared.ts';
-import { answerOf } from '../../systems/programs/sql/trace.ts';
+import { resultToTraceFields } from '../../systems/programs/sql/trace.ts';
 import { withTimeout } from '../../systems/programs/wire/within.ts';
 import type { ScriptStep } from './script.ts';
 
@@ -64,7 +64,9 @@ export async function playScript<Step extends ScriptStep>(
     const entry: MutableStatement<Step> = { step, text: step.text, sent: ++clock, waited: false };
     log.push((session.currentStatement = entry));
     try {
-      Object.assign(entry, answerOf(await session.connection.query(step.text)), { answered: ++clock });
+      Object.assign(entry, resultToTraceFields(await session.connection.query(step.text)), {
+        answered: ++clock,
+      });
     } catch (error) {
       if (!session.hasEnded) Object.assign(entry, { error: errorText(error), answered: ++clock });
     }

@@ -4,18 +4,18 @@
  */
 import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
-import { Transactions, type TransactionsDetails } from '../../checkers/transactions/transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { createRandom } from '../../nemesis/random.ts';
 import type { SentStatement } from '../../systems/contract.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { resultOfRead } from '../../systems/programs/sql/transaction.ts';
-import { withResult } from './isolation.ts';
+import { stepExpectingActualResult } from './isolation.ts';
 import { playScript, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
 /** How many orders of the statements are tried. */
-const MAX_ORDERS = 30;
+const MAX_STATEMENT_ORDERINGS = 30;
 /** Statements that some forms send after `begin`. Unlike `begin` itself, they can go without changing the transaction. */
 const PREAMBLE_STATEMENT = /^(select|savepoint|do) /;
 /** Operation numbers and times, which mean nothing in a script. */
@@ -74,7 +74,7 @@ export async function findReproducer(
     best = played;
     return true;
   };
-  for (let order = 0; order < MAX_ORDERS && best === undefined; order++)
+  for (let order = 0; order < MAX_STATEMENT_ORDERINGS && best === undefined; order++)
     await shows([...schema.map((text) => ({ text })), ...orderStatements(evidence.transactions, order)]);
   if (best === undefined) return { script: undefined, tries };
 
@@ -114,7 +114,7 @@ export async function findReproducer(
           : undefined;
     });
   }
-  return { ...scriptOf(evidence, best), tries };
+  return { ...buildReproducerScript(evidence, best), tries };
 }
 
 /** Returns whether a statement sets the isolation level or adds a unique index. Such statements are never removed. */
@@ -215,7 +215,7 @@ function proveAnomaly(
       { time: ownStatements.at(-1)!.answered!, process, type, value: results },
     ];
   });
-  const checker = new Transactions(level);
+  const checker = new TransactionsChecker(level);
   events
     .sort((a, b) => a.time - b.time)
     .forEach((event, index) => checker.push({ ...event, f: 'txn', index } as Op));
@@ -226,7 +226,10 @@ function proveAnomaly(
 }
 
 /** Builds the final script, in which each session has the name of its transaction in the proof. */
-function scriptOf(evidence: AnomalyEvidence, playedStatements: readonly PlayedStatement<ReproducerStep>[]) {
+function buildReproducerScript(
+  evidence: AnomalyEvidence,
+  playedStatements: readonly PlayedStatement<ReproducerStep>[],
+) {
   const { transactions, sentences } = proveAnomaly(evidence, playedStatements)!;
   const owners = [
     ...new Set([
@@ -238,7 +241,7 @@ function scriptOf(evidence: AnomalyEvidence, playedStatements: readonly PlayedSt
     const { owner } = one.step;
     return owner === undefined
       ? { text: one.text }
-      : { ...withResult(one), session: `T${owners.indexOf(owner) + 1}` };
+      : { ...stepExpectingActualResult(one), session: `T${owners.indexOf(owner) + 1}` };
   });
   return { script, sentences: sentences.map((sentence) => sentence.replaceAll(OP_AND_TIME_PATTERN, '')) };
 }

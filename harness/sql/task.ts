@@ -4,7 +4,7 @@
 import type { ProgramEnv } from '../../systems/program.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { isolationTable, withResult, type LevelRow } from './isolation.ts';
+import { isolationTable, stepExpectingActualResult, type LevelRow } from './isolation.ts';
 import { playScript } from './player.ts';
 import { findReproducer, type AnomalyEvidence, type Reproduction } from './reproducer.ts';
 import type { ScriptStep } from './script.ts';
@@ -35,7 +35,7 @@ export async function performTask(
     case 'isolation':
       return isolationTable(server, signal);
     case 'script':
-      return (await playScript(server, task.steps)).map(withResult);
+      return (await playScript(server, task.steps)).map(stepExpectingActualResult);
     case 'reproduce':
       return findReproducer(server, database.schema, task.evidence, signal);
   }

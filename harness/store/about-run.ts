@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isSafeFile } from './run-files.ts';
@@ -37,7 +37,7 @@ export function rejectNewerFormat(folder: string): void {
  * Locates the system module of a moved run folder, relative to the working directory. Returns undefined if the run has
  * no module or its recorded path still works, and `missing` if the module is in neither place.
  */
-export function movedModule(folder: string): string | 'missing' | undefined {
+export function locateMovedModule(folder: string): string | 'missing' | undefined {
   const module = readRunMetadata(folder)?.module;
   if (module === undefined || moduleExists(resolve(folder, module.fromFolder))) return undefined;
   const localPath = resolve(module.fromProject);
@@ -62,10 +62,13 @@ function readRunMetadata(folder: string): RunMetadata | undefined {
  * small check.
  */
 function parseRunMetadata(metadata: Json): RunMetadata | undefined {
-  const format = memberOf(metadata, 'format');
+  const format = getOwnProperty(metadata, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
-  const module = memberOf(metadata, 'module') ?? null;
-  const [fromFolder, fromProject] = [memberOf(module, 'fromFolder'), memberOf(module, 'fromProject')];
+  const module = getOwnProperty(metadata, 'module') ?? null;
+  const [fromFolder, fromProject] = [
+    getOwnProperty(module, 'fromFolder'),
+    getOwnProperty(module, 'fromProject'),
+  ];
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
   return { format, module: hasModule ? { fromFolder, fromProject } : undefined };
 }

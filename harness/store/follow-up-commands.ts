@@ -5,7 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { shellWord, shellWords } from '../words/shell-words.ts';
-import { movedModule } from './about-run.ts';
+import { locateMovedModule } from './about-run.ts';
 import { RunFolder } from './run-folder.ts';
 
 interface Command {
@@ -23,7 +23,7 @@ const OPTIONS_BY_VERB = new Map([
 
 /** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */
 export function followUpCommands(run: RunFolder, written: readonly string[]): readonly string[] {
-  const commands = written.flatMap((command) => parse(command) ?? []);
+  const commands = written.flatMap((command) => parseCommand(command) ?? []);
   // The first `replay` names the run's original folder.
   const before = commands.find(({ verb }) => verb === 'replay')?.path;
   // Resolve links, because `latest` soon points elsewhere.
@@ -40,16 +40,16 @@ export function followUpCommands(run: RunFolder, written: readonly string[]): re
 
 /** Returns the commands in `written` that are safe to offer, for a run whose folder is not here. */
 export function safeCommands(written: readonly string[]): readonly string[] {
-  return written.flatMap((command) => parse(command) ?? []).map(formatCommand);
+  return written.flatMap((command) => parseCommand(command) ?? []).map(formatCommand);
 }
 
 /** Returns whether the run has the files that a replay needs. A run that ended during startup lacks some of them. */
 function canBeReplayed(path: string): boolean {
   const run = new RunFolder(path);
-  return [run.plan, run.history, run.schedule].every(existsSync) && movedModule(run.path) !== 'missing';
+  return [run.plan, run.history, run.schedule].every(existsSync) && locateMovedModule(run.path) !== 'missing';
 }
 
-function parse(command: string): Command | undefined {
+function parseCommand(command: string): Command | undefined {
   // Reject commands with control characters, which could end a terminal's bracketed paste.
   const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
   const [program, verb = '', path, ...options] = words ?? [];

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { hashOfFile, INPUTS_FILE, type Input } from '../hosts/inputs.ts';
-import { locateProject, withFolderReplaced } from './project.ts';
+import { locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';
 
-const schema = z.array(
+const recordedInputsSchema = z.array(
   z.object({
     path: z.string(),
     kind: z.enum(['executable', 'library', 'file']),
@@ -27,14 +27,16 @@ function readInputs(folder: string): readonly Input[] {
   const file = join(folder, INPUTS_FILE);
   let inputs: readonly Input[];
   try {
-    inputs = isSafeFile(folder, file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : [];
+    inputs = isSafeFile(folder, file)
+      ? recordedInputsSchema.parse(JSON.parse(readFileSync(file, 'utf8')))
+      : [];
   } catch {
     return [];
   }
   const project = readSurroundings(folder)?.project;
   if (project === undefined) return inputs;
   const root = locateProject(project, folder);
-  return inputs.map((input) => ({ ...input, path: withFolderReplaced(input.path, project.shownAs, root) }));
+  return inputs.map((input) => ({ ...input, path: replaceFolderInPaths(input.path, project.shownAs, root) }));
 }
 
 /** Returns the inputs of the run in `folder` whose paths now have other contents. */

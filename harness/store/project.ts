@@ -13,13 +13,13 @@ export function isWithin(path: string, folder: string): boolean {
  * Returns the project of a plan whose files are in `planFolder`: the enclosing Git work tree, or else the working
  * directory, or else that folder itself.
  */
-export function projectOf(
+export function describeProject(
   planFolder: string,
   runFolder: string,
   root = findProjectRoot(planFolder),
 ): RecordedProject | undefined {
   if (root === '/' || !isWithin(planFolder, root)) return undefined;
-  const files = entriesOf(planFolder)
+  const files = listVisibleEntries(planFolder)
     .map((name) => join(planFolder, name))
     .filter((path) => !isWithin(runFolder, path))
     .slice(0, MAX_FILES);
@@ -42,7 +42,7 @@ export function locateProject({ path, runFolder, files }: RecordedProject, runFo
 }
 
 /** Replaces the folder `from` with `to` wherever it is the start of a path in `text`. */
-export function withFolderReplaced(text: string, from: string, to: string): string {
+export function replaceFolderInPaths(text: string, from: string, to: string): string {
   const escaped = from.replace(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
   return text.replace(new RegExp(String.raw`(?<![\w.~}-])${escaped}(?![\w.+@~-])`, 'g'), () => to);
 }
@@ -57,7 +57,7 @@ function ancestorsOf(folder: string): string[] {
   return folder === dirname(folder) ? [] : [folder, ...ancestorsOf(dirname(folder))];
 }
 
-function entriesOf(folder: string): string[] {
+function listVisibleEntries(folder: string): string[] {
   try {
     return readdirSync(folder)
       .filter((name) => !name.startsWith('.') && name !== 'node_modules')

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
-import { whyUnsafe } from './run-files.ts';
+import { unsafeFileReason } from './run-files.ts';
 import { RunFolder } from './run-folder.ts';
 import { followUpCommands } from './follow-up-commands.ts';
 import { runVerdictSchema, type RunVerdict } from './verdict.ts';
@@ -14,12 +14,12 @@ export type VerdictOrProblem =
 
 /** Skips validation of `details`, which can be megabytes and is known to be JSON after `JSON.parse`. */
 const { checks } = runVerdictSchema.shape;
-const readSchema = runVerdictSchema.extend({
+const lenientVerdictSchema = runVerdictSchema.extend({
   checks: z.array(checks.element.extend({ details: z.unknown() })),
 });
 
 export function readVerdict(file: string): VerdictOrProblem {
-  const unsafe = whyUnsafe(dirname(file), file);
+  const unsafe = unsafeFileReason(dirname(file), file);
   if (unsafe !== undefined) return { problem: `${file} ${unsafe}`, isMissing: false };
   let text: string;
   try {
@@ -33,7 +33,7 @@ export function readVerdict(file: string): VerdictOrProblem {
   } catch {
     return { problem: `${file} is not JSON`, isMissing: false };
   }
-  const read = readSchema.safeParse(json);
+  const read = lenientVerdictSchema.safeParse(json);
   if (read.success) {
     const verdict = read.data as RunVerdict;
     return {

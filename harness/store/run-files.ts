@@ -22,7 +22,7 @@ export function isInside(folder: string, path: string): boolean {
 }
 
 /** Returns why `file` must not be read, or undefined if it is missing or a regular file inside `folder`. */
-export function whyUnsafe(folder: string, file: string): string | undefined {
+export function unsafeFileReason(folder: string, file: string): string | undefined {
   if (!existsSync(file)) return undefined;
   if (!isInside(realpathSync(folder), realpathSync(file))) return 'is a link to something outside the folder';
   return statSync(file).isFile() ? undefined : 'is not a regular file';
@@ -30,7 +30,7 @@ export function whyUnsafe(folder: string, file: string): string | undefined {
 
 /** Returns whether `file` exists and is a regular file inside `folder`. */
 export function isSafeFile(folder: string, file: string): boolean {
-  return existsSync(file) && whyUnsafe(folder, file) === undefined;
+  return existsSync(file) && unsafeFileReason(folder, file) === undefined;
 }
 
 /** Creates `file` in place of whatever has that name, and never writes through a link. Throws file system errors. */

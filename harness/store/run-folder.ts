@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
-import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
+import { replaceFileAtomically, unsafeFileReason } from './run-files.ts';
 import { STATEMENTS_FILE } from './statements.ts';
 
 /** The name of the message log, which is next to the history. */
@@ -130,7 +130,7 @@ export function findRunFolder(path: string): RunFolder | undefined {
     // A history that the user names may be a pipe or a link, unless it is part of a run.
     const isRun = candidate === path || records.some(existsSync);
     for (const file of isRun ? [folder.history, ...records] : []) {
-      const reason = whyUnsafe(folder.path, file);
+      const reason = unsafeFileReason(folder.path, file);
       if (reason !== undefined)
         throw new SetupError(
           `${join(candidate, basename(file))} ${reason}; a run folder must hold the file itself`,

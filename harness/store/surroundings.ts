@@ -12,7 +12,7 @@ const SURROUNDINGS_FILE = 'surroundings.json';
 
 const absolutePathSchema = z.string().regex(/^\/[^/]/);
 
-const schema = z.object({
+const surroundingsSchema = z.object({
   project: z
     .object({
       /** The root of the project, and the run folder. */
@@ -34,7 +34,7 @@ const schema = z.object({
     .optional(),
 });
 
-export type Surroundings = z.infer<typeof schema>;
+export type Surroundings = z.infer<typeof surroundingsSchema>;
 export type RecordedProject = NonNullable<Surroundings['project']>;
 
 export function writeSurroundings(folder: string, surroundings: Surroundings): void {
@@ -46,7 +46,7 @@ export function readSurroundings(folder: string): Surroundings | undefined {
   const file = join(folder, SURROUNDINGS_FILE);
   try {
     return isSafeFile(folder, file)
-      ? schema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data
+      ? surroundingsSchema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data
       : undefined;
   } catch {
     return undefined;

@@ -77,7 +77,7 @@ const functionsSchema = z.object({
   ),
 });
 
-const schema = z.object({
+const whyReportSchema = z.object({
   format: z.literal(1),
   finding: z.object({ signature: z.string(), summary: z.string() }),
   isDeterministic: z.boolean(),
@@ -95,8 +95,8 @@ const schema = z.object({
   notes: z.array(z.string()),
 });
 
-export type WhyReport = z.infer<typeof schema>;
-export type Tally = z.infer<typeof tallySchema>;
+export type WhyReport = z.infer<typeof whyReportSchema>;
+export type FailureTally = z.infer<typeof tallySchema>;
 export type WhyPoint = z.infer<typeof pointSchema>;
 export type WhyEvent = z.infer<typeof eventSchema>;
 export type WhyTimeline = z.infer<typeof timelineSchema>;
@@ -125,7 +125,9 @@ export function functionsByTime({
 export function readWhy(folder: string): WhyReport | undefined {
   const file = join(folder, WHY_FILE);
   try {
-    return isSafeFile(folder, file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : undefined;
+    return isSafeFile(folder, file)
+      ? whyReportSchema.parse(JSON.parse(readFileSync(file, 'utf8')))
+      : undefined;
   } catch {
     return undefined;
   }

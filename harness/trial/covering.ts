@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReachedCode } from '../coverage/reached-code.ts';
 import { COVERAGE_FILE } from '../hosts/lockstep/coverage/run-coverage.ts';
-import { trialOf } from './index.ts';
+import { selectTrialRunner } from './index.ts';
 import type { Trial } from './trial.ts';
 
 /**
@@ -14,7 +14,7 @@ export function createCoverageTrialRunner(): Trial['run'] {
   const reachedCode = new ReachedCode();
   return async (plan, options) => {
     const coverage = plan.explore?.coverage === false ? undefined : reachedCode.nextCoverageOptions();
-    const run = await trialOf(plan).run(plan, { ...options, coverage });
+    const run = await selectTrialRunner(plan).run(plan, { ...options, coverage });
     if (run.code !== undefined && options?.signal?.aborted !== true) reachedCode.add(run.code);
     // The file is incomplete, so it would mislead a reader of the folder.
     if (run.recording !== undefined) rmSync(join(run.recording.folder, COVERAGE_FILE), { force: true });

@@ -3,12 +3,12 @@
  * folder.
  */
 import type { AssertionsDetails } from '../../checkers/run/assertions.ts';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { isProgram } from '../../systems/program.ts';
 import { readRunLogs } from '../judge/logs.ts';
 import type { Plan } from '../plan/index.ts';
-import { systemOf } from '../programs/system-of.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
@@ -18,7 +18,7 @@ export async function readMarkCounts(
   plan: Plan,
   checks: RunVerdict['checks'],
 ): Promise<Record<string, number>> {
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   const shows = isProgram(system) ? (system.program.shows ?? {}) : {};
   const patterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)] as const);
   const asserted = checks.find(({ checker }) => checker === 'assertions')?.details as
@@ -42,7 +42,7 @@ export function* readOutputLines(folder: RunFolder): Generator<string> {
 function printedText(line: string): string {
   if (!line.startsWith('{"time":')) return line;
   try {
-    return String(memberOf(JSON.parse(line) as Json, 'event') ?? line);
+    return String(getOwnProperty(JSON.parse(line) as Json, 'event') ?? line);
   } catch {
     return line;
   }

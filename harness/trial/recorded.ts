@@ -7,7 +7,7 @@ import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
 import { readCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
-import { unwindIfNew } from '../runner/dumps.ts';
+import { unwindStacksForNewFindings } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
 import type { ReplaySettings, RunOptions } from '../runner/executor.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -20,14 +20,14 @@ export function recordedTrial(isDeterministic: boolean): Trial {
     cost: 'processes',
     run: (plan, { signal = new AbortController().signal, keepFolder, coverage, replaySettings } = {}) =>
       keepFolder === undefined
-        ? runInScratch(plan, { signal, coverage, ...replaySettings })
+        ? runInTempFolder(plan, { signal, coverage, ...replaySettings })
         : runAndRecord(plan, { signal, coverage, ...replaySettings }, keepFolder),
   };
 }
 
-type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
+type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
 
-async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
+async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promise<TrialRun> {
   const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   try {
     // A program that runs as another user needs permission to reach its data folder.
@@ -44,7 +44,7 @@ async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
 
 async function runAndRecord(
   plan: Plan,
-  options: Options,
+  options: RecordedTrialOptions,
   { resultsFolder, reproduce, onFolder }: NonNullable<TrialOptions['keepFolder']>,
 ): Promise<TrialRun> {
   const recording = await runPlan(plan, {
@@ -58,7 +58,7 @@ async function runAndRecord(
     },
   });
   const folder = new RunFolder(recording.folder);
-  await unwindIfNew(recording);
+  await unwindStacksForNewFindings(recording);
   const history = [...readHistory(folder.history)];
   const { verdict, ops, checks } = recording.verdict;
   return {

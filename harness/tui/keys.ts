@@ -12,7 +12,7 @@ const MAX_TYPED_CHARS = 4;
 
 /** Returns the names of the keys in one input event. Fast typing can deliver several keys at once. */
 export function keyNames(input: string, key: Key): readonly KeyName[] {
-  const special = specialName(input, key);
+  const special = specialKeyName(input, key);
   if (special !== undefined) return [special];
   const typed = [...input];
   if (typed.length > MAX_TYPED_CHARS) return [];
@@ -28,7 +28,7 @@ const CONTROL_KEYS: Readonly<Record<string, KeyName>> = {
   '\x1b': 'escape',
 };
 
-function specialName(input: string, key: Key): KeyName | undefined {
+function specialKeyName(input: string, key: Key): KeyName | undefined {
   if (key.upArrow) return 'up';
   if (key.downArrow) return 'down';
   if (key.leftArrow) return 'left';

@@ -11,7 +11,7 @@ export interface SparklineColumn {
 
 /** Draws `height` lines, scaled so that `max` fills them. Any positive value gets a visible bar. */
 export function sparkline(columns: readonly SparklineColumn[], max: number, height = 1): readonly Line[] {
-  const levels = columns.map(({ value }) => levelOf(value, max, height * 8));
+  const levels = columns.map(({ value }) => scaleToBarHeight(value, max, height * 8));
   return Array.from({ length: height }, (_, row) => {
     const levelsBelow = (height - 1 - row) * 8;
     const spans: Span[] = [];
@@ -32,7 +32,7 @@ export function sparkline(columns: readonly SparklineColumn[], max: number, heig
   });
 }
 
-function levelOf(value: number | undefined, max: number, full: number): number | undefined {
+function scaleToBarHeight(value: number | undefined, max: number, full: number): number | undefined {
   if (value === undefined) return undefined;
   if (value <= 0 || max <= 0) return 0;
   return Math.max(1, Math.round((Math.min(value, max) / max) * full));

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createRandom, subSeed } from '../../nemesis/random.ts';
 import type { WhyReport } from '../store/why.ts';
 import { analyze } from './analysis.ts';
-import { fewestFactors } from './reducers.ts';
+import { minimizeFactors } from './reducers.ts';
 import { excessFailuresPValue } from './significance.ts';
 import type { BranchableCase, Factor, Observation, Subject } from './subject.ts';
 
@@ -72,7 +72,7 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
     end: END_TIME,
     hasStopped: false,
     faultTimes: model.faultTimes ?? [],
-    reducers: [(from, attempt) => fewestFactors(from, factors, attempt)],
+    reducers: [(from, attempt) => minimizeFactors(from, factors, attempt)],
     settings: [],
     replay: async () => ({ case: recordedCase, observation: observe(recordedCase) }),
     withoutLaterHolds: (failure) => failure.case,

@@ -1,9 +1,9 @@
 /** The phases of `why`, and their shares of the time. */
 import { signatureOf } from '../findings/finding.ts';
 import type { WhyReport, WhySpan, WhyTimeline } from '../store/why.ts';
-import { milliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../words/text.ts';
 import { FailureCurve, DivergedError } from './curve.ts';
-import { spanWithEvents } from './events.ts';
+import { buildEventSpan } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
 import { necessaryFactors } from './necessity.ts';
@@ -23,7 +23,7 @@ export async function analyze<Case extends BranchableCase>(
   const search = new TimelineSearch(experiments, curve);
   let [isExact, rises]: [boolean, readonly Interval[]] = [isDeterministic, []];
   const whileExact = async (phase: string, share: number, work: () => Promise<unknown>): Promise<void> => {
-    experiments.begin(phase, share);
+    experiments.beginPhase(phase, share);
     try {
       if (isExact) await work();
     } catch (error) {
@@ -45,9 +45,9 @@ export async function analyze<Case extends BranchableCase>(
   if (!isPostponed) await compareFunctions(0.25);
   if (isExact && search.interval !== undefined && subject.isCheap)
     await whileExact('finding when the failure became likely', 0.35, async () => {
-      rises = await search.findRises(search.interval!.from.at);
+      rises = await search.findFailureRateRises(search.interval!.from.at);
     });
-  const factors = await experiments.withTimeShare(isPostponed ? 0.6 : 1, () =>
+  const factors = await experiments.runPhaseGroup(isPostponed ? 0.6 : 1, () =>
     necessaryFactors(experiments, original),
   );
   if (isPostponed) {
@@ -58,7 +58,7 @@ export async function analyze<Case extends BranchableCase>(
     experiments.notes.add('A larger --budget may narrow the interval.');
 
   const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
-    spanWithEvents(await subject.events(from.at, to.at), from.at);
+    buildEventSpan(await subject.events(from.at, to.at), from.at);
   const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
     end,
     ...(curve.failureCutoffTime < Infinity && { horizon: curve.failureCutoffTime }),
@@ -87,7 +87,7 @@ async function replayFailure<Case extends BranchableCase>(
   experiments: Experiments<Case>,
 ): Promise<Failure<Case> | undefined> {
   const { subject, signal } = experiments;
-  experiments.begin('replaying the run', 1);
+  experiments.beginPhase('replaying the run', 1);
   const failure =
     (await subject.replay(signal)) ?? (await subject.useOwnVariables().then(() => subject.replay(signal)));
   experiments.runs++;
@@ -99,7 +99,7 @@ async function replayFailure<Case extends BranchableCase>(
   )
     return failure;
   experiments.notes.add(
-    `The load of each run ended after ${milliseconds(short!.time)}, so a later failure counts as a pass.`,
+    `The load of each run ended after ${formatMilliseconds(short!.time)}, so a later failure counts as a pass.`,
   );
   return { case: short!.case, observation };
 }

@@ -8,10 +8,10 @@ import { readHolds, type HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import { compareRuns, type TracerSummary } from '../hosts/lockstep/index.ts';
 import { STEPS_FILE } from '../hosts/lockstep/protocol.ts';
 import { checksumUntil } from '../hosts/lockstep/step-log.ts';
-import { outcomeOf } from '../seeds/command-findings.ts';
+import { determineCommandOutcome } from '../seeds/command-findings.ts';
 import { holdOptionsOf } from '../seeds/hold-settings.ts';
 import type { SavedCommand } from '../seeds/saved-command.ts';
-import { tracedRuns, type TracedRun, type TracedRuns } from '../seeds/traced-runs.ts';
+import { createTracedRuns, type TracedRun, type TracedRuns } from '../seeds/traced-runs.ts';
 import type { WhyEvent } from '../store/why.ts';
 import { holdEvents } from './events.ts';
 import { enteredFunctions } from './functions.ts';
@@ -41,16 +41,20 @@ const HOLD_LIST_ACCESSORS: HoldListAccessors<CommandCase> = {
 
 export function commandOutcome(run: TracedRun, finding: Finding): Observation['outcome'] {
   // No signature has the timeout. A crash that a passing run prints counts only if it is the finding.
-  if (outcomeOf(run, 0, true).findings.some((found) => signatureOf(found) === signatureOf(finding)))
+  if (
+    determineCommandOutcome(run, 0, true).findings.some(
+      (found) => signatureOf(found) === signatureOf(finding),
+    )
+  )
     return 'failed';
-  return outcomeOf(run, 0, false).status === 'passed' ? 'passed' : 'undecided';
+  return determineCommandOutcome(run, 0, false).status === 'passed' ? 'passed' : 'undecided';
 }
 
 export function commandSubject({ folder, command, summary, finding }: RecordedCommand): Subject<CommandCase> {
   const { argv, cwd, seed, settings } = command;
   const parent = mkdtempSync(join(tmpdir(), 'faultline-why-'));
   const open = (usesOwnVariables: boolean): TracedRuns =>
-    tracedRuns(settings, { parent, cwd, recording: folder, usesOwnVariables });
+    createTracedRuns(settings, { parent, cwd, recording: folder, usesOwnVariables });
   let runs = open(false);
   // The recording has no holds if the program noticed them.
   const recordedCase: CommandCase = {
@@ -72,9 +76,16 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
 
   /** The output has no times, so a run that ends at a time shows what was printed until then. */
   const outputUntil = (timeout: number): Promise<string> =>
-    runs.runWith(argv, seed, recordedCase.holds, undefined, (run) => readFileSync(run.outputFile, 'utf8'), {
-      timeout,
-    });
+    runs.runWithHolds(
+      argv,
+      seed,
+      recordedCase.holds,
+      undefined,
+      (run) => readFileSync(run.outputFile, 'utf8'),
+      {
+        timeout,
+      },
+    );
 
   return {
     finding,
@@ -87,7 +98,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
     reducers: [holdReducer(HOLD_LIST_ACCESSORS)],
     settings: [],
     replay: (signal) =>
-      runs.runWith(
+      runs.runWithHolds(
         argv,
         seed,
         recordedCase.holds && { ...recordedCase.holds, locates: true },
@@ -102,7 +113,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
       ),
     withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_LIST_ACCESSORS, failure, at),
     run: ({ holds, branches }, { signal, wantsFunctions }) =>
-      runs.runWith(argv, seed, holds, signal, observe, {
+      runs.runWithHolds(argv, seed, holds, signal, observe, {
         branches,
         coverage: wantsFunctions === true ? { level: 'functions' } : undefined,
       }),

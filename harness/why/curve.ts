@@ -2,7 +2,7 @@
  * How often a failure recurs if the run is kept until a time and the rest is drawn anew. These *continuations* start no
  * further faults: a new fault could cause a new failure of the same kind, which would say nothing about this one.
  */
-import { withBranch } from '../../nemesis/branching.ts';
+import { addBranch } from '../../nemesis/branching.ts';
 import type { WhyPoint } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, NO_RUNS } from './significance.ts';
@@ -49,7 +49,7 @@ export class FailureCurve<Case extends BranchableCase> {
     const kept = experiments.subject.withoutLaterHolds(this.#originalFailure, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
     while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
-      const run = await experiments.run(withBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
+      const run = await experiments.run(addBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
       if (run === undefined) {
         this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
         continue;

@@ -1,6 +1,6 @@
 /** What a recorded run did in a span of time. */
 import { describeLostWrites, hasLostData, parseLosses } from '../../checkers/run/data-losses.ts';
-import { memberOf } from '../../history/json.ts';
+import { getOwnProperty } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { describeFault } from '../faults/describe.ts';
@@ -22,20 +22,20 @@ export function historyEvents(history: readonly Op[], from: number, to: number):
     const [at, start] = [recorded.time / 1e6, starts.get(recorded.index)];
     if (at < from || at > to || (start === undefined && reports.has(recorded))) return [];
     const op = start ?? recorded;
-    const event = eventOf(op);
+    const event = describeOpAsEvent(op);
     return [
       ...(event === undefined ? [] : [{ at, ...event, ...(op.node !== undefined && { node: op.node }) }]),
-      ...(start === undefined ? [] : lossEvents(history, start, at)),
+      ...(start === undefined ? [] : dataLossEvents(history, start, at)),
     ];
   });
 }
 
 /** Returns what a power loss undid. The history has that only at the end of the fault. */
-function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
+function dataLossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
   const end = history.find(
     ({ index, process, type }) => index > start.index && process === start.process && type !== 'invoke',
   );
-  return parseLosses(memberOf(end?.value, 'evidence') ?? null)
+  return parseLosses(getOwnProperty(end?.value, 'evidence') ?? null)
     .filter(hasLostData)
     .map((loss) => ({
       at,
@@ -45,7 +45,7 @@ function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
     }));
 }
 
-function eventOf(op: Op): Pick<WhyEvent, 'kind' | 'text'> | undefined {
+function describeOpAsEvent(op: Op): Pick<WhyEvent, 'kind' | 'text'> | undefined {
   const { index, process, type, f, key, value, error } = op;
   if (isClientOp(op)) {
     const words = [
@@ -75,7 +75,7 @@ export function holdEvents(
 }
 
 /** `events` are in order of time, and may begin before `from`. */
-export function spanWithEvents(events: readonly WhyEvent[], from: number): WhySpan {
+export function buildEventSpan(events: readonly WhyEvent[], from: number): WhySpan {
   const eventsInSpan = events.filter(({ at }) => at >= from);
   const keptEvents = lastEventsByKind(eventsInSpan, MAX_EVENTS);
   const preceding = lastEventsByKind(

@@ -23,14 +23,14 @@ export class Experiments<Case extends BranchableCase> {
   readonly #options: ExperimentOptions;
   readonly #start = performance.now();
   /** The end of the current group of phases, and of the current phase. */
-  #limit: number;
+  #phaseGroupDeadline: number;
   #deadline: number;
   #phase = '';
   #seed = 0;
 
   constructor(subject: Subject<Case>, options: ExperimentOptions) {
     [this.subject, this.signal, this.#options] = [subject, options.signal, options];
-    this.#deadline = this.#limit = options.budget;
+    this.#deadline = this.#phaseGroupDeadline = options.budget;
   }
 
   get elapsedMs(): number {
@@ -47,17 +47,17 @@ export class Experiments<Case extends BranchableCase> {
   }
 
   /** Starts a phase that may use `share` of the remaining time. */
-  begin(phase: string, share: number): void {
+  beginPhase(phase: string, share: number): void {
     this.#phase = phase;
-    this.#deadline = this.elapsedMs + (this.#limit - this.elapsedMs) * share;
+    this.#deadline = this.elapsedMs + (this.#phaseGroupDeadline - this.elapsedMs) * share;
     this.#options.onProgress?.({ phase, runs: this.runs });
   }
 
   /** Runs several phases that together may use `share` of the remaining time. */
-  async withTimeShare<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
-    const limit = this.#limit;
-    this.#limit = this.elapsedMs + (limit - this.elapsedMs) * share;
-    return phases().finally(() => (this.#limit = limit));
+  async runPhaseGroup<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
+    const limit = this.#phaseGroupDeadline;
+    this.#phaseGroupDeadline = this.elapsedMs + (limit - this.elapsedMs) * share;
+    return phases().finally(() => (this.#phaseGroupDeadline = limit));
   }
 
   /** Returns a seed that no earlier experiment had, and that the branches of a recording are unlikely to have. */

@@ -4,10 +4,10 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import { describeNemesis } from '../faults/describe.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { runsPrograms, type Plan } from '../plan/index.ts';
-import { listedFault } from '../shrink/explicit.ts';
+import { fitFaultToPlan } from '../shrink/explicit.ts';
 import { hasValidTimes, type Fault } from '../shrink/change.ts';
-import { milliseconds, formatRunTime } from '../words/text.ts';
-import { fewestFactors } from './reducers.ts';
+import { formatMilliseconds, formatRunTime } from '../words/text.ts';
+import { minimizeFactors } from './reducers.ts';
 import type { Factor, Reducer } from './subject.ts';
 
 /** A fault of a history that took effect. */
@@ -48,14 +48,14 @@ export function faultReducer(
     const plan = from.case;
     if (plan.schedule !== undefined) {
       const times = plan.schedule.map((_, lane) => started.find((one) => one.lane === `nemesis-${lane}`)?.at);
-      return fewestFactors(
+      return minimizeFactors(
         from,
-        plan.schedule.map((fault, index) => listedFactor(fault, times[index])),
+        plan.schedule.map((fault, index) => createFaultFactor(fault, times[index])),
         attempt,
       );
     }
     const faults = schedule
-      .map((fault) => ({ listed: listedFault(fault, plan.time), at: timeOf(fault) }))
+      .map((fault) => ({ listed: fitFaultToPlan(fault, plan.time), at: timeOf(fault) }))
       .filter(({ listed }) => hasValidTimes(listed, plan.time));
     // Without its last disk fault, a plan would get other disks from the start.
     const keepsDisks = runsPrograms(plan.host) && diskPlanOf(plan.nemesis, false).areMounted;
@@ -65,28 +65,28 @@ export function faultReducer(
         ? await attempt(keepsDisks ? { ...listed, traceFiles: true } : listed, faults[0]!.at ?? 0)
         : undefined;
     if (exact !== undefined)
-      return fewestFactors(
+      return minimizeFactors(
         exact,
-        faults.map((fault) => listedFactor(fault.listed, fault.at)),
+        faults.map((fault) => createFaultFactor(fault.listed, fault.at)),
         attempt,
       );
     const lanes = plan.nemesis.map((entry): Factor<Plan> => ({
       kind: 'fault',
-      id: idOf(entry),
+      id: faultFactorId(entry),
       name: describeNemesis(entry),
       remove: (basePlan) => ({ ...basePlan, nemesis: basePlan.nemesis.filter((other) => other !== entry) }),
     }));
-    return fewestFactors(from, lanes, attempt);
+    return minimizeFactors(from, lanes, attempt);
   };
 }
 
-function listedFactor(fault: Fault, at: number | undefined): Factor<Plan> {
+function createFaultFactor(fault: Fault, at: number | undefined): Factor<Plan> {
   const { effect, until } = fault;
   const timeText = at === undefined ? 'that never started' : `at ${formatRunTime(at)}`;
   return {
     kind: 'fault',
-    id: idOf(effect),
-    name: `${effect.fault} ${effect.about} ${timeText}${until > fault.at ? ` for ${milliseconds(until - fault.at)}` : ''}`,
+    id: faultFactorId(effect),
+    name: `${effect.fault} ${effect.about} ${timeText}${until > fault.at ? ` for ${formatMilliseconds(until - fault.at)}` : ''}`,
     ...(at !== undefined && { at: Math.floor(at * 1000) / 1000 }),
     remove: (basePlan) => ({
       ...basePlan,
@@ -95,6 +95,6 @@ function listedFactor(fault: Fault, at: number | undefined): Factor<Plan> {
   };
 }
 
-function idOf(fault: { readonly fault: string; readonly run?: string }): string {
+function faultFactorId(fault: { readonly fault: string; readonly run?: string }): string {
   return `fault: ${fault.fault}${fault.run === undefined ? '' : ` ${fault.run}`}`;
 }

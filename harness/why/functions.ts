@@ -1,6 +1,6 @@
 /** Finds the functions that ran in a failing run and in none of its passing neighbours. */
 import { basename } from 'node:path';
-import { withBranch } from '../../nemesis/branching.ts';
+import { addBranch } from '../../nemesis/branching.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import type { WhyFunctions } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
@@ -29,7 +29,7 @@ export async function failingFunctions<Case extends BranchableCase>(
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
     const [at, faults] = [nth % 3 === 2 ? from / 2 : from, nth % 3 !== 1];
     const branch = { at, seed: experiments.newSeed(), faults };
-    const run = await experiments.run(withBranch(subject.withoutLaterHolds(original, at), branch), true);
+    const run = await experiments.run(addBranch(subject.withoutLaterHolds(original, at), branch), true);
     if (run?.outcome !== 'passed' || run.functions === undefined) continue;
     const entered = new Set(run.functions.map(keyOf));
     failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));

@@ -3,11 +3,11 @@
  * shows nothing, because any change gives another schedule. So the factors that remain after a reduction are tested with
  * new seeds, in pairs of runs that differ only in the factor.
  */
-import { withBranch } from '../../nemesis/branching.ts';
-import type { Tally, WhyFactor } from '../store/why.ts';
+import { addBranch } from '../../nemesis/branching.ts';
+import type { FailureTally, WhyFactor } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
-import type { Attempt, BranchableCase, Factor, Failure, Observation } from './subject.ts';
+import type { CandidateRunner, BranchableCase, Factor, Failure, Observation } from './subject.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
 const RUN_COUNTS = {
@@ -18,7 +18,7 @@ const RUN_COUNTS = {
 const MAX_TESTED_FACTORS = 8;
 /** A fault that waits for a moment holds its node for a few ms before it starts. */
 const TRIGGER_LEAD_TIME_MS = 10;
-const SINGLE_FAILURE_TALLY: Tally = { runs: 1, failed: 1 };
+const SINGLE_FAILURE_TALLY: FailureTally = { runs: 1, failed: 1 };
 
 interface FactorTest<Case> {
   readonly factor: Factor<Case>;
@@ -26,8 +26,8 @@ interface FactorTest<Case> {
   /** The times at which the pairs may branch, the best first. Both runs must be the same until then. */
   times: readonly number[];
   pairs: number;
-  with: Tally;
-  without: Tally;
+  with: FailureTally;
+  without: FailureTally;
 }
 
 export async function necessaryFactors<Case extends BranchableCase>(
@@ -38,7 +38,7 @@ export async function necessaryFactors<Case extends BranchableCase>(
   const results: WhyFactor[] = [];
   const testedFactors: Factor<Case>[] = [];
   let failure = original;
-  experiments.begin('removing what the failure does not need', 0.6);
+  experiments.beginPhase('removing what the failure does not need', 0.6);
   for (const reduce of reducers) {
     const {
       keptFactors,
@@ -58,9 +58,9 @@ export async function necessaryFactors<Case extends BranchableCase>(
   const remaining = testedFactors.map((factor) => testOf(factor, failure.case));
   // A setting changes the run from its start, so listed faults would no longer meet the same roles.
   const ofSettings = settings.map((factor) => testOf(factor, isDeterministic ? original.case : failure.case));
-  experiments.begin('testing what remains', isDeterministic && settings.length > 0 ? 0.7 : 1);
+  experiments.beginPhase('testing what remains', isDeterministic && settings.length > 0 ? 0.7 : 1);
   await runTests(experiments, remaining);
-  experiments.begin('testing the settings', 1);
+  experiments.beginPhase('testing the settings', 1);
   await runTests(experiments, ofSettings);
   await runTests(experiments, remaining);
   return [
@@ -69,13 +69,13 @@ export async function necessaryFactors<Case extends BranchableCase>(
   ];
 }
 
-function createAttempt<Case extends BranchableCase>(experiments: Experiments<Case>): Attempt<Case> {
+function createAttempt<Case extends BranchableCase>(experiments: Experiments<Case>): CandidateRunner<Case> {
   const { isCheap, isDeterministic } = experiments.subject;
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, branchTime) => {
     for (let nth = 0; nth < (branchTime === undefined ? 1 : tries) && !experiments.shouldStop; nth++) {
       const triedCase =
-        nth === 0 ? candidate : withBranch(candidate, { at: branchTime!, seed: experiments.newSeed() });
+        nth === 0 ? candidate : addBranch(candidate, { at: branchTime!, seed: experiments.newSeed() });
       const observation = await experiments.run(triedCase);
       if (observation?.outcome === 'failed') return { case: triedCase, observation };
     }
@@ -99,15 +99,15 @@ async function runTests<Case extends BranchableCase>(
     for (const test of tests.filter(isOpen)) {
       if (experiments.shouldStop) return;
       const branch = { at: test.times[0]!, seed };
-      const runWithoutFactor = await experiments.run(withBranch(test.factor.remove(test.context), branch));
+      const runWithoutFactor = await experiments.run(addBranch(test.factor.remove(test.context), branch));
       if (runWithoutFactor?.outcome !== 'failed' && !shared.has(branch.at))
-        shared.set(branch.at, await experiments.run(withBranch(test.context, branch)));
-      addPair(test, shared.get(branch.at), runWithoutFactor);
+        shared.set(branch.at, await experiments.run(addBranch(test.context, branch)));
+      recordPairedRuns(test, shared.get(branch.at), runWithoutFactor);
     }
   }
 }
 
-function addPair<Case>(
+function recordPairedRuns<Case>(
   test: FactorTest<Case>,
   withIt: Observation | undefined,
   without: Observation | undefined,
@@ -126,8 +126,8 @@ function addPair<Case>(
 
 function factorResult(
   { kind, id, name, at }: Omit<Factor<never>, 'remove'>,
-  withIt: Tally,
-  without: Tally,
+  withIt: FailureTally,
+  without: FailureTally,
 ): WhyFactor {
   const conclusion =
     without.failed > 0 ? 'unnecessary' : failsMoreOften(withIt, without) ? 'necessary' : 'undecided';

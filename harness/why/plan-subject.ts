@@ -8,26 +8,26 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import { revalidate } from '../explore/revalidate.ts';
 import type { Finding } from '../findings/finding.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
-import { keepTracers } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse } from '../hosts/lockstep/index.ts';
 import { STEPS_FILE } from '../hosts/lockstep/protocol.ts';
 import { checksumUntil } from '../hosts/lockstep/step-log.ts';
 import { findingsOf } from '../judge/findings.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
-import { systemOf } from '../programs/system-of.ts';
-import { logsAround } from '../report/node-logs.ts';
+import { loadPlanSystem } from '../programs/system-of.ts';
+import { readLogsInInterval } from '../report/node-logs.ts';
 import { matchingFinding } from '../shrink/violation.ts';
 import { logEpochOf } from '../store/log-epoch.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { WhyEvent } from '../store/why.ts';
-import { trialOf, type TrialRun } from '../trial/index.ts';
+import { selectTrialRunner, type TrialRun } from '../trial/index.ts';
 import { userErrorText } from '../user-error.ts';
 import { historyEvents, holdEvents } from './events.ts';
 import { faultReducer, startedFaults } from './fault-factors.ts';
 import { enteredFunctions } from './functions.ts';
 import { holdReducer, withoutLaterHolds, type HoldListAccessors } from './reducers.ts';
 import { settingFactors } from './setting-factors.ts';
-import { withFunctions } from './simulated-functions.ts';
+import { recordEnteredFunctions } from './simulated-functions.ts';
 import { statementReducers } from './statement-factors.ts';
 import type { Observation, RunRequest, Subject } from './subject.ts';
 
@@ -53,25 +53,25 @@ const HOLD_LIST_ACCESSORS: HoldListAccessors<Plan> = {
 
 export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>> {
   const { run: folder, catalogue, schedule, verdict, finding } = recorded;
-  const trial = trialOf(recorded.plan);
+  const trial = selectTrialRunner(recorded.plan);
   const { isDeterministic } = trial;
   // In real time, another anomaly often comes first, and would end the run before it could show this one.
   const plan: Plan = isDeterministic ? recorded.plan : { ...recorded.plan, onViolation: 'continue' };
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   const history = [...readHistory(folder.history)];
   const end = endTimeOf(history);
-  const hasStopped = !isComplete(history);
+  const hasStopped = !hasReachedFinalReads(history);
   const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-why-'));
   // A program that runs as another user needs permission to reach its data folder.
   chmodSync(resultsFolder, 0o711);
-  const releaseTracers = keepTracers();
+  const releaseTracers = enableTracerReuse();
   let usesOwnVariables = false;
 
   async function run(candidate: Plan, { signal, wantsFunctions = false }: RunRequest): Promise<Observation> {
     if (trial.cost === 'thread') {
       const simulate = (): Promise<TrialRun> => trial.run(candidate, { signal });
       if (!wantsFunctions) return observeRun(await simulate(), finding);
-      const { result, functions } = await withFunctions(plan.system.name, simulate);
+      const { result, functions } = await recordEnteredFunctions(plan.system.name, simulate);
       return { ...observeRun(result, finding), functions };
     }
     let scratch: string | undefined;
@@ -133,7 +133,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     async events(start, to) {
       const from = start - LOOK_BACK_MS;
       const logs = Object.entries(
-        logsAround(folder.nodes, from, to, logEpochOf(folder.path, verdict)),
+        readLogsInInterval(folder.nodes, from, to, logEpochOf(folder.path, verdict)),
       ).flatMap(([node, lines]) =>
         lines.map(({ time, text }): WhyEvent => ({ at: time, kind: 'log', node, text })),
       );
@@ -168,7 +168,7 @@ export function planOutcome(
     ({ checker, verdict }) => verdict === 'valid' || ![finding.checker, 'lockstep'].includes(checker),
   );
   const hasWorked = run.history.some((op) => isClientOp(op) && op.type === 'ok');
-  const isCutShort = !isComplete(run.history) && findingsOf(run).length > 0;
+  const isCutShort = !hasReachedFinalReads(run.history) && findingsOf(run).length > 0;
   return isClean && hasWorked && !isCutShort ? 'passed' : 'undecided';
 }
 
@@ -183,5 +183,5 @@ function readStepLog(folder: string): Buffer | undefined {
 }
 
 const endTimeOf = (history: readonly Op[]): number => (history.at(-1)?.time ?? 0) / 1e6;
-const isComplete = (history: readonly Op[]): boolean =>
+const hasReachedFinalReads = (history: readonly Op[]): boolean =>
   history.some(({ process, f }) => process === 'runner' && f === 'final-reads');

@@ -4,13 +4,13 @@ import type { Hold } from '../hosts/lockstep/holds/hold.ts';
 import { ddmin } from '../shrink/ddmin.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
 import { plural } from '../words/text.ts';
-import type { Attempt, Factor, Failure, Reducer, Reduction } from './subject.ts';
+import type { CandidateRunner, Factor, Failure, Reducer, Reduction } from './subject.ts';
 
 /** Removes as many of `factors` as possible, by delta debugging. */
-export async function fewestFactors<Case>(
+export async function minimizeFactors<Case>(
   from: Failure<Case>,
   factors: readonly Factor<Case>[],
-  attempt: Attempt<Case>,
+  attempt: CandidateRunner<Case>,
 ): Promise<Reduction<Case>> {
   let [failure, present] = [from, factors];
   await ddmin(factors, async (keptFactors) => {

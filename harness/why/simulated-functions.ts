@@ -9,10 +9,10 @@ import { sourceFiles } from '../runner/inputs.ts';
 import type { EnteredFunction } from './subject.ts';
 
 /** The bundler starts each module with a comment that names it. */
-const MODULE_START = /^\/\/ (\S+\.js)$/gm;
+const BUNDLED_MODULE_HEADER = /^\/\/ (\S+\.js)$/gm;
 
 /** `system` is the name or the path of the system. */
-export async function withFunctions<Result>(
+export async function recordEnteredFunctions<Result>(
   system: string,
   work: () => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly functions: readonly EnteredFunction[] }> {
@@ -51,7 +51,9 @@ function userFunctionLocator(path: string): LocateFunction {
 
 /** Lines of compiled code would mislead, so only named functions count. */
 function builtInFunctionLocator(path: string): LocateFunction {
-  const modules = path.startsWith(codeFolder()) ? [...readFileSync(path, 'utf8').matchAll(MODULE_START)] : [];
+  const modules = path.startsWith(codeFolder())
+    ? [...readFileSync(path, 'utf8').matchAll(BUNDLED_MODULE_HEADER)]
+    : [];
   return (name, offset) => {
     const module = modules.findLast(({ index }) => index <= offset)?.[1] ?? path;
     const file = /\bdist\/(systems\/.*)\.js$/.exec(module)?.[1];

@@ -4,7 +4,7 @@ import { FORM_GROUPS } from '../../systems/programs/sql/catalogue.ts';
 import { parseStatementNames, PLAN_FORM_NAME, selectForms } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import type { Plan } from '../plan/index.ts';
-import { fewestFactors } from './reducers.ts';
+import { minimizeFactors } from './reducers.ts';
 import type { Factor, Reducer } from './subject.ts';
 
 /** The options that select the forms. */
@@ -54,5 +54,5 @@ export function statementReducers(system: SystemTraits, plan: Plan): readonly Re
       name: `the statement form ${name}`,
       remove: (basePlan) => withoutStatement(basePlan, name),
     }));
-  return [(from, attempt) => fewestFactors(from, factors, attempt)];
+  return [(from, attempt) => minimizeFactors(from, factors, attempt)];
 }

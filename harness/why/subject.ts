@@ -38,7 +38,10 @@ export interface Factor<Case> extends Pick<WhyFactor, 'kind' | 'id' | 'name' | '
 }
 
 /** Resolves with undefined if the case does not fail, or if the time is up. `branchTime` is the time of its first change. */
-export type Attempt<Case> = (candidate: Case, branchTime?: number) => Promise<Failure<Case> | undefined>;
+export type CandidateRunner<Case> = (
+  candidate: Case,
+  branchTime?: number,
+) => Promise<Failure<Case> | undefined>;
 
 export interface Reduction<Case> {
   /** A failure that has all of `keptFactors` and none of `removedFactors`. */
@@ -48,7 +51,7 @@ export interface Reduction<Case> {
 }
 
 /** Removes the factors of one kind from a failure, as far as it still fails. */
-export type Reducer<Case> = (from: Failure<Case>, attempt: Attempt<Case>) => Promise<Reduction<Case>>;
+export type Reducer<Case> = (from: Failure<Case>, attempt: CandidateRunner<Case>) => Promise<Reduction<Case>>;
 
 export interface Subject<Case extends BranchableCase> {
   readonly finding: Finding;

@@ -17,12 +17,12 @@ const MIN_RUNS = 5;
 /** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
 const FAILURE_RATE_RISE_LIMITS = { least: 0.25, level: 0.001, most: 2 } as const;
 
-const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
+const hasPassingRun = ({ runs, failed }: WhyPoint): boolean => failed < runs;
 
 export class TimelineSearch<Case extends BranchableCase> {
   readonly #experiments: Experiments<Case>;
   readonly #curve: FailureCurve<Case>;
-  readonly #runs: { readonly search: number; readonly final: number };
+  readonly #runCounts: { readonly search: number; readonly final: number };
   /** A time after the last event of the run. */
   readonly #endTime: number;
   /** Narrower spans are not split, in ms. */
@@ -33,20 +33,23 @@ export class TimelineSearch<Case extends BranchableCase> {
 
   constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
     const { isCheap, end, faultTimes } = experiments.subject;
-    [this.#experiments, this.#curve, this.#runs] = [
+    [this.#experiments, this.#curve, this.#runCounts] = [
       experiments,
       curve,
       isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly,
     ];
     this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
-    this.#endTime = microseconds(end) + 0.001;
-    this.#faultBoundaryTimes = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);
+    this.#endTime = floorToMicrosecond(end) + 0.001;
+    this.#faultBoundaryTimes = faultTimes.flatMap((at) => [
+      floorToMicrosecond(at),
+      floorToMicrosecond(at + 1),
+    ]);
   }
 
   /** The interval that the runs so far support. */
   get interval(): Interval | undefined {
     const { points } = this.#curve;
-    const lastPass = points.findLastIndex(hasPassed);
+    const lastPass = points.findLastIndex(hasPassingRun);
     const to = points.slice(lastPass + 1).find(({ runs }) => runs >= MIN_RUNS);
     const from = to && points.slice(0, lastPass + 1).findLast((point) => failsMoreOften(to, point));
     return from && { from, to };
@@ -55,7 +58,7 @@ export class TimelineSearch<Case extends BranchableCase> {
   /** Whether more time could find or narrow the interval. */
   get isUnfinished(): boolean {
     const { interval } = this;
-    const low = this.#curve.points.findLast(hasPassed);
+    const low = this.#curve.points.findLast(hasPassingRun);
     return interval === undefined
       ? this.#isCutShort
       : this.#splitPoint(low!.at, interval.to.at) !== undefined;
@@ -71,7 +74,7 @@ export class TimelineSearch<Case extends BranchableCase> {
   async #bisect(): Promise<void> {
     const [experiments, curve] = [this.#experiments, this.#curve];
     while (!experiments.shouldStop) {
-      const low = curve.points.findLast(hasPassed);
+      const low = curve.points.findLast(hasPassingRun);
       if (low === undefined) return;
       const high =
         curve.points.find(({ at }) => at > low.at && !curve.hasTooManyUndecided(at))?.at ?? this.#endTime;
@@ -81,14 +84,17 @@ export class TimelineSearch<Case extends BranchableCase> {
         high === this.#endTime || this.#faultBoundaryTimes.some((at) => at > low.at && at < high);
       const middle =
         isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
-      if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
-      else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordableRuns(), hasPassed)))
+      if (middle !== undefined) await curve.sample(middle, this.#runsPerSearchPoint(), hasPassingRun);
+      else if (
+        high <= low.at ||
+        !hasPassingRun(await curve.sample(high, this.#affordableRuns(), hasPassingRun))
+      )
         return this.#confirmStart(curve.pointAt(high));
     }
   }
 
   /** Returns the spans before `end` in which the share of failures rose most. */
-  async findRises(end: number): Promise<readonly Interval[]> {
+  async findFailureRateRises(end: number): Promise<readonly Interval[]> {
     const rises: Interval[] = [];
     for (
       const spans: [number, number][] = [[0, end]];
@@ -107,8 +113,8 @@ export class TimelineSearch<Case extends BranchableCase> {
   async #measureStart(): Promise<void> {
     const { hasStopped, end } = this.#experiments.subject;
     const isLow = (point: WhyPoint): boolean =>
-      point.runs >= this.#searchRuns() && failureRate(point) <= 0.25;
-    const start = await this.#curve.sample(0, Math.max(3, 2 * this.#searchRuns()), isLow);
+      point.runs >= this.#runsPerSearchPoint() && failureRate(point) <= 0.25;
+    const start = await this.#curve.sample(0, Math.max(3, 2 * this.#runsPerSearchPoint()), isLow);
     if (hasStopped && failureRate(start) > 0.25) this.#curve.failureCutoffTime = Math.ceil(end * 1.05 + 50);
   }
 
@@ -116,13 +122,13 @@ export class TimelineSearch<Case extends BranchableCase> {
   async #confirmStart(to: WhyPoint): Promise<void> {
     const isLess = (point: WhyPoint): boolean => failsMoreOften(to, point);
     for (const { at } of this.#curve.points
-      .filter((point) => point.at < to.at && hasPassed(point))
+      .filter((point) => point.at < to.at && hasPassingRun(point))
       .toReversed())
-      if (isLess(await this.#curve.sample(at, this.#runs.final, isLess))) return;
+      if (isLess(await this.#curve.sample(at, this.#runCounts.final, isLess))) return;
   }
 
   async #narrowInterval(start: number, end: number): Promise<Interval | undefined> {
-    const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
+    const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runCounts.final);
     const rises = ({ from, to }: Interval): boolean =>
       failureRate(to) - failureRate(from) >= FAILURE_RATE_RISE_LIMITS.least &&
       failsMoreOften(to, from, FAILURE_RATE_RISE_LIMITS.level);
@@ -143,13 +149,13 @@ export class TimelineSearch<Case extends BranchableCase> {
   }
 
   /** A wrong turn costs a confirmation, so a search with enough time looks twice. */
-  #searchRuns(): number {
-    return Math.max(1, Math.min(this.#runs.search, Math.floor(this.#experiments.runsLeft / 40)));
+  #runsPerSearchPoint(): number {
+    return Math.max(1, Math.min(this.#runCounts.search, Math.floor(this.#experiments.runsLeft / 40)));
   }
 
   /** Leaves half of the remaining runs for the start of the interval. */
   #affordableRuns(): number {
-    return Math.max(MIN_RUNS, Math.min(this.#runs.final, Math.floor(this.#experiments.runsLeft / 2)));
+    return Math.max(MIN_RUNS, Math.min(this.#runCounts.final, Math.floor(this.#experiments.runsLeft / 2)));
   }
 
   /** Returns the time at which to split a span, or undefined if it is narrow enough. */
@@ -157,11 +163,11 @@ export class TimelineSearch<Case extends BranchableCase> {
     if (high - low <= this.#resolution) return undefined;
     const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.hasTooManyUndecided(at);
     const landmarks = this.#faultBoundaryTimes.filter(isOpen).sort((a, b) => a - b);
-    const fractions = [1 / 2, 3 / 4, 1 / 4].map((share) => microseconds(low + (high - low) * share));
+    const fractions = [1 / 2, 3 / 4, 1 / 4].map((share) => floorToMicrosecond(low + (high - low) * share));
     return landmarks[landmarks.length >> 1] ?? fractions.find(isOpen);
   }
 }
 
-function microseconds(ms: number): number {
+function floorToMicrosecond(ms: number): number {
   return Math.floor(ms * 1000) / 1000;
 }

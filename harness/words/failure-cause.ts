@@ -2,7 +2,7 @@
 import { elideMiddle } from './text.ts';
 
 /** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
-const ABORT_LINE = anyOf(
+const ABORT_LINE = combinePatterns(
   /^(panic|fatal error): /, // Go
   /^SIG[A-Z]+: /, // Go, on a signal
   /^Exception in thread "main"/, // Java
@@ -14,9 +14,9 @@ const ABORT_LINE = anyOf(
 );
 
 /** Error lines that count only near the end of the output, because programs can survive them. Strongest first. */
-const ERROR_LINES = [
+const ERROR_LINE_PATTERNS = [
   /\bPANIC\b|"level":"panic"/,
-  anyOf(
+  combinePatterns(
     /^(Uncaught |Caused by: |Exception in thread ".*" )?[\w.$]*(Error|Exception)( \[\w+\])?(:|$)/,
     /^thread '.*'.* panicked at/,
     /\b(FATAL|Fatal|CRITICAL)\b|\bfatal:|level"?[:=]"?fatal|^F\d{4} | [CF] \| /,
@@ -34,14 +34,14 @@ const CONTINUED_LINE =
   /panicked at \S+:$|^terminate called after|=== ASSERTION FAILED ===|FATAL CONFIG FILE ERROR/;
 
 /** How many lines from the end are searched for errors, not counting stack frames. */
-const RECENT_LINES = 10;
+const MAX_SEARCHED_LINES = 10;
 const TAIL_LINES = 3;
 const MAX_CAUSE_LENGTH = 400;
 
 /** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
 export function failureCause(output: readonly string[]): string | undefined {
   const lines = output.filter((line) => line.trim() !== '');
-  const index = lastIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
+  const index = lastMatchingLineIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
   const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
   return elideMiddle(cause.map((line) => line.trim()).join(' '), MAX_CAUSE_LENGTH);
@@ -72,26 +72,26 @@ function usageError(lines: readonly string[]): number | undefined {
   const first = Math.max(0, usage - TAIL_LINES);
   const error = lines
     .slice(first, usage)
-    .findIndex((line) => ERROR_LINES.some((pattern) => pattern.test(line)));
+    .findIndex((line) => ERROR_LINE_PATTERNS.some((pattern) => pattern.test(line)));
   return error === -1 ? Math.max(0, usage - 1) : first + error;
 }
 
 function recentError(lines: readonly string[]): number | undefined {
   const recent = [...lines.keys()]
     .filter((index) => !STACK_FRAME.test(lines[index]!) && !HARMLESS_LINE.test(lines[index]!))
-    .slice(-RECENT_LINES);
-  for (const pattern of ERROR_LINES) {
+    .slice(-MAX_SEARCHED_LINES);
+  for (const pattern of ERROR_LINE_PATTERNS) {
     const index = recent.findLast((candidate) => pattern.test(lines[candidate]!));
     if (index !== undefined) return index;
   }
   return undefined;
 }
 
-function lastIndex(lines: readonly string[], pattern: RegExp): number | undefined {
+function lastMatchingLineIndex(lines: readonly string[], pattern: RegExp): number | undefined {
   const index = lines.findLastIndex((line) => pattern.test(line));
   return index === -1 ? undefined : index;
 }
 
-function anyOf(...patterns: readonly RegExp[]): RegExp {
+function combinePatterns(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join('|'));
 }

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { executableName, withRunnableCommands } from './own-name.ts';
+import { executableName, makeCommandsRunnable } from './own-name.ts';
 
 test('printed commands start with a name of the executable that the shell can find', () => {
   const tempFolder = mkdtempSync(join(tmpdir(), 'faultline-name-'));
@@ -32,8 +32,8 @@ test('printed commands start with a name of the executable that the shell can fi
 });
 
 test("the executable's name is substituted only once in each command of a compound line", () => {
-  const line = withRunnableCommands('to reproduce: faultline replay results/p');
+  const line = makeCommandsRunnable('to reproduce: faultline replay results/p');
   // The name depends on whether `faultline` is on PATH.
   expect(line).toMatch(/^to reproduce: (faultline|npx faultline|node \S+) replay results\/p$/);
-  expect(withRunnableCommands(line)).toBe(line);
+  expect(makeCommandsRunnable(line)).toBe(line);
 });

@@ -11,7 +11,7 @@ const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.jo
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
 const NPM_BIN_FOLDER = join('node_modules', '.bin');
 
-export interface ProcessStart {
+export interface LaunchContext {
   /** The script that Node is running. */
   readonly file: string;
   readonly path: string;
@@ -19,7 +19,7 @@ export interface ProcessStart {
 }
 
 /** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
-export function executableName({ file, path, cwd }: ProcessStart): string {
+export function executableName({ file, path, cwd }: LaunchContext): string {
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(NPM_BIN_FOLDER));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';
@@ -45,7 +45,7 @@ function isPackageBinary(file: string, startFolder: string): boolean {
 }
 
 /** Rewrites the `faultline` commands in a line so that they can be pasted into the user's shell. */
-export function withRunnableCommands(line: string): string {
+export function makeCommandsRunnable(line: string): string {
   const { argv, env } = process;
   return line.replace(
     COMMAND_PATTERN,

@@ -6,9 +6,9 @@
 /** Control and format characters (C0, DEL, C1, zero-width, bidirectional, lone surrogates) and line separators. */
 const UNSAFE_CHARACTER = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
 /** CI commands that are interpreted anywhere in a line: `##[error]`, `##vso[…]`, `##teamcity[…]`. */
-const BRACKET_COMMAND = /##(?=\w*\[)/g;
+const CI_BRACKET_COMMAND_PATTERN = /##(?=\w*\[)/g;
 /** GitHub workflow commands such as `::error …::`, which are interpreted at the start of a line, even if indented. */
-const COLON_COMMAND = /^(\s*):(?=:.*::)/;
+const GITHUB_COMMAND_PATTERN = /^(\s*):(?=:.*::)/;
 /** The color and weight sequences that this program emits. Excludes hidden (8) and blinking (5, 6) text. */
 const STYLE_SEQUENCE = /(\u001b\[(?!(?:5|6|8)m)\d{1,3}(?:;5;\d{1,3})?m)/;
 
@@ -47,11 +47,11 @@ export function printableJson(json: string): string {
     .replace(/[\u007f-\u009f\u2028\u2029]|\p{Cf}/gu, (char) =>
       Array.from({ length: char.length }, (_, at) => unicodeEscape(char.charCodeAt(at))).join(''),
     )
-    .replace(BRACKET_COMMAND, `#${unicodeEscape(0x23)}`);
+    .replace(CI_BRACKET_COMMAND_PATTERN, `#${unicodeEscape(0x23)}`);
 }
 
 function escapeCiCommands(line: string): string {
-  return line.replace(BRACKET_COMMAND, '#\\x23').replace(COLON_COMMAND, '$1\\x3a');
+  return line.replace(CI_BRACKET_COMMAND_PATTERN, '#\\x23').replace(GITHUB_COMMAND_PATTERN, '$1\\x3a');
 }
 
 function unicodeEscape(unit: number): string {

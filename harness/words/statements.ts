@@ -6,7 +6,7 @@ type StatementResult = Pick<SentStatement, 'text' | 'rows' | 'count' | 'error'>;
 /**
  * Formats a statement's result: `(1,2)`, `no rows`, `1 row`, `error 40001: …`, or '' for a statement such as `begin`.
  */
-export function answerText({ text, rows, count, error }: StatementResult): string {
+export function formatStatementResult({ text, rows, count, error }: StatementResult): string {
   if (error !== undefined) return `error ${error}`;
   if (rows !== undefined)
     return rows.length === 0 ? 'no rows' : rows.map((row) => `(${row.map(String).join(' | ')})`).join(' ');

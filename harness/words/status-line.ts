@@ -1,5 +1,5 @@
 /** The line on which a long command shows its progress. */
-import { withRunnableCommands } from './own-name.ts';
+import { makeCommandsRunnable } from './own-name.ts';
 
 /** The part of the CLI's output that a status line needs. */
 export interface StatusOutput {
@@ -45,7 +45,7 @@ export function statusLine(
     if (now() - last < (overwritesLine ? MIN_LIVE_INTERVAL_MS : logEveryMs)) return;
     last = now();
     isShown = overwritesLine;
-    if (overwritesLine) terminal.status(withRunnableCommands(current(last - start)));
+    if (overwritesLine) terminal.status(makeCommandsRunnable(current(last - start)));
     else terminal.line(current(last - start));
   };
   return {

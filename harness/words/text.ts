@@ -1,7 +1,7 @@
 /** Number and text formatting shared by all output. */
 
 /** Formats a duration: `1234.5` becomes `1.23 s` and `0.4` becomes `0.40 ms`. */
-export function milliseconds(ms: number): string {
+export function formatMilliseconds(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(ms >= 10_000 ? 1 : 2)} s`;
   return `${ms >= 100 ? ms.toFixed(0) : ms >= 10 ? ms.toFixed(1) : ms.toFixed(2)} ms`;
 }
@@ -11,13 +11,13 @@ export function formatRunTime(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`;
 }
 
-export function count(n: number): string {
+export function formatWithCommas(n: number): string {
   return n.toLocaleString('en-US');
 }
 
 /** Formats a count with its noun: `1 op`, `2 ops`. */
 export function plural(n: number, noun: string): string {
-  return `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
+  return `${formatWithCommas(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 const MAX_TEXT_LENGTH = 160;
@@ -26,7 +26,7 @@ const MAX_TEXT_LENGTH = 160;
 export function elideMiddle(text: string, longest: number = MAX_TEXT_LENGTH): string {
   if (text.length <= longest) return text;
   const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
-  const short = `${head} … ${count(text.length - longest)} characters … ${tail}`;
+  const short = `${head} … ${formatWithCommas(text.length - longest)} characters … ${tail}`;
   return short.length < text.length ? short : text;
 }
 

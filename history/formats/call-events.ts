@@ -8,8 +8,8 @@ import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { parseCall, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
 import { FieldError } from './field-error.ts';
-import { Members, type RecordField } from './members.ts';
-import type { Operations } from './operations.ts';
+import { FieldLookup, type RecordField } from './members.ts';
+import type { OperationSplitter } from './operations.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
 
@@ -32,20 +32,20 @@ interface Event {
 }
 
 /** Whether the record is a call or a return, under a name that Jepsen's format does not have. */
-export function isCallEvent(members: Members): boolean {
+export function isCallEvent(members: FieldLookup): boolean {
   const type = String(members.get('type'));
   return !INVOKE_TYPE.test(type) && !OUTCOME_TYPE.test(type) && kindField(members) !== undefined;
 }
 
 /** Whether the record is an `invoke` with an ID, which a `return` may follow. */
-export function isInvocationWithId(members: Members): boolean {
+export function isInvocationWithId(members: FieldLookup): boolean {
   return (
     INVOKE_TYPE.test(String(members.get('type'))) &&
     ID_FIELDS.some((name) => members.valueByName(name) !== undefined)
   );
 }
 
-function kindField(members: Members): string | undefined {
+function kindField(members: FieldLookup): string | undefined {
   return KIND_FIELDS.find((name) => {
     const value = members.valueByName(name);
     // Porcupine's `Event` has `Kind: false` for a call and `true` for a return.
@@ -67,7 +67,7 @@ export class CallEvents {
   }
 
   /** Throws `FieldError`. */
-  push(members: Members, line: number): void {
+  push(members: FieldLookup, line: number): void {
     const kindFieldName =
       kindField(members) ?? KIND_FIELDS.find((name) => members.valueByName(name) !== undefined);
     const kind = kindFieldName === undefined ? undefined : members.valueByName(kindFieldName);
@@ -102,7 +102,7 @@ export class CallEvents {
   }
 
   /** Passes the operations on. Throws `HistoryFormatError`. */
-  end(operations: Operations): void {
+  end(operations: OperationSplitter): void {
     const events = this.#events.splice(0);
     const untimed = events.find(({ time }) => time === undefined);
     if (untimed !== undefined && events.some(({ time }) => time !== undefined))
@@ -151,11 +151,11 @@ export class CallEvents {
   }
 
   /** Returns the record of the whole operation. The result and the outcome in a call are only placeholders. */
-  #joinEvents(call: Event, answer: Event | undefined): Members {
+  #joinEvents(call: Event, answer: Event | undefined): FieldLookup {
     const requestFields = call.fields.filter(
       ({ normalizedName }) => !isOutcomeName(normalizedName) && !RESULT_FIELDS.includes(normalizedName),
     );
-    const isRead = parseCall(membersOf(requestFields), this.#options).kind === 'read';
+    const isRead = parseCall(createFieldLookup(requestFields), this.#options).kind === 'read';
     const argument = requestFields.find(({ normalizedName }) => VALUE_FIELDS.includes(normalizedName));
     const keptFields = requestFields.filter((field) => !isRead || field !== argument);
     const hasResult = answer?.fields.some(
@@ -171,7 +171,7 @@ export class CallEvents {
       if (earlier !== argument || hasResult || isBlank(value) || value === 0) return [];
       return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renameField(field, 'result')];
     });
-    return membersOf([
+    return createFieldLookup([
       ...keptFields.filter(
         ({ normalizedName }) => !answered.some((field) => field.normalizedName === normalizedName),
       ),
@@ -189,8 +189,8 @@ const renameField = ({ value }: RecordField, name: string): RecordField => ({
   normalizedName: name,
   value,
 });
-const membersOf = (fields: readonly RecordField[]): Members =>
-  new Members(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
+const createFieldLookup = (fields: readonly RecordField[]): FieldLookup =>
+  new FieldLookup(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
 
 function isBlank(value: Json | undefined): boolean {
   return (

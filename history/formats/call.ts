@@ -4,7 +4,7 @@ import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { functionKind, type FunctionKind } from './function-kind.ts';
-import { isMetadataField, Members, type RecordField } from './members.ts';
+import { isMetadataField, FieldLookup, type RecordField } from './members.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
 
@@ -17,12 +17,23 @@ export interface Call {
   readonly result: RecordField | undefined;
   /** The returned value if `result` is missing or is a status. */
   readonly value: Json | undefined;
-  /** The fields that were not read. `Outcomes` looks for the outcome among them. */
+  /** The fields that were not read. `OutcomeClassifier` looks for the outcome among them. */
   readonly unreadFields: readonly RecordField[];
 }
 
-const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
-/** These hold the function only if none of `FUNCTIONS` is present. Otherwise they may hold the outcome. */
+const FUNCTION_FIELDS = [
+  'f',
+  'op',
+  'function',
+  'operation',
+  'func',
+  'fn',
+  'method',
+  'command',
+  'cmd',
+  'action',
+];
+/** These hold the function only if none of `FUNCTION_FIELDS` is present. Otherwise they may hold the outcome. */
 const FUNCTION_FALLBACKS = ['optype', 'type', 'kind'];
 export const VALUE_FIELDS = ['value', 'val', 'v'];
 const ARGUMENT_FIELDS = [...VALUE_FIELDS, 'arg', 'args', 'argument', 'arg1', 'delta', 'element'];
@@ -52,10 +63,10 @@ const CAS_ARGUMENTS = [
 ] as const;
 
 /** Throws `FieldError`. */
-export function parseCall(record: Members, { key, aliases }: ParserOptions): Call {
+export function parseCall(record: FieldLookup, { key, aliases }: ParserOptions): Call {
   const outer = new UnreadFields(record);
   const input = outer.takeField(['input', 'request'])?.value;
-  const request = isObject(input) ? new UnreadFields(new Members(input)) : outer;
+  const request = isObject(input) ? new UnreadFields(new FieldLookup(input)) : outer;
   const f = functionName(request, outer, input);
   const kind = functionKind(aliases?.get(f) ?? f);
   const keyName = key.from === 'member' ? key.name : undefined;
@@ -63,7 +74,7 @@ export function parseCall(record: Members, { key, aliases }: ParserOptions): Cal
   const given =
     pair ?? (request === outer && input !== undefined ? input : request.takeField(ARGUMENT_FIELDS)?.value);
   const result = outer.takeField(RESULT_FIELDS);
-  const response = isResponse(result) ? new UnreadFields(new Members(result.value)) : undefined;
+  const response = isResponse(result) ? new UnreadFields(new FieldLookup(result.value)) : undefined;
   // A flat record has one `value` for both the argument and the result.
   const flatValue = input === undefined ? given : outer.takeField(VALUE_FIELDS)?.value;
   const returned = response?.takeField(VALUE_FIELDS)?.value;
@@ -83,9 +94,9 @@ export function parseCall(record: Members, { key, aliases }: ParserOptions): Cal
 
 function functionName(request: UnreadFields, outer: UnreadFields, input: Json | undefined): string {
   const f = (
-    request.takeField(FUNCTIONS) ??
+    request.takeField(FUNCTION_FIELDS) ??
     (request === outer ? undefined : request.takeField(FUNCTION_FALLBACKS)) ??
-    outer.takeField(FUNCTIONS) ??
+    outer.takeField(FUNCTION_FIELDS) ??
     outer.takeField(FUNCTION_FALLBACKS)
   )?.value;
   if (typeof f === 'string' || typeof f === 'number' || typeof f === 'boolean') return String(f);
@@ -110,7 +121,7 @@ function isResponse(
   result: RecordField | undefined,
 ): result is RecordField & { value: { [name: string]: Json } } {
   if (result === undefined || !isObject(result.value)) return false;
-  const names = new Members(result.value).fields().map(({ normalizedName }) => normalizedName);
+  const names = new FieldLookup(result.value).fields().map(({ normalizedName }) => normalizedName);
   const hasValue = names.some((name) => VALUE_FIELDS.includes(name) || RESULT_FIELDS.includes(name));
   if (['output', 'response', 'reply'].includes(result.normalizedName)) return !names[0]?.startsWith('#');
   return names.some(isOutcomeName) && (hasValue || names.every(isOutcomeName));
@@ -122,10 +133,10 @@ function isZeroValue(value: Json | undefined): boolean {
 
 /** The fields of a record that have not been interpreted yet. `takeField` removes a field. */
 class UnreadFields {
-  readonly members: Members;
+  readonly members: FieldLookup;
   readonly #fields: RecordField[];
 
-  constructor(members: Members) {
+  constructor(members: FieldLookup) {
     this.members = members;
     this.#fields = members.fields();
   }

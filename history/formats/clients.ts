@@ -10,7 +10,7 @@ const NON_CLIENT_PROCESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
 /** The maximum number of renamed clients to list. */
 const MAX_LISTED_CLIENTS = 5;
 
-export class Clients {
+export class ClientNumbering {
   readonly #crashedProcesses = new Set<ProcessId>();
   readonly #processNumbers = new Map<ProcessId, number>();
   /** The process numbers of each client's pending operations, oldest first. */
@@ -35,7 +35,7 @@ export class Clients {
   }
 
   /** Describes the renumbering for the user. */
-  changes(): readonly string[] {
+  describeRenumbering(): readonly string[] {
     const namedClients = [...this.#processNumbers].filter(([process]) => typeof process === 'string');
     const listed = namedClients
       .slice(0, MAX_LISTED_CLIENTS)
@@ -53,7 +53,7 @@ export class Clients {
   }
 
   /** Returns the op's process number. `needsOwnProcess` forces a new one, for a client with another pending operation. */
-  numberOf({ process, type }: Pick<Op, 'process' | 'type'>, needsOwnProcess: boolean): ProcessId {
+  assignProcessNumber({ process, type }: Pick<Op, 'process' | 'type'>, needsOwnProcess: boolean): ProcessId {
     if (type !== 'invoke') {
       const number =
         this.#pendingByClient.get(process)?.shift() ?? this.#processNumbers.get(process) ?? process;

@@ -1,5 +1,5 @@
 /** Detects the header of a CSV file: its line, separator and column names. */
-import { Members } from './members.ts';
+import { FieldLookup } from './members.ts';
 
 export interface Header {
   /** 1-based. A title or a spreadsheet's separator hint may precede the header. */
@@ -24,7 +24,7 @@ export function findHeader(text: string): Header | undefined {
 }
 
 function isHeader(names: readonly string[]): boolean {
-  const members = new Members(Object.fromEntries(names.map((name) => [name, true])));
+  const members = new FieldLookup(Object.fromEntries(names.map((name) => [name, true])));
   if (members.get('f') === undefined && members.get('type') === undefined) return false;
   return (
     (members.get('f') !== undefined && members.get('type') !== undefined) ||

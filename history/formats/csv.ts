@@ -10,8 +10,8 @@ import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
 import type { Parser, ParserOptions } from './parser.ts';
-import { Records } from './records.ts';
-import { Utf8 } from './text.ts';
+import { RecordConverter } from './records.ts';
+import { Utf8Decoder } from './text.ts';
 
 const SCIENTIFIC_NUMBER = /^-?(\d)(?:[.,](\d+))?E\+?(\d+)$/;
 const LITERALS: { readonly [word: string]: Json } = {
@@ -24,12 +24,12 @@ const LITERALS: { readonly [word: string]: Json } = {
 
 export class CsvParser implements Parser {
   readonly #options: ParserOptions;
-  readonly #utf8: Utf8;
+  readonly #utf8: Utf8Decoder;
   readonly #decodedChunks: string[] = [];
 
   constructor(options: ParserOptions) {
     this.#options = options;
-    this.#utf8 = new Utf8(options.file);
+    this.#utf8 = new Utf8Decoder(options.file);
   }
 
   push(chunk: Buffer): void {
@@ -40,7 +40,7 @@ export class CsvParser implements Parser {
     this.#decodedChunks.push(this.#utf8.decode(undefined, 1));
     const text = this.#decodedChunks.join('');
     const header = findHeader(text)!; // format detection has already checked that there is a header
-    const records = new Records(this.#options);
+    const records = new RecordConverter(this.#options);
     const { file } = this.#options;
     let at = header.line;
     try {
@@ -53,7 +53,7 @@ export class CsvParser implements Parser {
         trim: true,
         on_record: (cells: readonly string[], { lines }) => {
           at = lines;
-          records.push(recordOf(cells, header), lines);
+          records.push(parseRow(cells, header), lines);
           return null;
         },
       });
@@ -66,17 +66,17 @@ export class CsvParser implements Parser {
   }
 }
 
-function recordOf(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {
+function parseRow(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {
   if (cells.length > names.length && cells.slice(names.length).some((cell) => cell !== ''))
     throw new FieldError(
       `expected ${names.length} cells, as in the header, but found ${cells.length}: put a value that contains ${JSON.stringify(separator)} in double quotes`,
     );
   return Object.fromEntries(
-    cells.slice(0, names.length).flatMap((cell, at) => (cell === '' ? [] : [[names[at]!, valueOf(cell)]])),
+    cells.slice(0, names.length).flatMap((cell, at) => (cell === '' ? [] : [[names[at]!, parseCell(cell)]])),
   );
 }
 
-function valueOf(cell: string): Json {
+function parseCell(cell: string): Json {
   const [, first, digits = '', exponent] = SCIENTIFIC_NUMBER.exec(cell) ?? [];
   // Reject scientific notation only if digits were lost. For example, `1.5E+01` is exact.
   if (first !== undefined && first !== '0' && Number(exponent) > digits.length)

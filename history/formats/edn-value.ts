@@ -73,7 +73,7 @@ export function exactJson(value: Edn): ExactJson {
     case 'set':
       return { '#set': sortCanonically(value.items.map(exactJson)) };
     case 'map':
-      return { '#map': sortCanonically(pairsOf(value.items.map(exactJson))) };
+      return { '#map': sortCanonically(groupIntoPairs(value.items.map(exactJson))) };
     case 'tagged':
       return { '#tagged': [value.tag, exactJson(value.value)] };
   }
@@ -96,7 +96,7 @@ type ExactJson =
   | readonly ExactJson[]
   | { readonly [name: string]: ExactJson };
 
-function pairsOf(items: readonly ExactJson[]): readonly ExactJson[] {
+function groupIntoPairs(items: readonly ExactJson[]): readonly ExactJson[] {
   return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i]!, items[2 * i + 1]!]);
 }
 

@@ -9,8 +9,8 @@ import { FieldError } from './field-error.ts';
 import { FormsParser } from './forms-parser.ts';
 import { parseMoment } from './moment.ts';
 import { OpMaker, type OpFields } from './op-maker.ts';
-import { Order } from './order.ts';
-import { Members } from './members.ts';
+import { OpSorter } from './order.ts';
+import { FieldLookup } from './members.ts';
 import type { ParserOptions } from './parser.ts';
 import { parseIndex } from './records.ts';
 
@@ -19,12 +19,12 @@ const OP_TAG = /(^|[./])Op$/;
 export class EdnParser extends FormsParser<Edn> {
   protected readonly listBrackets = { '[': ']', '(': ')' };
   readonly #opMaker: OpMaker;
-  readonly #order: Order;
+  readonly #opSorter: OpSorter;
 
   constructor(options: ParserOptions) {
     super(options);
     this.#opMaker = new OpMaker(options.key);
-    this.#order = new Order(options);
+    this.#opSorter = new OpSorter(options);
   }
 
   protected createReader(text: string, final: boolean): EdnReader {
@@ -35,7 +35,7 @@ export class EdnParser extends FormsParser<Edn> {
     const { key } = this.options;
     const keyName = key.from === 'member' ? key.name : undefined;
     const op = new OpForm();
-    const items = itemsOf(form);
+    const items = opKeysAndValues(form);
     for (let i = 0; i < items.length; i += 2) {
       const name = items[i]!;
       if (!isKeyword(name)) continue;
@@ -43,12 +43,12 @@ export class EdnParser extends FormsParser<Edn> {
       op.set(name.name, value);
       if (name.name === keyName) op.key = value;
     }
-    op.refuseUnread(keyName);
-    this.#order.push(this.#opMaker.createOp(op), parseIndex(op.index), parseMoment(op.time), line);
+    op.rejectMisnamedFields(keyName);
+    this.#opSorter.push(this.#opMaker.createOp(op), parseIndex(op.index), parseMoment(op.time), line);
   }
 
   protected finish(): void {
-    this.#order.end();
+    this.#opSorter.end();
   }
 }
 
@@ -90,16 +90,16 @@ class OpForm implements OpFields {
   }
 
   /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
-  refuseUnread(keyName: string | undefined): void {
+  rejectMisnamedFields(keyName: string | undefined): void {
     if (this.#otherMembers === undefined) return;
-    const members = new Members(Object.fromEntries(this.#otherMembers));
+    const members = new FieldLookup(Object.fromEntries(this.#otherMembers));
     if (keyName === 'key' && this.key === undefined) members.key('key');
     if (this.value === undefined) members.value();
   }
 }
 
 /** Returns the op map's alternating keys and values. */
-function itemsOf(form: Edn): readonly Edn[] {
+function opKeysAndValues(form: Edn): readonly Edn[] {
   const map = isTagged(form) && OP_TAG.test(form.tag) ? form.value : form;
   if (map === null || typeof map !== 'object' || !('kind' in map) || map.kind !== 'map')
     throw new FieldError('expected an op: a map with :process, :type, :f and :value');

@@ -144,7 +144,7 @@ export class FastLineParser {
     let at = from;
     let value = 0;
     for (let four; areDigits((four = this.#view.getInt32(at, true))); at += 4)
-      value = value * 10_000 + numberOf(four);
+      value = value * 10_000 + parseFourDigits(four);
     for (let byte = buffer[at]!; byte >= ZERO && byte <= NINE; byte = buffer[++at]!)
       value = value * 10 + (byte - ZERO);
     this.end = at;
@@ -253,7 +253,7 @@ function areDigits(bytes: number): boolean {
   return (bytes & 0xf0f0f0f0) === 0x30303030 && ((bytes + 0x06060606) & 0xf0f0f0f0) === 0x30303030;
 }
 
-function numberOf(digits: number): number {
+function parseFourDigits(digits: number): number {
   const pairs = (Math.imul(digits & 0x0f0f0f0f, 10 * 256 + 1) >>> 8) & 0x00ff00ff;
   return Math.imul(pairs, 100 * 65_536 + 1) >>> 16;
 }

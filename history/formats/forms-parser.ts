@@ -6,11 +6,11 @@ import { HistoryFormatError } from '../malformed.ts';
 import { FieldError } from './field-error.ts';
 import { FormError, IncompleteForm, type FormReader } from './form-reader.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
-import { Utf8 } from './text.ts';
+import { Utf8Decoder } from './text.ts';
 
 export abstract class FormsParser<Form> implements Parser {
   protected readonly options: ParserOptions;
-  readonly #utf8: Utf8;
+  readonly #utf8: Utf8Decoder;
   /** The unread text and its position in the file. */
   #text = '';
   #line = 1;
@@ -27,7 +27,7 @@ export abstract class FormsParser<Form> implements Parser {
 
   constructor(options: ParserOptions) {
     this.options = options;
-    this.#utf8 = new Utf8(options.file);
+    this.#utf8 = new Utf8Decoder(options.file);
   }
 
   /** Maps each opening bracket of an enclosing list to its closing bracket. */

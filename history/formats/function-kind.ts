@@ -7,7 +7,7 @@
  */
 export type FunctionKind = 'read' | 'write' | 'update' | 'cas' | 'contains' | 'other';
 
-const KINDS: readonly (readonly [FunctionKind, RegExp])[] = [
+const NAME_PATTERNS_BY_KIND: readonly (readonly [FunctionKind, RegExp])[] = [
   ['read', /^(?:read|get|r|load|dequeue|deq|pop|drain|generate)$/],
   ['write', /^(?:put|write|w|set|store|insert|enqueue|enq|offer|push|delete|del|remove|broadcast)$/],
   ['update', /^(?:append|add|send|(?:inc|dec)(?:r|rement)?)$/],
@@ -17,5 +17,5 @@ const KINDS: readonly (readonly [FunctionKind, RegExp])[] = [
 
 export function functionKind(f: string): FunctionKind {
   const name = f.trim().replace(/^:/, '').toLowerCase();
-  return KINDS.find(([, names]) => names.test(name))?.[0] ?? 'other';
+  return NAME_PATTERNS_BY_KIND.find(([, names]) => names.test(name))?.[0] ?? 'other';
 }

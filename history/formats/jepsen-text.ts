@@ -14,9 +14,9 @@ import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { parseMoment } from './moment.ts';
 import { OpMaker } from './op-maker.ts';
-import { Order } from './order.ts';
+import { OpSorter } from './order.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
-import { Utf8 } from './text.ts';
+import { Utf8Decoder } from './text.ts';
 
 const PRINTED_PREFIX = String.raw`(?:\d+|:[\w.-]+)\s+:(?:invoke|ok|fail|info)(?![\w-])`;
 /** A line of `history.txt`. */
@@ -32,9 +32,9 @@ const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
 
 export class JepsenTextParser implements Parser {
   readonly #options: ParserOptions;
-  readonly #utf8: Utf8;
+  readonly #utf8: Utf8Decoder;
   readonly #opMaker: OpMaker;
-  readonly #order: Order;
+  readonly #order: OpSorter;
   #partialLine = '';
   #line = 0;
   #ops = 0;
@@ -45,9 +45,9 @@ export class JepsenTextParser implements Parser {
 
   constructor(options: ParserOptions) {
     this.#options = options;
-    this.#utf8 = new Utf8(options.file);
+    this.#utf8 = new Utf8Decoder(options.file);
     this.#opMaker = new OpMaker(options.key);
-    this.#order = new Order(options);
+    this.#order = new OpSorter(options);
   }
 
   push(chunk: Buffer): void {
@@ -86,7 +86,7 @@ export class JepsenTextParser implements Parser {
     this.#line++;
     if (line.trim() === '') return;
     const plainLine = line.includes(ANSI_ESCAPE) ? stripVTControlCharacters(line) : line;
-    const text = plainLine.startsWith('{') ? fromJsonLogLine(plainLine) : plainLine;
+    const text = plainLine.startsWith('{') ? convertJsonLogLine(plainLine) : plainLine;
     this.#isHistoryTxt ??= PRINTED_OP.test(text);
     const at = this.#isHistoryTxt ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
@@ -135,7 +135,7 @@ export class JepsenTextParser implements Parser {
     if (fields.length < 3)
       throw new FieldError(`expected process, type, function and value, but found ${fields.length} of these`);
     const words = text.slice(reader.at).trim();
-    return words === '' ? fields : [...fields, parseError(words)];
+    return words === '' ? fields : [...fields, parseErrorField(words)];
   }
 
   #formatError(offset: number, message: string): HistoryFormatError {
@@ -144,7 +144,7 @@ export class JepsenTextParser implements Parser {
 }
 
 /** Parses an error as EDN if possible, and otherwise returns the raw string. */
-function parseError(words: string): Json {
+function parseErrorField(words: string): Json {
   if (!/^[:[{#"]/.test(words)) return words;
   try {
     const reader = new EdnReader(words, 0, true);
@@ -157,7 +157,7 @@ function parseError(words: string): Json {
 }
 
 /** Converts a JSON log line to the usual text layout. */
-function fromJsonLogLine(line: string): string {
+function convertJsonLogLine(line: string): string {
   try {
     const {
       '@timestamp': time,

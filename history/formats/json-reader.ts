@@ -22,7 +22,7 @@ const INTEGER_PATTERN = /^-?\d+$/;
 const WORD_PATTERN = /[\w$+.-]+/y;
 const LITERALS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
 /** Hints for literals from other languages that are invalid in JSON. */
-const FOREIGN_WORDS: { readonly [word: string]: string } = {
+const NON_JSON_LITERAL_HINTS: { readonly [word: string]: string } = {
   True: 'this is Python syntax: write the history with json.dumps',
   False: 'this is Python syntax: write the history with json.dumps',
   None: 'this is Python syntax: write the history with json.dumps',
@@ -140,7 +140,7 @@ export class JsonReader implements FormReader<Json> {
     const value = Number(token);
     if (INTEGER_PATTERN.test(token) && !Object.is(value, -0))
       return Number.isSafeInteger(value) ? value : { '#int': token };
-    if (isExact(token, value)) return value;
+    if (roundTripsAsDouble(token, value)) return value;
     throw new FormError(
       start,
       `expected a number that a double holds exactly, but found ${token}: write it as a string`,
@@ -169,7 +169,7 @@ export class JsonReader implements FormReader<Json> {
     this.at += word.length;
     if (this.at === this.#text.length && !this.#isLastChunk) throw new IncompleteForm();
     if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
-    const hint = Object.hasOwn(FOREIGN_WORDS, word) ? `; ${FOREIGN_WORDS[word]}` : '';
+    const hint = Object.hasOwn(NON_JSON_LITERAL_HINTS, word) ? `; ${NON_JSON_LITERAL_HINTS[word]}` : '';
     throw new FormError(start, `expected a JSON value, but found ${word}${hint}`);
   }
 
@@ -191,7 +191,7 @@ function isBlank(code: number): boolean {
 }
 
 /** Does the nearest double print as the same decimal number? */
-function isExact(token: string, value: number): boolean {
+function roundTripsAsDouble(token: string, value: number): boolean {
   if (!Number.isFinite(value) || Object.is(value, -0)) return false;
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return false;
   return normalizeDecimal(token) === normalizeDecimal(String(value));

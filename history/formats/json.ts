@@ -3,7 +3,7 @@ import type { Json } from '../op.ts';
 import { FormsParser } from './forms-parser.ts';
 import { JsonReader } from './json-reader.ts';
 import type { ParserOptions } from './parser.ts';
-import { Records, unwrapRecords } from './records.ts';
+import { RecordConverter, unwrapRecords } from './records.ts';
 
 /** The size limit of a wrapper object around a history, which must be read as one string. */
 const MAX_WRAPPER_BYTES = 2 ** 28;
@@ -12,11 +12,11 @@ export const WRAPPER_START = /^\s*\{[^{}]{0,4096}:\s*\[\s*\{/;
 
 export class JsonParser extends FormsParser<Json> {
   protected readonly listBrackets = { '[': ']' };
-  readonly #records: Records;
+  readonly #records: RecordConverter;
 
   constructor(options: ParserOptions) {
     super(options);
-    this.#records = new Records(options);
+    this.#records = new RecordConverter(options);
   }
 
   protected createReader(text: string, final: boolean): JsonReader {

@@ -15,7 +15,7 @@ import { JsonReader } from './json-reader.ts';
 import { intern, createOp } from './op-of.ts';
 import { opProblem } from './op-problem.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
-import { Records, unwrapRecords } from './records.ts';
+import { RecordConverter, unwrapRecords } from './records.ts';
 
 const NEWLINE = 10;
 /** Matches comment lines and Markdown code fences. */
@@ -31,7 +31,7 @@ export class JsonLinesParser implements Parser {
   #time = 0;
   #isTorn = false;
   /** Parses third-party records. Undefined for the history of a Faultline run. */
-  readonly #records: Records | undefined;
+  readonly #records: RecordConverter | undefined;
   /** Undefined if keys come from somewhere else than the field `key`. */
   readonly #fastParser: FastLineParser | undefined;
 
@@ -39,7 +39,7 @@ export class JsonLinesParser implements Parser {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
-    this.#records = options.isWrittenByRun && hasKeys ? undefined : new Records(options);
+    this.#records = options.isWrittenByRun && hasKeys ? undefined : new RecordConverter(options);
     this.#fastParser =
       hasKeys || key.from === 'nowhere' ? new FastLineParser(this.#records?.keyNames) : undefined;
   }
@@ -131,7 +131,7 @@ export class JsonLinesParser implements Parser {
     if (this.#records === undefined) {
       const problem = opProblem(value, this.#index, this.#time);
       if (problem !== undefined) return refuse(1, problem);
-      this.#emit(withFastOpShape(value as unknown as Op)); // its shape was just checked
+      this.#emit(normalizeOpShape(value as unknown as Op)); // its shape was just checked
       return;
     }
     try {
@@ -152,7 +152,7 @@ export class JsonLinesParser implements Parser {
 }
 
 /** Rebuilds an op as `FastLineParser` would have built it, so that optimized code sees only one kind of op. */
-function withFastOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
+function normalizeOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
   const op = createOp(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);
 }

@@ -70,15 +70,15 @@ export function isMetadataField(normalizedName: string): boolean {
   return METADATA_FIELDS.has(normalizedName);
 }
 
-export class Members {
+export class FieldLookup {
   readonly #members: { readonly [name: string]: Json };
   /** Maps plain names to the names in the record. */
   readonly #names: ReadonlyMap<string, string>;
-  readonly #timeFields: Layout['timeFields'];
+  readonly #timeFields: FieldLayout['timeFields'];
 
   constructor(members: { readonly [name: string]: Json }) {
     this.#members = members;
-    ({ names: this.#names, timeFields: this.#timeFields } = layoutOf(Object.keys(members)));
+    ({ names: this.#names, timeFields: this.#timeFields } = getFieldLayout(Object.keys(members)));
   }
 
   fields(): RecordField[] {
@@ -147,16 +147,16 @@ export class Members {
   }
 }
 
-interface Layout {
+interface FieldLayout {
   readonly names: ReadonlyMap<string, string>;
   readonly timeFields: (typeof TIME_FIELD_PAIRS)[number] | undefined;
 }
 
 /** A cache: the records of a history share a few sets of names. */
-const layoutCache = new Map<string, Layout>();
+const layoutCache = new Map<string, FieldLayout>();
 const MAX_LAYOUTS = 64;
 
-function layoutOf(written: readonly string[]): Layout {
+function getFieldLayout(written: readonly string[]): FieldLayout {
   const id = written.join('\0');
   let layout = layoutCache.get(id);
   if (layout !== undefined) return layout;

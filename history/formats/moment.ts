@@ -7,20 +7,20 @@ import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 
 /** A bigint if a double would lose precision. Dates are nanoseconds since 1970. */
-export type Moment = number | bigint;
+export type Timestamp = number | bigint;
 
 /** Also matches the format of Go and of log files: `2026-03-01 09:00:00.123456789 +0000 UTC`. */
 const DATE_PATTERN =
   /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(?:Z|UTC|GMT|([+-])(\d\d):?(\d\d))?(?: [A-Z]{3,4})?(?: m=\S+)?$/i;
 
-export function parseMoment(time: Json | undefined): Moment | undefined {
+export function parseMoment(time: Json | undefined): Timestamp | undefined {
   if (time === undefined || time === null || time === '') return undefined;
   if (typeof time === 'number') return time;
-  const text = typeof time === 'string' ? time.trim() : (taggedText(time) ?? '');
+  const text = typeof time === 'string' ? time.trim() : (unwrapTaggedString(time) ?? '');
   if (/^-?\d+$/.test(text)) return toTimestamp(BigInt(text));
   if (/^-?\d+\.\d+$/.test(text)) return Number(text);
   const date = DATE_PATTERN.exec(text);
-  if (date) return nanoseconds(date);
+  if (date) return dateToNanoseconds(date);
   const found = `but found ${excerpt(time)}`;
   if (/^[\d.,]+E\+?\d+$/i.test(text))
     throw new FieldError(
@@ -32,7 +32,7 @@ export function parseMoment(time: Json | undefined): Moment | undefined {
 }
 
 /** Returns the string inside a tagged value, such as a large integer or `#inst "…"`. */
-function taggedText(time: Json): string | undefined {
+function unwrapTaggedString(time: Json): string | undefined {
   if (typeof time !== 'object' || time === null || Array.isArray(time)) return undefined;
   const {
     '#int': int,
@@ -46,12 +46,12 @@ function taggedText(time: Json): string | undefined {
   return typeof text === 'string' ? text : undefined;
 }
 
-function toTimestamp(value: bigint): Moment {
+function toTimestamp(value: bigint): Timestamp {
   const small = Number(value);
   return Number.isSafeInteger(small) ? small : value;
 }
 
-function nanoseconds(date: RegExpExecArray): bigint {
+function dateToNanoseconds(date: RegExpExecArray): bigint {
   const [, year, month, day, hour, minute, second = '0', fraction = '', sign, hours = '0', minutes = '0'] =
     date;
   const offset = (Number(hours) * 60 + Number(minutes)) * (sign === '-' ? -1 : 1);
@@ -83,12 +83,12 @@ const MAX_SPREADSHEET_GAP_NS = DAY_NS / 24;
 const MAX_AVERAGE_GAP_SECONDS = 10;
 
 /** Converts the timestamps of a history to nanoseconds since its start. */
-export class Clock {
-  readonly #start: Moment;
+export class TimestampConverter {
+  readonly #start: Timestamp;
   readonly #scale: number;
 
   /** `gap` is the average interval between ops in the history's own unit, or 0 if unknown. */
-  constructor(first: Moment, gap = 0) {
+  constructor(first: Timestamp, gap = 0) {
     const size = Math.abs(Number(first));
     const clock = UNIX_TIME_UNITS.find(([from]) => size >= from && size < from * EPOCH_RANGE_FACTOR);
     // Relative nanoseconds can resemble Unix time: 17 minutes looks like Unix milliseconds, so the gap is checked too,
@@ -110,13 +110,13 @@ export class Clock {
     return this.#start === 0 && this.#scale === 1;
   }
 
-  sinceStart(moment: Moment): number {
+  sinceStart(moment: Timestamp): number {
     const isExact = typeof moment === 'bigint' || typeof this.#start === 'bigint';
     if (!isExact) return (moment - (this.#start as number)) * this.#scale;
     return Number(toBigInt(moment) - toBigInt(this.#start)) * this.#scale;
   }
 }
 
-function toBigInt(moment: Moment): bigint {
+function toBigInt(moment: Timestamp): bigint {
   return typeof moment === 'bigint' ? moment : BigInt(Math.round(moment));
 }

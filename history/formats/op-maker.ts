@@ -33,10 +33,10 @@ export class OpMaker {
   }
 
   createOp(fields: OpFields): UnindexedOp {
-    const process = processOf(fields.process);
-    const type = typeOf(fields.type);
+    const process = parseProcessId(fields.process);
+    const type = parseOpType(fields.type);
     // A numeric code becomes a name that `--map` can refer to.
-    const f = typeof fields.f === 'number' ? String(fields.f) : nameOf(fields.f)?.trim();
+    const f = typeof fields.f === 'number' ? String(fields.f) : parseName(fields.f)?.trim();
     if (f === undefined || f === '')
       throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
     const isClient = typeof process === 'number' || type === 'invoke';
@@ -50,8 +50,8 @@ export class OpMaker {
       f: intern(f),
       key: key === undefined ? undefined : this.keyNames.nameFor(key),
       value: hasValue ? value : undefined,
-      node: textOf(fields.node),
-      error: textOf(fields.error),
+      node: parseOptionalText(fields.node),
+      error: parseOptionalText(fields.error),
     };
     return fields.isFinal === true ? { ...op, final: true } : op;
   }
@@ -92,7 +92,7 @@ function parseTaggedTuple(value: Json | undefined): readonly [Json, Json] | unde
   if (isPair(inner)) return inner;
   const entries = taggedList(inner, '#map');
   const [key, item] = ['key', 'value'].map(
-    (name) => entries?.find((entry) => isPair(entry) && nameOf(entry[0]) === name) as Json[] | undefined,
+    (name) => entries?.find((entry) => isPair(entry) && parseName(entry[0]) === name) as Json[] | undefined,
   );
   return key === undefined || item === undefined ? undefined : [key[1]!, item[1]!];
 }
@@ -103,16 +103,16 @@ function taggedList(value: Json | undefined, name: string): readonly Json[] | un
   return Array.isArray(inner) ? inner : undefined;
 }
 
-function processOf(process: Json | undefined): ProcessId {
+function parseProcessId(process: Json | undefined): ProcessId {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
-  const name = nameOf(process)?.trim();
+  const name = parseName(process)?.trim();
   if (name === undefined || name === '')
     throw new FieldError(`expected a process, an integer or a name, but found ${excerpt(process)}`);
   return /^\d{1,15}$/.test(name) ? Number(name) : name;
 }
 
-function typeOf(type: Json | undefined): OpType {
-  const name = nameOf(type)?.trim().toLowerCase();
+function parseOpType(type: Json | undefined): OpType {
+  const name = parseName(type)?.trim().toLowerCase();
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
   throw new FieldError(
     `expected a type: invoke, ok, fail or info, but found ${excerpt(type)}; events may also be named call and return, with an id that pairs them`,
@@ -120,13 +120,13 @@ function typeOf(type: Json | undefined): OpType {
 }
 
 /** Returns the name in a string or keyword. Strips the colon from a keyword that was converted to a string. */
-function nameOf(value: Json | undefined): string | undefined {
+function parseName(value: Json | undefined): string | undefined {
   if (typeof value === 'string') return /^:[a-z]/i.test(value) ? value.slice(1) : value;
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, '#keyword')) return undefined;
   return String((value as { readonly '#keyword': Json })['#keyword']);
 }
 
-function textOf(value: Json | undefined): string | undefined {
+function parseOptionalText(value: Json | undefined): string | undefined {
   if (value === undefined || value === null || value === '') return undefined;
-  return intern(nameOf(value) ?? formatValue(value));
+  return intern(parseName(value) ?? formatValue(value));
 }

@@ -11,11 +11,11 @@ import { parseCall, type Call } from './call.ts';
 import { etcdCalls, nonEmptyStoreProblem } from './etcd/calls.ts';
 import { parseExchange, isEtcdRequest, type RequestWithResponse } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
-import type { Members } from './members.ts';
-import { Clock, parseMoment, type Moment } from './moment.ts';
+import type { FieldLookup } from './members.ts';
+import { TimestampConverter, parseMoment, type Timestamp } from './moment.ts';
 import type { OpMaker, UnindexedOp } from './op-maker.ts';
 import { isOutcomeName } from './outcome-names.ts';
-import { Outcomes } from './outcomes.ts';
+import { OutcomeClassifier } from './outcomes.ts';
 import type { ParserOptions } from './parser.ts';
 import { shellWord } from '../shell-word.ts';
 
@@ -26,46 +26,46 @@ interface Row {
   readonly call: Call;
   readonly process: Json;
   readonly node: Json | undefined;
-  readonly startTime: Moment;
+  readonly startTime: Timestamp;
   /** Undefined if the operation never returned. */
-  readonly endTime: Moment | undefined;
+  readonly endTime: Timestamp | undefined;
   readonly line: number;
 }
 
 interface Event {
   readonly op: UnindexedOp;
-  readonly time: Moment;
+  readonly time: Timestamp;
   readonly line: number;
   /** Identifies the operation that the event belongs to. */
   readonly operation: number;
 }
 
-export class Operations {
+export class OperationSplitter {
   readonly #opMaker: OpMaker;
   readonly #options: ParserOptions;
-  readonly #outcomes: Outcomes;
+  readonly #outcomes: OutcomeClassifier;
   readonly #rows: Row[] = [];
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
   readonly #etcdRequests: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
   #hasEndTimes = false;
   /** The field of the first record that holds a duration. */
-  #duration: string | undefined;
+  #durationField: string | undefined;
 
   constructor(maker: OpMaker, options: ParserOptions) {
     this.#opMaker = maker;
     this.#options = options;
-    this.#outcomes = new Outcomes(options.aliases);
+    this.#outcomes = new OutcomeClassifier(options.aliases);
   }
 
   /** Throws `FieldError`. */
-  push(members: Members, [from, until]: readonly [Json, Json | undefined], line: number): void {
+  push(members: FieldLookup, [from, until]: readonly [Json, Json | undefined], line: number): void {
     const input = members.valueByName('input') ?? members.valueByName('request');
     const isEtcd = isEtcdRequest(input);
     const call = isEtcd ? undefined : parseCall(members, this.#options);
     const startTime = parseMoment(from);
     if (startTime === undefined) throw this.#formatError(line, 'expected the time of this call');
     this.#hasEndTimes ||= until !== undefined;
-    if (this.#rows.length === 0) this.#duration = members.duration;
+    if (this.#rows.length === 0) this.#durationField = members.duration;
     const end = parseMoment(until);
     const endTime =
       end === undefined || end === NEVER_RETURNED || (end <= 0 && startTime > 0) ? undefined : end;
@@ -105,10 +105,10 @@ export class Operations {
     if (this.#etcdRequests.length > 0) this.#addEtcd();
     const unused = this.#outcomes.unusedAlias();
     if (unused !== undefined) throw this.#formatError(1, unused);
-    if (!this.#hasEndTimes && this.#duration !== undefined)
+    if (!this.#hasEndTimes && this.#durationField !== undefined)
       throw this.#formatError(
         this.#rows[0]!.line,
-        `expected the time at which each operation ended, but found only ${this.#duration}, whose unit is unknown: add a field named end`,
+        `expected the time at which each operation ended, but found only ${this.#durationField}, whose unit is unknown: add a field named end`,
       );
     this.#requireResults();
     const events = this.#rows.splice(0).flatMap((row, operation) => this.#eventsOf(row, operation));
@@ -116,7 +116,7 @@ export class Operations {
     const isReturn = ({ op }: Event): number => (op.type === 'invoke' ? 0 : 1);
     events.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : isReturn(a) - isReturn(b)));
     const gap = Number(events.at(-1)!.time) - Number(events[0]!.time);
-    const clock = new Clock(events[0]!.time, gap / events.length);
+    const clock = new TimestampConverter(events[0]!.time, gap / events.length);
     // Go strings cannot be nil, so "" means "no value" unless a client wrote it.
     const hasEmpty = events.some(({ op }) => op.type === 'invoke' && op.value === '');
     const numbers = new ProcessNumbers(events.map(({ op }) => op.process));
@@ -133,7 +133,7 @@ export class Operations {
 
   #eventsOf({ call, process, node, startTime, endTime, line }: Row, operation: number): readonly Event[] {
     const { f, key } = call;
-    const event = (type: Op['type'], time: Moment, value?: Json, error?: Json): Event => ({
+    const event = (type: Op['type'], time: Timestamp, value?: Json, error?: Json): Event => ({
       op: this.#opMaker.createOp({ process, type, f, key, value, error, node }),
       time,
       line,

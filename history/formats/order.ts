@@ -5,8 +5,8 @@
  */
 import type { Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
-import { Clients } from './clients.ts';
-import { Clock, type Moment } from './moment.ts';
+import { ClientNumbering } from './clients.ts';
+import { TimestampConverter, type Timestamp } from './moment.ts';
 import type { UnindexedOp } from './op-maker.ts';
 import { createOp } from './op-of.ts';
 import type { ParserOptions } from './parser.ts';
@@ -15,26 +15,26 @@ import { orderTiedRows, type TiedRow } from './ties.ts';
 interface Row {
   readonly op: UnindexedOp;
   readonly index: number | undefined;
-  readonly time: Moment | undefined;
+  readonly time: Timestamp | undefined;
   readonly line: number;
 }
 
-export class Order {
+export class OpSorter {
   readonly #file: string;
   readonly #emit: (op: Op, line: number) => void;
-  readonly #onChange: (change: string) => void;
-  readonly #clients = new Clients();
+  readonly #onNormalization: (change: string) => void;
+  readonly #clients = new ClientNumbering();
   readonly #remainingRows: Row[] = [];
-  #clock: Clock | undefined;
+  #clock: TimestampConverter | undefined;
   #nextIndex = 0;
   #time = 0;
   /** The line of the first op, if that op has neither index nor time. All ops then keep their place in the file. */
   #unorderedLine: number | undefined;
 
-  constructor({ file, emit, onChange }: Pick<ParserOptions, 'file' | 'emit' | 'onChange'>) {
+  constructor({ file, emit, onNormalization }: Pick<ParserOptions, 'file' | 'emit' | 'onNormalization'>) {
     this.#file = file;
     this.#emit = emit;
-    this.#onChange = onChange;
+    this.#onNormalization = onNormalization;
   }
 
   /** Whether any op has been emitted. */
@@ -46,7 +46,7 @@ export class Order {
   tryEmit(op: Op, line: number): boolean {
     if (op.index !== this.#nextIndex || op.time < this.#time || this.#remainingRows.length > 0) return false;
     if (this.#unorderedLine !== undefined) return false;
-    this.#clock ??= new Clock(op.time);
+    this.#clock ??= new TimestampConverter(op.time);
     if (!this.#clock.isIdentity || !this.#clients.tryKeepProcess(op)) return false;
     this.#nextIndex++;
     this.#time = op.time;
@@ -54,7 +54,7 @@ export class Order {
     return true;
   }
 
-  push(op: UnindexedOp, index: number | undefined, time: Moment | undefined, line: number): void {
+  push(op: UnindexedOp, index: number | undefined, time: Timestamp | undefined, line: number): void {
     const isUnordered = index === undefined && time === undefined;
     if (isUnordered && !this.hasEmittedOps && this.#remainingRows.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#nextIndex : isUnordered;
@@ -70,10 +70,10 @@ export class Order {
     for (const { op } of rows) this.#clients.reserve(op.process);
     for (const { row, needsOwnProcess } of this.#sortRows(rows)) {
       const { op, index, time, line } = row;
-      const process = this.#clients.numberOf(op, needsOwnProcess);
+      const process = this.#clients.assignProcessNumber(op, needsOwnProcess);
       this.#emitOp(process === op.process ? op : { ...op, process }, index, time, line);
     }
-    this.#clients.changes().forEach(this.#onChange);
+    this.#clients.describeRenumbering().forEach(this.#onNormalization);
   }
 
   #sortRows(rows: readonly Row[]): Iterable<TiedRow<Row>> {
@@ -81,13 +81,13 @@ export class Order {
     const indexed = rows.filter(({ index }) => index !== undefined);
     const first = this.#unorderedLine;
     if (first === undefined && indexed.length === rows.length)
-      return this.#byIndex(indexed as readonly IndexedRow[]).map(inSameProcess);
+      return this.#sortByIndex(indexed as readonly IndexedRow[]).map(inSameProcess);
     if (indexed.length > 0 || (first === undefined && this.hasEmittedOps)) {
       const line = first ?? rows.find(({ index }) => index === undefined)!.line;
       throw this.#formatError(line, 'expected an index on every op of this history, or on none');
     }
     const timed = rows.filter(({ time }) => time !== undefined) as readonly TimedRow[];
-    if (first === undefined && timed.length === rows.length) return this.#byTime(timed);
+    if (first === undefined && timed.length === rows.length) return this.#sortByTime(timed);
     const reversalIndex = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
     if (reversalIndex < 0) return rows.map(inSameProcess);
     throw this.#formatError(
@@ -96,9 +96,9 @@ export class Order {
     );
   }
 
-  #byIndex(rows: readonly IndexedRow[]): readonly Row[] {
+  #sortByIndex(rows: readonly IndexedRow[]): readonly Row[] {
     const isSorted = rows.every(({ index }, at) => at === 0 || index > rows[at - 1]!.index);
-    if (!isSorted) this.#onChange('lines were sorted by their index');
+    if (!isSorted) this.#onNormalization('lines were sorted by their index');
     const sorted = isSorted ? rows : [...rows].sort((a, b) => a.index - b.index);
     for (const [at, { index, line }] of sorted.entries()) {
       if (index >= this.#nextIndex && (at === 0 || index !== sorted[at - 1]!.index)) continue;
@@ -110,13 +110,13 @@ export class Order {
     return sorted;
   }
 
-  *#byTime(rows: readonly TimedRow[]): Generator<TiedRow<Row>> {
+  *#sortByTime(rows: readonly TimedRow[]): Generator<TiedRow<Row>> {
     const isSorted = rows.every(({ time }, at) => at === 0 || time >= rows[at - 1]!.time);
     if (isSorted) {
       for (const row of rows) yield { row, needsOwnProcess: false };
       return;
     }
-    this.#onChange('lines were sorted by their time');
+    this.#onNormalization('lines were sorted by their time');
     const sorted = [...rows].sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : 0));
     const open = new Set<Op['process']>();
     for (let from = 0, to = 0; from < sorted.length; from = to) {
@@ -125,9 +125,9 @@ export class Order {
     }
   }
 
-  #emitOp(op: UnindexedOp, index = this.#nextIndex, time: Moment | undefined, line: number): void {
+  #emitOp(op: UnindexedOp, index = this.#nextIndex, time: Timestamp | undefined, line: number): void {
     if (time !== undefined) {
-      this.#clock ??= new Clock(time, this.#averageGap());
+      this.#clock ??= new TimestampConverter(time, this.#averageGap());
       this.#time = Math.max(this.#time, this.#clock.sinceStart(time));
     }
     this.#nextIndex = index + 1;
@@ -151,4 +151,4 @@ export class Order {
 }
 
 type IndexedRow = Row & { readonly index: number };
-type TimedRow = Row & { readonly time: Moment };
+type TimedRow = Row & { readonly time: Timestamp };

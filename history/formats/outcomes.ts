@@ -53,7 +53,7 @@ interface FieldUsage {
 const UNUSED_FLAG_THRESHOLD = 3;
 const NO_ERROR = /^(?:|none|null|<?nil>?|-)$/i;
 
-export class Outcomes {
+export class OutcomeClassifier {
   readonly #aliases: ReadonlyMap<string, string>;
   readonly #unusedAliases: Set<string>;
   readonly #usage = new Map<string, FieldUsage>();
@@ -116,7 +116,7 @@ export class Outcomes {
   outcomeOf(call: Call): Outcome {
     const { kind, result } = call;
     const signals = new Map<OutcomeSignal | undefined, RecordField>();
-    for (const field of call.unreadFields) signals.set(this.#signalOf(field, call), field);
+    for (const field of call.unreadFields) signals.set(this.#interpretField(field, call), field);
     const resultSignal = result && this.#resultSignal(result, call);
     if (result !== undefined) signals.set(resultSignal, result);
     const ended = (type: Outcome['type'], signal: OutcomeSignal): Outcome => ({
@@ -148,7 +148,7 @@ export class Outcomes {
     return alias === 'ok' || alias === 'fail' || alias === 'info' ? alias : statusWord(value);
   }
 
-  #signalOf(field: RecordField, call: Call): OutcomeSignal | undefined {
+  #interpretField(field: RecordField, call: Call): OutcomeSignal | undefined {
     const { name, normalizedName, value } = field;
     const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(normalizedName);
     if (role === 'ignore' || value === null || value === '') return undefined;

@@ -33,7 +33,7 @@ export interface ParserOptions {
   readonly emit: (op: Op, line: number) => void;
   readonly onTorn: (tornLine: TornLine) => void;
   /** Called with a description of each normalization, such as sorting lines or renumbering clients. */
-  readonly onChange: (change: string) => void;
+  readonly onNormalization: (change: string) => void;
 }
 
 /** The size limit of one op. Real ops are smaller, but a file that is not a history may exceed the limit. */

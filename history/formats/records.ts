@@ -12,23 +12,23 @@ import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
 import { parseMoment } from './moment.ts';
 import { OpMaker } from './op-maker.ts';
-import { Operations } from './operations.ts';
-import { Order } from './order.ts';
+import { OperationSplitter } from './operations.ts';
+import { OpSorter } from './order.ts';
 import type { ParserOptions } from './parser.ts';
-import { Members } from './members.ts';
+import { FieldLookup } from './members.ts';
 
 /** Jepsen's `:final?` and `:seek-to-beginning?`, by their plain names. */
 const FINAL_FLAGS = ['final?', 'final', 'seektobeginning?'];
 
-export class Records {
-  readonly order: Order;
+export class RecordConverter {
+  readonly order: OpSorter;
   readonly #options: ParserOptions;
   readonly #opMaker: OpMaker;
   readonly #ignoresKeys: boolean;
-  readonly #operations: Operations;
+  readonly #operations: OperationSplitter;
   readonly #calls: CallEvents;
   /** Leading invocations with IDs. The first completion shows whether they are ops or calls. */
-  readonly #undecidedRecords: (readonly [Members, line: number])[] = [];
+  readonly #undecidedRecords: (readonly [FieldLookup, line: number])[] = [];
   /** Whether a record was an invocation or a completion, as opposed to a whole operation. */
   #hasEvents = false;
 
@@ -36,8 +36,8 @@ export class Records {
     this.#options = options;
     this.#ignoresKeys = options.key.from === 'nowhere';
     this.#opMaker = new OpMaker(options.key);
-    this.order = new Order(options);
-    this.#operations = new Operations(this.#opMaker, options);
+    this.order = new OpSorter(options);
+    this.#operations = new OperationSplitter(this.#opMaker, options);
     this.#calls = new CallEvents(options);
   }
 
@@ -66,7 +66,7 @@ export class Records {
   push(record: Json, line: number): void {
     if (typeof record !== 'object' || record === null || Array.isArray(record))
       throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
-    const members = new Members(record as { readonly [name: string]: Json });
+    const members = new FieldLookup(record as { readonly [name: string]: Json });
     const { startAndEnd } = members;
     if (
       startAndEnd !== undefined &&
@@ -101,7 +101,7 @@ export class Records {
     }
   }
 
-  #pushOp(members: Members, line: number): void {
+  #pushOp(members: FieldLookup, line: number): void {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
@@ -120,7 +120,7 @@ export class Records {
   }
 
   /** Whether a record with a start and no end is a whole operation that never returned. */
-  #isUnfinished(members: Members): boolean {
+  #isUnfinished(members: FieldLookup): boolean {
     if (members.valueByName('input') !== undefined) return true;
     return !this.#hasEvents && !this.order.hasEmittedOps && !/^:?invoke$/i.test(String(members.get('type')));
   }

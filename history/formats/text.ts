@@ -2,7 +2,7 @@
 import { isAscii } from 'node:buffer';
 import { HistoryFormatError } from '../malformed.ts';
 
-export class Utf8 {
+export class Utf8Decoder {
   readonly #file: string;
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
 

@@ -61,7 +61,7 @@ export class FileTracer {
  * Merges the operation kinds of all nodes. Each count is the maximum over the nodes, which is the highest `nth` that a
  * moment can match.
  */
-export function kindsOf(traces: FileTraces): readonly OperationKind[] {
+export function mergeOperationKinds(traces: FileTraces): readonly OperationKind[] {
   const merged = new Map<string, OperationKind>();
   for (const kind of Object.values(traces).flatMap(({ kinds }) => kinds)) {
     const text = operationText(kind);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { filePattern, maskNumbers } from './file-pattern.ts';
-import { FileTracer, kindsOf } from './file-trace.ts';
+import { FileTracer, mergeOperationKinds } from './file-trace.ts';
 import { MomentMatcher } from './matcher.ts';
 import { parseOperation, type Moment } from './moment.ts';
 
@@ -67,7 +67,7 @@ test('a trace of file operations groups those whose names differ only in numbers
     first.add(parseOperation(text)!, ms);
   second.add(parseOperation('sync 9.wal')!, 0);
   expect(first.trace).toMatchObject({ sequence: [0, 1, 0], times: [0, 1, 2] });
-  expect(kindsOf({ n1: second.trace, n2: first.trace })).toEqual([
+  expect(mergeOperationKinds({ n1: second.trace, n2: first.trace })).toEqual([
     { operation: 'sync', file: '#.wal', count: 2 },
     { operation: 'rename', file: 't#', to: 'db', count: 1 },
   ]);

@@ -30,7 +30,8 @@ export async function nextStatusChange(
       const [before, status] = [latest.get(node), statuses[index]];
       if (status === undefined) continue;
       latest.set(node, status);
-      if (before === undefined || (wanted ?? node) !== node || !isChange(moment, before, status)) continue;
+      if (before === undefined || (wanted ?? node) !== node || !matchesStatusChange(moment, before, status))
+        continue;
       changes.set(node, (changes.get(node) ?? 0) + 1);
       if (changes.get(node) === nth && !signal.aborted) return unheldNode(node);
     }
@@ -40,7 +41,11 @@ export async function nextStatusChange(
   return undefined;
 }
 
-function isChange({ operation, to }: Moment, before: ProgramStatus, after: ProgramStatus): boolean {
+function matchesStatusChange(
+  { operation, to }: Moment,
+  before: ProgramStatus,
+  after: ProgramStatus,
+): boolean {
   if (operation === 'term-change') return after.term !== before.term;
   return after.role !== before.role && (to ?? after.role) === after.role;
 }

@@ -2,7 +2,7 @@
  * Waits until a node reaches a fault's trigger point (a *moment*), and explains why the fault was skipped if none does.
  */
 import type { NemesisHost } from '../host.ts';
-import { kindsOf } from './file-trace.ts';
+import { mergeOperationKinds } from './file-trace.ts';
 import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
 import type { Occurrences } from './occurrences.ts';
 import { nextStatusChange, type StatusSource } from './status-changes.ts';
@@ -18,7 +18,7 @@ export interface MomentSources extends StatusSource {
 }
 
 /** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
-export async function waitFor(
+export async function waitForNodeAtMoment(
   moment: Moment,
   sources: MomentSources,
   signal: AbortSignal,
@@ -44,7 +44,7 @@ export async function unreachedMomentText(moment: Moment, { host, replies }: Mom
     isCounted(node) ? count : [],
   );
   const seen = [
-    ...kindsOf(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),
+    ...mergeOperationKinds(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),
     ...(acknowledged.length > 0 ? [{ operation: 'reply' as const, count: Math.max(...acknowledged) }] : []),
   ].sort((a, b) => Number(b.operation === moment.operation) - Number(a.operation === moment.operation));
   const listed = seen.slice(0, MAX_LISTED_KINDS).map((kind) => `${operationText(kind)} (${kind.count}×)`);

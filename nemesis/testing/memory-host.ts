@@ -117,7 +117,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    return this.#applyChange('cut', `${textOf(links)} ${mode}`, () => {
+    return this.#applyChange('cut', `${formatLinks(links)} ${mode}`, () => {
       for (const state of this.#statesOf(links)) {
         if (state.cutMode === undefined) state.cutSince = this.#clock.now();
         state.cutMode = mode;
@@ -126,7 +126,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#applyChange('heal', textOf(links), () => {
+    return this.#applyChange('heal', formatLinks(links), () => {
       for (const state of this.#statesOf(links)) {
         if (state.cutMode === undefined) continue;
         state.cutDurationMs += this.#clock.now() - state.cutSince;
@@ -367,6 +367,6 @@ export class MemoryHost implements NemesisHost {
   }
 }
 
-function textOf(links: readonly Link[]): string {
+function formatLinks(links: readonly Link[]): string {
   return links.map(({ from, to }) => `${from}→${to}`).join(' ');
 }

@@ -116,5 +116,5 @@ export class NemesisFixture {
   }
 }
 
-export const memberNamed = (value: Json | undefined, name: string): Json | undefined =>
+export const getProperty = (value: Json | undefined, name: string): Json | undefined =>
   (value as { readonly [name: string]: Json } | undefined)?.[name];

@@ -6,7 +6,7 @@
  *
  * In relaxed mode replicas may differ in failed mutations, so `hash` and `last` are not reported.
  */
-import { isList, isObject, memberOf } from '../../history/json.ts';
+import { isList, isObject, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { ChunkserverState } from './chunkserver/holdings.ts';
 import type { Handle, Version } from './messages.ts';
@@ -76,7 +76,7 @@ export function parseReportedChunks(facts: Json | undefined): readonly ReportedC
 }
 
 function parseChunkFacts(facts: Json | undefined): readonly ReportedChunk[] {
-  const chunks = memberOf(facts, 'chunks');
+  const chunks = getOwnProperty(facts, 'chunks');
   if (!isObject(chunks)) return [];
   const reportedChunks: ReportedChunk[] = [];
   for (const [handle, chunk] of Object.entries(chunks)) {

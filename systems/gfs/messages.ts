@@ -70,7 +70,7 @@ export type RaiseVersionMessage = {
   readonly source: Handle;
 };
 
-export type FromMaster =
+export type MessageFromMaster =
   | RaiseVersionMessage
   /** Response to `heartbeat` or `raised`. The leases last for `duration` from `since`, that message's send time. */
   | {
@@ -83,7 +83,7 @@ export type FromMaster =
     }
   | { readonly type: 'revoke'; readonly handle: Handle; readonly version: Version };
 
-export type ToMaster =
+export type MessageToMaster =
   | {
       readonly type: 'heartbeat';
       readonly sentAt: number;
@@ -109,7 +109,7 @@ export type ToMaster =
       readonly failed: readonly NodeId[];
     };
 
-export type FromPrimary =
+export type MessageFromPrimary =
   /** The first message from a version's primary. `tail` replaces all mutations after `commit`. */
   | {
       readonly type: 'begin';
@@ -139,7 +139,7 @@ export type FromPrimary =
       readonly tail: readonly Mutation[];
     };
 
-export type ToPrimary =
+export type MessageToPrimary =
   /** All mutations up to `serial` are on the sender's disk. */
   | {
       readonly type: 'prepared';
@@ -171,7 +171,12 @@ export type PushMessage =
     }
   | { readonly type: 'pushed'; readonly id: string; readonly offset: number };
 
-export type Message = FromMaster | ToMaster | FromPrimary | ToPrimary | PushMessage;
+export type Message =
+  | MessageFromMaster
+  | MessageToMaster
+  | MessageFromPrimary
+  | MessageToPrimary
+  | PushMessage;
 
 type JsonPredicate = (json: Json | undefined) => boolean;
 
@@ -281,14 +286,23 @@ export function toWireMessage(message: Message): AnyMessage {
       return extendObject(rest, { bytes: data });
     }
     case 'begin':
-      return withData({ ...message, tail: message.tail.map(toMutationHeader) }, dataOf(message.tail));
+      return attachPayloads(
+        { ...message, tail: message.tail.map(toMutationHeader) },
+        mutationPayloads(message.tail),
+      );
     case 'prepare': {
       const { mutations } = message;
-      return withData({ ...message, mutations: mutations.map(toMutationHeader) }, dataOf(mutations));
+      return attachPayloads(
+        { ...message, mutations: mutations.map(toMutationHeader) },
+        mutationPayloads(mutations),
+      );
     }
     case 'install': {
       const { data, tail, ...rest } = message;
-      return withData(extendObject(rest, { tail: tail.map(toMutationHeader) }), [data, ...dataOf(tail)]);
+      return attachPayloads(extendObject(rest, { tail: tail.map(toMutationHeader) }), [
+        data,
+        ...mutationPayloads(tail),
+      ]);
     }
     default:
       return message;
@@ -301,7 +315,7 @@ function toMutationHeader([serial, kind, offset, client, seq, data]: Mutation): 
   return [serial, kind, offset, client, seq, data === null ? null : data.length];
 }
 
-function dataOf(mutations: readonly Mutation[]): readonly Uint8Array[] {
+function mutationPayloads(mutations: readonly Mutation[]): readonly Uint8Array[] {
   return mutations.flatMap(([, , , , , data]) => (data === null ? [] : [data]));
 }
 
@@ -309,7 +323,7 @@ function sizeOf(mutations: readonly MutationHeader[]): number {
   return mutations.reduce((total, [, , , , , size]) => total + (size ?? 0), 0);
 }
 
-function withData(json: { readonly [key: string]: Json }, data: readonly Uint8Array[]): AnyMessage {
+function attachPayloads(json: { readonly [key: string]: Json }, data: readonly Uint8Array[]): AnyMessage {
   return data.length === 0 ? json : extendObject(json, { bytes: concatenate(data) });
 }
 

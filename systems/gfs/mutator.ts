@@ -143,10 +143,10 @@ export class Mutator {
       const target = { handle, version, primary, replicas };
       const { isPushAheadOff } = order;
       const pushes = (isPushAheadOff ? [parts[0]] : parts).map((part) =>
-        this.#pushFor(operation, limiter, part, target),
+        this.#getOrStartPush(operation, limiter, part, target),
       );
       if (!isPushAheadOff)
-        for (const part of laterParts) part.push = this.#pushFor(operation, limiter, part, target);
+        for (const part of laterParts) part.push = this.#getOrStartPush(operation, limiter, part, target);
       // Forget the pushes so that a retry sends the data again.
       for (const part of parts) delete part.push;
       afterAllPushes(pushes, () => {
@@ -177,7 +177,7 @@ export class Mutator {
   }
 
   /** Returns the part's existing push if it has the same target, or starts a new push. */
-  #pushFor(
+  #getOrStartPush(
     operation: Operation,
     limiter: PushLimiter,
     { seq, data, push }: MutationData,

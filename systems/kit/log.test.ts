@@ -57,7 +57,7 @@ test.each([false, true])(
     let noticed = 0;
     for (let bit = 0; bit < bits; bit++) {
       const { disk, log } = syncedLog(rewritten);
-      disk.flip((bit + 0.5) / bits);
+      disk.flipBitAtFraction((bit + 0.5) / bits);
       try {
         const recovered = recoverLog(disk);
         for (let index = log.start.index + 1; index <= 5; index++) {

@@ -33,7 +33,7 @@ export interface Position {
 type LogEntry = readonly [term: number, ...rest: readonly Json[]];
 
 /** System-specific validation and sizing of log entries. */
-export interface EntryKind<Entry extends LogEntry> {
+export interface EntryTraits<Entry extends LogEntry> {
   readonly isEntry: (json: Json) => json is Entry;
   /** Returns the number of characters that count towards the message size limit. */
   readonly size: (entry: Entry) => number;
@@ -41,7 +41,7 @@ export interface EntryKind<Entry extends LogEntry> {
 
 export class Log<Entry extends LogEntry> {
   readonly #disk: Disk;
-  readonly #kind: EntryKind<Entry>;
+  readonly #kind: EntryTraits<Entry>;
   readonly #fsync: boolean;
   #entries: Entry[] = [];
   #startPosition: Position = { index: 0, term: 0 };
@@ -52,7 +52,7 @@ export class Log<Entry extends LogEntry> {
   #mustRewrite = false;
 
   /** If `fsync` is false, written entries count as durable without a sync. */
-  constructor(disk: Disk, kind: EntryKind<Entry>, fsync = true) {
+  constructor(disk: Disk, kind: EntryTraits<Entry>, fsync = true) {
     this.#disk = disk;
     this.#kind = kind;
     this.#fsync = fsync;

@@ -11,7 +11,7 @@ import { parseResponse, type Response } from './session-protocol.ts';
 import type { SessionId } from './sessions.ts';
 
 /** The `error` recorded in the history for a cas that found a different value. */
-const MISMATCH = 'mismatch';
+const CAS_MISMATCH_ERROR = 'mismatch';
 /** Retry delay in ms if no leader is known. The actual delay is one to two times this value. */
 const BACKOFF_MS = 10;
 /** Maximum consecutive redirects without a backoff. Two nodes may each name the other as leader. */
@@ -86,7 +86,7 @@ export class SessionClient implements Client {
     const node = this.#target;
     const isRead = this.#service.isRead(operation.invocation);
     const registers = this.#session === undefined && !isRead;
-    const body = registers ? { f: 'register' } : this.#bodyOf(operation, isRead);
+    const body = registers ? { f: 'register' } : this.#buildRequestBody(operation, isRead);
     this.#env.request(node, body, Math.min(left, this.#service.attemptTimeout), (answer) => {
       if (operation !== this.#operation) return;
       const response = answer.kind === 'reply' ? parseResponse(answer.body) : undefined;
@@ -117,7 +117,7 @@ export class SessionClient implements Client {
       const answers = this.#service.valueReturningFunctions.includes(operation.invocation.f);
       this.#finish(operation, answers ? { type: 'ok', value: response.ok, node } : { type: 'ok', node });
     } else if ('mismatch' in response) {
-      this.#finish(operation, { type: 'fail', error: MISMATCH, node });
+      this.#finish(operation, { type: 'fail', error: CAS_MISMATCH_ERROR, node });
     } else if ('unknown' in response) {
       operation.mayHaveApplied = true;
       this.#tryNext(operation);
@@ -189,7 +189,7 @@ export class SessionClient implements Client {
     operation.onCompletion(completion);
   }
 
-  #bodyOf({ invocation, seq }: Operation, isRead: boolean): Json {
+  #buildRequestBody({ invocation, seq }: Operation, isRead: boolean): Json {
     const { f, key = '', value = null } = invocation;
     if (isRead) return value === null ? { f, key } : { f, key, value };
     return { f, session: this.#session ?? null, seq, key, value };

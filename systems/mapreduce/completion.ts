@@ -7,17 +7,17 @@ import type { JobState } from './job-state.ts';
 import type { MapDoneMessage, TaskName } from './messages.ts';
 
 /** Returns whether the task number is in range for the job. */
-export function isTaskOf({ spec }: JobState, { phase, task }: TaskName): boolean {
+export function isTaskInRange({ spec }: JobState, { phase, task }: TaskName): boolean {
   return task < (phase === 'map' ? spec.splits : spec.reducers);
 }
 
-export function mapCounts(job: JobState, { task, buckets }: MapDoneMessage, bugs: Bugs): boolean {
+export function shouldAcceptMapResult(job: JobState, { task, buckets }: MapDoneMessage, bugs: Bugs): boolean {
   if (buckets.length !== job.spec.reducers || job.isOver) return false;
-  return job.mapOf(task.task) === undefined || bugs.has('duplicate-completion-counted');
+  return job.findCompletedMap(task.task) === undefined || bugs.has('duplicate-completion-counted');
 }
 
-export function commitCounts(job: JobState, attempt: number, { task }: TaskName, bugs: Bugs): boolean {
+export function shouldAcceptCommit(job: JobState, attempt: number, { task }: TaskName, bugs: Bugs): boolean {
   if (job.failure !== undefined) return false;
-  const published = job.partOf(task);
+  const published = job.findPublishedPartition(task);
   return published === undefined || (published.attempt !== attempt && bugs.has('late-commit-accepted'));
 }

@@ -6,9 +6,9 @@ import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId
 import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
 import { ClientRequests } from './client-requests.ts';
-import { commitCounts, isTaskOf, mapCounts } from './completion.ts';
+import { shouldAcceptCommit, isTaskInRange, shouldAcceptMapResult } from './completion.ts';
 import type { JobState } from './job-state.ts';
-import { Ledger } from './ledger.ts';
+import { WriteAheadLog } from './ledger.ts';
 import type { MarkingEnv } from './marks.ts';
 import {
   parseMessage,
@@ -23,7 +23,7 @@ import {
   type WriteMessage,
 } from './messages.ts';
 import { OutputStore } from './output-store.ts';
-import { Registry } from './registry.ts';
+import { JobRegistry } from './registry.ts';
 import { isSameTask, Scheduler } from './scheduler.ts';
 import type { Settings } from './settings.ts';
 
@@ -31,9 +31,9 @@ export class Coordinator implements Node {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #bugs: Bugs;
-  readonly #registry: Registry;
-  readonly #ledger: Ledger;
-  readonly #store: OutputStore;
+  readonly #jobRegistry: JobRegistry;
+  readonly #writeAheadLog: WriteAheadLog;
+  readonly #outputStore: OutputStore;
   readonly #scheduler: Scheduler;
   readonly #clients: ClientRequests;
   /** True once the epoch is durable, so that job and attempt numbers can be allocated. */
@@ -46,27 +46,33 @@ export class Coordinator implements Node {
     this.#env = env;
     this.#settings = settings;
     this.#bugs = bugs;
-    this.#registry = new Registry(module);
-    this.#store = new OutputStore(env.disk, bugs);
+    this.#jobRegistry = new JobRegistry(module);
+    this.#outputStore = new OutputStore(env.disk, bugs);
     this.#scheduler = new Scheduler(
       env.peers,
       Math.ceil(workerTimeout / heartbeat),
       Math.ceil(backupAfter / heartbeat),
     );
-    this.#ledger = new Ledger({
+    this.#writeAheadLog = new WriteAheadLog({
       disk: env.disk,
       checkpointEvery,
-      apply: (record) => this.#registry.apply(record),
-      state: () => this.#registry.records(),
+      apply: (record) => this.#jobRegistry.apply(record),
+      state: () => this.#jobRegistry.checkpointRecords(),
       onCheckpoint: () => env.reached('checkpoint'),
     });
-    this.#clients = new ClientRequests(env, settings, this.#registry, this.#ledger, this.#store);
+    this.#clients = new ClientRequests(
+      env,
+      settings,
+      this.#jobRegistry,
+      this.#writeAheadLog,
+      this.#outputStore,
+    );
   }
 
   onStart(): void {
     const env = this.#env;
-    const registry = this.#registry;
-    const ledger = this.#ledger;
+    const registry = this.#jobRegistry;
+    const ledger = this.#writeAheadLog;
     try {
       if (ledger.recover()) env.reached('torn-tail');
     } catch (error) {
@@ -77,7 +83,7 @@ export class Coordinator implements Node {
     if (registry.epoch > 0) env.reached('recovered');
     if (registry.openJobs.length > 0) env.reached('recovered-unfinished');
     for (const job of registry.openJobs) job.mayReduce = job.isMapped;
-    this.#store.clear();
+    this.#outputStore.clear();
     ledger.append({ type: 'epoch', epoch: registry.epoch + 1 });
     ledger.whenDurable(() => (this.#isServing = true));
     env.log('started', { epoch: registry.epoch, jobs: registry.size, open: registry.openJobs.length });
@@ -89,7 +95,7 @@ export class Coordinator implements Node {
     for (const worker of this.#scheduler.tick()) {
       this.#env.log('worker timed out', { worker });
       this.#env.reached('worker-dead');
-      for (const job of this.#registry.openJobs) {
+      for (const job of this.#jobRegistry.openJobs) {
         for (const map of job.splitsStoredOn(worker)) this.#markMapLost(job, map);
       }
     }
@@ -116,12 +122,13 @@ export class Coordinator implements Node {
       this.#env.halt(`the disk failed: ${error}`);
       return;
     }
-    if (this.#ledger.onDiskCompletion(token) || this.#store.onDiskCompletion(token)) this.#schedule();
+    if (this.#writeAheadLog.onDiskCompletion(token) || this.#outputStore.onDiskCompletion(token))
+      this.#schedule();
   }
 
   status(): NodeStatus {
-    const registry = this.#registry;
-    const ledger = this.#ledger;
+    const registry = this.#jobRegistry;
+    const ledger = this.#writeAheadLog;
     const env = this.#env;
     const scheduler = this.#scheduler;
     return {
@@ -166,7 +173,7 @@ export class Coordinator implements Node {
 
   #onHeartbeat(worker: NodeId, { life, running, keeps }: HeartbeatMessage): void {
     const scheduler = this.#scheduler;
-    const registry = this.#registry;
+    const registry = this.#jobRegistry;
     if (scheduler.recordHeartbeat(worker, life)) this.#env.reached('worker-restarted');
     const finishedJobs = keeps.filter((job) => registry.byNumber(job)?.isOver ?? true);
     if (finishedJobs.length > 0) this.#send(worker, { type: 'forget', jobs: finishedJobs });
@@ -181,8 +188,8 @@ export class Coordinator implements Node {
 
   /** Adopts a running attempt that the scheduler does not know, such as one assigned before a coordinator restart. */
   #adoptAttempt(worker: NodeId, { attempt, ...task }: NonNullable<HeartbeatMessage['running']>): void {
-    const job = this.#registry.byNumber(task.job);
-    if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
+    const job = this.#jobRegistry.byNumber(task.job);
+    if (job === undefined || !isTaskInRange(job, task) || job.isDone(task.phase, task.task)) {
       this.#sendAttemptOver(worker, attempt);
       return;
     }
@@ -193,39 +200,52 @@ export class Coordinator implements Node {
   #onMapDone(worker: NodeId, message: MapDoneMessage): void {
     const { attempt, task, buckets, lines, pairs } = message;
     const job = this.#jobOf(task);
-    if (job !== undefined && mapCounts(job, message, this.#bugs)) {
+    if (job !== undefined && shouldAcceptMapResult(job, message, this.#bugs)) {
       const { job: number, task: map } = task;
-      this.#ledger.append({ type: 'mapped', job: number, map, attempt, worker, buckets, lines, pairs });
+      this.#writeAheadLog.append({
+        type: 'mapped',
+        job: number,
+        map,
+        attempt,
+        worker,
+        buckets,
+        lines,
+        pairs,
+      });
       this.#env.reached('map-done');
-      if (job.isMapped) this.#ledger.whenDurable(() => (job.mayReduce = true));
+      if (job.isMapped) this.#writeAheadLog.whenDurable(() => (job.mayReduce = true));
       this.#cancelOtherAttempts(attempt, task);
     } else this.#env.reached('map-reported-again');
     this.#scheduler.end(attempt);
-    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
+    this.#writeAheadLog.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   #onWrite(worker: NodeId, { attempt, task, offset, text }: WriteMessage): void {
     const job = this.#jobOf(task);
-    if (job !== undefined && commitCounts(job, attempt, task, this.#bugs)) {
-      this.#send(worker, { type: 'wrote', attempt, size: this.#store.write(attempt, task, offset, text) });
+    if (job !== undefined && shouldAcceptCommit(job, attempt, task, this.#bugs)) {
+      this.#send(worker, {
+        type: 'wrote',
+        attempt,
+        size: this.#outputStore.write(attempt, task, offset, text),
+      });
     } else this.#rejectLateCommit(worker, attempt, task);
   }
 
   #onReduceDone(worker: NodeId, message: ReduceDoneMessage): void {
     const { attempt, task } = message;
     const job = this.#jobOf(task);
-    if (job === undefined || !commitCounts(job, attempt, task, this.#bugs)) {
+    if (job === undefined || !shouldAcceptCommit(job, attempt, task, this.#bugs)) {
       this.#rejectLateCommit(worker, attempt, task);
     } else if (this.#committingAttempts.has(attempt)) return;
-    else if (!this.#store.verifyChecksum(attempt, task, message)) {
+    else if (!this.#outputStore.verifyChecksum(attempt, task, message)) {
       // The temporary file is incomplete, for example after a coordinator restart. Tell the worker where to resume.
-      this.#send(worker, { type: 'wrote', attempt, size: this.#store.sizeOf(attempt) });
+      this.#send(worker, { type: 'wrote', attempt, size: this.#outputStore.sizeOf(attempt) });
     } else {
       this.#committingAttempts.add(attempt);
-      this.#store.rename(attempt, task, () => {
+      this.#outputStore.rename(attempt, task, () => {
         this.#committingAttempts.delete(attempt);
         // Another attempt may have committed during the rename.
-        if (commitCounts(job, attempt, task, this.#bugs)) this.#publishOutput(job, worker, message);
+        if (shouldAcceptCommit(job, attempt, task, this.#bugs)) this.#publishOutput(job, worker, message);
         else this.#rejectLateCommit(worker, attempt, task);
       });
     }
@@ -238,12 +258,12 @@ export class Coordinator implements Node {
   ): void {
     const { job: number, task: partition } = task;
     const record = { type: 'published', job: number, partition, attempt, length, crc, keys, out } as const;
-    this.#ledger.append(record);
+    this.#writeAheadLog.append(record);
     this.#env.reached('reduce-done');
-    this.#store.drop(attempt, task);
+    this.#outputStore.drop(attempt, task);
     this.#scheduler.end(attempt);
     this.#cancelOtherAttempts(attempt, task);
-    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
+    this.#writeAheadLog.whenDurable(() => this.#sendAttemptOver(worker, attempt));
     if (job.isOver) this.#finish(job, 'job-done');
   }
 
@@ -251,14 +271,15 @@ export class Coordinator implements Node {
     const { attempt } = message;
     this.#scheduler.end(attempt);
     if (message.type === 'gave-up') return;
-    const job = this.#registry.byNumber(message.job);
+    const job = this.#jobRegistry.byNumber(message.job);
     if (job !== undefined && !job.isOver) {
       if (message.type === 'failed') {
-        this.#ledger.append({ type: 'failed', job: job.number, why: message.why });
+        this.#writeAheadLog.append({ type: 'failed', job: job.number, why: message.why });
         this.#finish(job, 'job-failed');
-      } else if (job.mapOf(message.map)?.attempt === message.mapAttempt) this.#markMapLost(job, message.map);
+      } else if (job.findCompletedMap(message.map)?.attempt === message.mapAttempt)
+        this.#markMapLost(job, message.map);
     }
-    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
+    this.#writeAheadLog.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   /** Marks a completed map for re-execution because its output is unavailable (§3.3). */
@@ -266,14 +287,14 @@ export class Coordinator implements Node {
     if (this.#bugs.has('lost-map-output-not-rerun')) return;
     this.#env.reached('map-lost');
     this.#env.log('rerunning a map', { job: job.id, map });
-    this.#ledger.append({ type: 'lost', job: job.number, map });
+    this.#writeAheadLog.append({ type: 'lost', job: job.number, map });
   }
 
   #rejectLateCommit(worker: NodeId, attempt: number, task: TaskName): void {
     this.#env.reached('late-commit');
-    this.#store.drop(attempt, task);
+    this.#outputStore.drop(attempt, task);
     this.#scheduler.end(attempt);
-    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
+    this.#writeAheadLog.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   #finish(job: JobState, mark: 'job-done' | 'job-failed'): void {
@@ -301,12 +322,12 @@ export class Coordinator implements Node {
   #schedule(): void {
     if (!this.#isServing) return;
     for (const worker of this.#scheduler.idleWorkers) {
-      const next = this.#scheduler.nextTask(worker, this.#registry.openJobs);
+      const next = this.#scheduler.nextTask(worker, this.#jobRegistry.openJobs);
       if (next === undefined) continue;
       if (next.backup) this.#env.reached('backup');
       const { job, task } = next;
-      const attempt = this.#registry.nextNumber();
-      const sources = task.phase === 'reduce' ? job.sources(task.task) : [];
+      const attempt = this.#jobRegistry.nextNumber();
+      const sources = task.phase === 'reduce' ? job.mapOutputSources(task.task) : [];
       const assignMessage: AssignMessage = { type: 'assign', attempt, task, spec: job.spec.json, sources };
       this.#scheduler.start(worker, attempt, task, assignMessage);
       this.#send(worker, assignMessage);
@@ -314,8 +335,8 @@ export class Coordinator implements Node {
   }
 
   #jobOf(task: TaskName): JobState | undefined {
-    const job = this.#registry.byNumber(task.job);
-    return job !== undefined && isTaskOf(job, task) ? job : undefined;
+    const job = this.#jobRegistry.byNumber(task.job);
+    return job !== undefined && isTaskInRange(job, task) ? job : undefined;
   }
 
   #sendAttemptOver(worker: NodeId, attempt: number): void {

@@ -26,8 +26,8 @@ export class JobState {
   readonly #mapCompletions: ({ readonly record: MapRecord; isAvailable: boolean } | undefined)[];
   readonly #publishedParts: PartRecord[] = [];
   #mapsDone = 0;
-  #lines = 0;
-  #pairs = 0;
+  #lineCount = 0;
+  #pairCount = 0;
 
   constructor(id: string, number: number, spec: JobSpec) {
     this.id = id;
@@ -46,35 +46,35 @@ export class JobState {
   }
 
   /** The published partitions, sorted by partition number. */
-  get parts(): readonly PartRecord[] {
+  get publishedPartitions(): readonly PartRecord[] {
     return [...this.#publishedParts].sort((a, b) => a.partition - b.partition);
   }
 
   get counters(): Counters {
-    const lines = this.#lines;
-    const pairs = this.#pairs;
+    const lines = this.#lineCount;
+    const pairs = this.#pairCount;
     const sum = (field: 'keys' | 'out'): number =>
       this.#publishedParts.reduce((sum, part) => sum + part[field], 0);
     return { lines, pairs, keys: sum('keys'), out: sum('out') };
   }
 
-  mapOf(split: number): MapRecord | undefined {
+  findCompletedMap(split: number): MapRecord | undefined {
     const done = this.#mapCompletions[split];
     return done?.isAvailable === true ? done.record : undefined;
   }
 
-  partOf(partition: number): PartRecord | undefined {
+  findPublishedPartition(partition: number): PartRecord | undefined {
     return this.#publishedParts.find((part) => part.partition === partition);
   }
 
   /** Returns whether the task is complete or the job has ended. */
   isDone(phase: 'map' | 'reduce', task: number): boolean {
     if (this.isOver) return true;
-    return (phase === 'map' ? this.mapOf(task) : this.partOf(task)) !== undefined;
+    return (phase === 'map' ? this.findCompletedMap(task) : this.findPublishedPartition(task)) !== undefined;
   }
 
   /** Returns the locations of a partition's intermediate files, one for each completed map. */
-  sources(partition: number): readonly MapOutputSource[] {
+  mapOutputSources(partition: number): readonly MapOutputSource[] {
     return this.#completedMaps.map(({ map, attempt, worker, buckets }) => {
       return { map, attempt, worker, ...buckets[partition]! };
     });
@@ -105,7 +105,7 @@ export class JobState {
   }
 
   /** Returns log records that rebuild this state when replayed. */
-  records(): readonly LogRecord[] {
+  checkpointRecords(): readonly LogRecord[] {
     const { id, number, spec, failure } = this;
     return [
       { type: 'accepted', job: number, id, spec: spec.json },
@@ -124,7 +124,7 @@ export class JobState {
   }
 
   #adjustCounters({ lines, pairs }: MapRecord, sign: 1 | -1): void {
-    this.#lines += sign * lines;
-    this.#pairs += sign * pairs;
+    this.#lineCount += sign * lines;
+    this.#pairCount += sign * pairs;
   }
 }

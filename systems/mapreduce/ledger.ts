@@ -15,7 +15,7 @@ import { parseRecord, type LogRecord } from './records.ts';
 const CHECKPOINT_FILE = 'checkpoint';
 const logFile = (number: number): string => `log-${number}`;
 
-export interface LedgerOptions {
+export interface WriteAheadLogOptions {
   readonly disk: Disk;
   readonly checkpointEvery: number;
   /** Applies a record. Returns an error message if the record is invalid. */
@@ -25,19 +25,19 @@ export interface LedgerOptions {
   readonly onCheckpoint: () => void;
 }
 
-export class Ledger {
+export class WriteAheadLog {
   /** The numbers of records written and made durable since this process started. */
   writtenCount = 0;
   durableCount = 0;
-  readonly #options: LedgerOptions;
+  readonly #options: WriteAheadLogOptions;
   /** The number of the current log file, and its record count. */
-  #log = 0;
+  #logFileNumber = 0;
   #logRecordCount = 0;
   #pendingSync: { readonly token: DiskToken; readonly upTo: number } | undefined;
   #pendingCheckpoint: DiskToken | undefined;
   readonly #waiters: { readonly upTo: number; readonly callback: () => void }[] = [];
 
-  constructor(options: LedgerOptions) {
+  constructor(options: WriteAheadLogOptions) {
     this.#options = options;
   }
 
@@ -48,21 +48,25 @@ export class Ledger {
     if (bytes !== undefined) this.#readCheckpoint(bytes);
     // Old logs can reappear after a crash, because their removal is not synced.
     this.#removeOldLogs();
-    const torn = this.#readLog(this.#log);
+    const torn = this.#readLog(this.#logFileNumber);
     // A later log exists if the process crashed before that log's checkpoint became durable.
-    if (disk.read(logFile(this.#log + 1)) === undefined) return torn;
+    if (disk.read(logFile(this.#logFileNumber + 1)) === undefined) return torn;
     if (torn)
-      throw new CorruptFile(logFile(this.#log), 0, 'a partial record in a log that was already synced');
-    this.#log++;
+      throw new CorruptFile(
+        logFile(this.#logFileNumber),
+        0,
+        'a partial record in a log that was already synced',
+      );
+    this.#logFileNumber++;
     this.#logRecordCount = 0;
-    return this.#readLog(this.#log);
+    return this.#readLog(this.#logFileNumber);
   }
 
   /** Applies a record and appends it to the log. */
   append(record: LogRecord): void {
     const problem = this.#options.apply(record);
     if (problem !== undefined) throw new Error(`the coordinator created an invalid record: ${problem}`);
-    this.#options.disk.append(logFile(this.#log), encodeJson(record));
+    this.#options.disk.append(logFile(this.#logFileNumber), encodeJson(record));
     this.writtenCount++;
     this.#logRecordCount++;
     this.#sync();
@@ -94,15 +98,18 @@ export class Ledger {
 
   #sync(): void {
     if (this.#pendingSync !== undefined || this.durableCount === this.writtenCount) return;
-    this.#pendingSync = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.writtenCount };
+    this.#pendingSync = {
+      token: this.#options.disk.sync(logFile(this.#logFileNumber)),
+      upTo: this.writtenCount,
+    };
   }
 
   #checkpointIfDue(): void {
     const { checkpointEvery, disk, state } = this.#options;
     if (this.#logRecordCount < checkpointEvery || this.#pendingCheckpoint !== undefined) return;
-    this.#log++;
+    this.#logFileNumber++;
     this.#logRecordCount = 0;
-    const content = encodeJson({ log: this.#log, records: state() });
+    const content = encodeJson({ log: this.#logFileNumber, records: state() });
     this.#pendingCheckpoint = disk.replace(CHECKPOINT_FILE, content);
   }
 
@@ -110,7 +117,7 @@ export class Ledger {
     const { disk } = this.#options;
     for (const file of disk.list()) {
       const match = /^log-(\d+)$/.exec(file);
-      if (match !== null && Number(match[1]) < this.#log) disk.remove(file);
+      if (match !== null && Number(match[1]) < this.#logFileNumber) disk.remove(file);
     }
   }
 
@@ -122,7 +129,7 @@ export class Ledger {
     const json = parseJson(decodeText(records[0]!.payload));
     if (!isObject(json) || !isCount(json.log) || !isList(json.records))
       throw new CorruptFile(CHECKPOINT_FILE, 0, 'not a checkpoint');
-    this.#log = json.log;
+    this.#logFileNumber = json.log;
     for (const record of json.records) this.#replayRecord(record, CHECKPOINT_FILE, 0);
   }
 

@@ -13,7 +13,7 @@ export class MapTask implements RunningTask {
   readonly name: TaskName;
   readonly #context: TaskContext;
   readonly #spec: JobSpec;
-  readonly #read: (file: string) => string | undefined;
+  readonly #readFile: (file: string) => string | undefined;
   readonly #report: RepeatingMessage;
   #run: MapRun | undefined;
   #isReported = false;
@@ -27,7 +27,7 @@ export class MapTask implements RunningTask {
     this.attempt = attempt;
     this.name = name;
     this.#spec = spec;
-    this.#read = read;
+    this.#readFile = read;
     this.#report = new RepeatingMessage(context.env);
   }
 
@@ -37,7 +37,7 @@ export class MapTask implements RunningTask {
     const spec = this.#spec;
     const place = this.#context;
     const step = runJobCode(() => {
-      this.#run ??= new MapRun(spec.job, name.task, spec.textOf(name.task, this.#read));
+      this.#run ??= new MapRun(spec.job, name.task, spec.textOf(name.task, this.#readFile));
       return this.#run.advance(place.settings.slice);
     });
     if ('why' in step) this.#fail(step.why);

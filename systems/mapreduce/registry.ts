@@ -6,16 +6,16 @@ import type { LogRecord } from './records.ts';
 /** The size of the number range reserved for each epoch. */
 const NUMBERS_PER_EPOCH = 2 ** 32;
 
-export class Registry {
+export class JobRegistry {
   epoch = 0;
-  readonly #module: string;
+  readonly #jobModulePath: string;
   readonly #byId = new Map<string, JobState>();
   readonly #byNumber = new Map<number, JobState>();
   readonly #openJobs = new Map<number, JobState>();
   #issuedCount = 0;
 
   constructor(module: string) {
-    this.#module = module;
+    this.#jobModulePath = module;
   }
 
   get size(): number {
@@ -68,10 +68,10 @@ export class Registry {
   }
 
   /** Returns log records that rebuild this state when replayed. */
-  records(): readonly LogRecord[] {
+  checkpointRecords(): readonly LogRecord[] {
     return [
       { type: 'epoch', epoch: this.epoch },
-      ...[...this.#byId.values()].flatMap((job) => job.records()),
+      ...[...this.#byId.values()].flatMap((job) => job.checkpointRecords()),
     ];
   }
 
@@ -80,7 +80,7 @@ export class Registry {
     number: number,
     { spec: json }: Extract<LogRecord, { type: 'accepted' }>,
   ): string | undefined {
-    const spec = parseSpec(json, this.#module);
+    const spec = parseSpec(json, this.#jobModulePath);
     if (typeof spec === 'string') return spec;
     const job = new JobState(id, number, spec);
     this.#byId.set(id, job);

@@ -31,7 +31,7 @@ export class BackupFeed implements FailoverBackup {
   readonly #bugs: Bugs;
   readonly #epoch: number;
   /** The state transfer in progress. Undefined once the log is streaming. */
-  #state: { readonly transfer: number; readonly text: string; offset: number } | undefined;
+  #stateTransfer: { readonly transfer: number; readonly text: string; offset: number } | undefined;
   /** The log position of the transferred state. */
   #position: number;
   /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
@@ -40,7 +40,7 @@ export class BackupFeed implements FailoverBackup {
   #receivedPosition = 0;
   #durablePosition = 0;
   /** Whether the follower has received new data since the last heartbeat. */
-  #progress = false;
+  #hasProgressed = false;
   #quietTicks = 0;
 
   /** `transfer` must be unique within the epoch. */
@@ -58,7 +58,7 @@ export class BackupFeed implements FailoverBackup {
     this.#settings = settings;
     this.#bugs = bugs;
     this.#position = store.log.lastIndex;
-    this.#state = { transfer, text: JSON.stringify(store.machine.dump()), offset: 0 };
+    this.#stateTransfer = { transfer, text: JSON.stringify(store.machine.dump()), offset: 0 };
     env.reached('transfer-begun');
     this.#sendState();
   }
@@ -70,7 +70,7 @@ export class BackupFeed implements FailoverBackup {
 
   /** Whether the follower has the state and is receiving the log. */
   get isStreaming(): boolean {
-    return this.#state === undefined;
+    return this.#stateTransfer === undefined;
   }
 
   /** Whether the follower has synced all entries that existed when streaming began. */
@@ -115,9 +115,9 @@ export class BackupFeed implements FailoverBackup {
   tick(): void {
     this.#quietTicks++;
     if (!this.isStreaming) {
-      if (!this.#progress) this.#sendState();
+      if (!this.#hasProgressed) this.#sendState();
     } else {
-      if (!this.#progress && this.#receivedPosition < this.#nextPosition - 1) {
+      if (!this.#hasProgressed && this.#receivedPosition < this.#nextPosition - 1) {
         this.#env.reached('batch-repeated');
         this.#nextPosition = this.#receivedPosition + 1;
       }
@@ -125,13 +125,13 @@ export class BackupFeed implements FailoverBackup {
       this.push();
       if (this.#nextPosition === next) this.#send([]);
     }
-    this.#progress = false;
+    this.#hasProgressed = false;
   }
 
   onAck({ received, durable }: Ack): void {
     this.#quietTicks = 0;
     if (!this.isStreaming) return;
-    if (received > this.#receivedPosition) this.#progress = true;
+    if (received > this.#receivedPosition) this.#hasProgressed = true;
     this.#durablePosition = Math.max(this.#durablePosition, durable);
     // `received` can decrease if the follower restarted and lost unsynced entries, or if this ack was delayed.
     this.#receivedPosition = Math.max(received, this.#durablePosition);
@@ -139,12 +139,12 @@ export class BackupFeed implements FailoverBackup {
   }
 
   onStateAck({ transfer, received, installed }: StateAck): void {
-    const state = this.#state;
+    const state = this.#stateTransfer;
     if (state?.transfer !== transfer) return;
     this.#quietTicks = 0;
     if (installed) this.#startStreaming();
     else if (received > state.offset) {
-      this.#progress = true;
+      this.#hasProgressed = true;
       state.offset = received;
       if (received < state.text.length) this.#sendState();
     } else state.offset = received;
@@ -152,7 +152,7 @@ export class BackupFeed implements FailoverBackup {
 
   /** Starts streaming the log from the position of the installed state. */
   #startStreaming(): void {
-    this.#state = undefined;
+    this.#stateTransfer = undefined;
     this.#catchUpPosition = this.#store.log.lastIndex;
     this.#nextPosition = this.#position + 1;
     this.#receivedPosition = this.#position;
@@ -160,7 +160,7 @@ export class BackupFeed implements FailoverBackup {
   }
 
   #sendState(): void {
-    const state = this.#state;
+    const state = this.#stateTransfer;
     const epoch = this.#epoch;
     if (state === undefined) return;
     const { transfer, text, offset } = state;

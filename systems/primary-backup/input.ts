@@ -5,7 +5,7 @@
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
-import type { EntryKind } from '../kit/log.ts';
+import type { EntryTraits } from '../kit/log.ts';
 import type { SessionId } from '../kit/sessions.ts';
 
 export type Input =
@@ -62,4 +62,4 @@ function sizeOf([, input]: Entry): number {
 }
 
 /** Entry validation and sizing, for `Log`. */
-export const entries: EntryKind<Entry> = { isEntry, size: sizeOf };
+export const logEntryTraits: EntryTraits<Entry> = { isEntry, size: sizeOf };

@@ -4,7 +4,7 @@
  */
 import type { Json, Message as Carried, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
-import { entries, type Entry } from './input.ts';
+import { logEntryTraits, type Entry } from './input.ts';
 import { isArbiterRecord, type ArbiterCommand, type ArbiterRecord } from './test-and-set.ts';
 
 /** A request to the arbiter. `ask` is a request ID, unique for the sender, that the reply echoes. */
@@ -107,7 +107,7 @@ function isValidMessage(json: { readonly [key: string]: Json }): json is Message
         typeof json.armed === 'boolean' &&
         isList(json.entries) &&
         json.entries.length <= MAX_ENTRIES &&
-        json.entries.every(entries.isEntry)
+        json.entries.every(logEntryTraits.isEntry)
       );
     case 'ack':
       return isCount(json.received) && isCount(json.durable);

@@ -26,9 +26,9 @@ interface HeldOutput {
   readonly outcome: Outcome;
 }
 
-export class Output {
+export class OutputQueue {
   /** Set while a backup is allowed, or about to be allowed, to take over. */
-  guard: FailoverBackup | undefined;
+  failoverBackup: FailoverBackup | undefined;
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #bugs: Bugs;
@@ -46,8 +46,8 @@ export class Output {
   /** The last log position whose output may be released. */
   get releasablePosition(): number {
     const onOwnDisk = this.#store.log.durableIndex;
-    if (this.guard === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
-    return Math.min(onOwnDisk, this.guard.acknowledgedPosition);
+    if (this.failoverBackup === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
+    return Math.min(onOwnDisk, this.failoverBackup.acknowledgedPosition);
   }
 
   /** The last position whose output may have been seen. */

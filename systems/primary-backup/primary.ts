@@ -14,7 +14,7 @@ import { BackupFeed } from './feed.ts';
 import type { Input } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Ack, StateAck } from './messages.ts';
-import { Output } from './output.ts';
+import { OutputQueue } from './output.ts';
 import type { ArbiterRequest } from './arbiter-request.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
@@ -32,7 +32,7 @@ export interface ReplicaDependencies {
 }
 
 export class Primary {
-  readonly output: Output;
+  readonly output: OutputQueue;
   readonly #dependencies: ReplicaDependencies;
   /** Called when the backup stops responding and may be about to take over. */
   readonly #lostBackup: () => void;
@@ -46,14 +46,14 @@ export class Primary {
   constructor(parts: ReplicaDependencies, lostBackup: () => void) {
     this.#dependencies = parts;
     this.#lostBackup = lostBackup;
-    this.output = new Output(parts.env, parts.store, parts.bugs);
+    this.output = new OutputQueue(parts.env, parts.store, parts.bugs);
   }
 
   /** Starts serving `epoch` without a backup. No node can take over, so outputs wait only for the local disk. */
   serve(epoch: number): void {
     this.#epoch = epoch;
     this.#feed = undefined;
-    this.output.guard = undefined;
+    this.output.failoverBackup = undefined;
     this.output.release();
     this.#tick();
   }
@@ -143,7 +143,7 @@ export class Primary {
   #advance(): void {
     const { output } = this;
     const feed = this.#feed;
-    if (feed?.isCaughtUp === true) output.guard ??= feed;
+    if (feed?.isCaughtUp === true) output.failoverBackup ??= feed;
     output.release();
     if (feed?.stage === 'syncing' && this.#isInSync(feed)) {
       feed.stage = 'asked';
@@ -158,7 +158,9 @@ export class Primary {
 
   #isInSync(feed: BackupFeed): boolean {
     if (this.#dependencies.bugs.has('rearm-too-early')) return feed.isStreaming;
-    return this.output.guard === feed && feed.acknowledgedPosition >= this.output.lastReleasedPosition;
+    return (
+      this.output.failoverBackup === feed && feed.acknowledgedPosition >= this.output.lastReleasedPosition
+    );
   }
 
   #tick(): void {
@@ -181,7 +183,7 @@ export class Primary {
   #dropFollower(): void {
     this.#dependencies.env.reached('follower-dropped');
     this.#feed = undefined;
-    this.output.guard = undefined;
+    this.output.failoverBackup = undefined;
     this.#advance();
   }
 }

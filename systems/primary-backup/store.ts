@@ -16,7 +16,7 @@ import { encodeSnapshot, Snapshots } from '../kit/snapshots.ts';
 import type { Bugs } from './bugs.ts';
 import { drawNondeterministicValue } from './nondeterminism.ts';
 import { Digests } from './digests.ts';
-import { entries as entryKind, type Entry } from './input.ts';
+import { logEntryTraits as entryKind, type Entry } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Settings } from './settings.ts';
 import { isState, StateMachine, type State } from './state-machine.ts';

@@ -4,7 +4,7 @@
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
-import type { EntryKind } from '../kit/log.ts';
+import type { EntryTraits } from '../kit/log.ts';
 import type { SessionId } from '../kit/sessions.ts';
 import { areNodes, MEMBERS_COMMAND } from './membership.ts';
 import type { Entry } from './replicated.ts';
@@ -64,4 +64,4 @@ export function isCommand(json: Json | undefined): json is Command {
 }
 
 /** Entry validation and sizing, for `Log`. */
-export const raftEntries: EntryKind<Entry> = { isEntry, size: entrySize };
+export const raftEntries: EntryTraits<Entry> = { isEntry, size: entrySize };

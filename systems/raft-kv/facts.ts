@@ -1,5 +1,5 @@
 /** The state a node reports in `NodeStatus.facts` for checking Raft's invariants. */
-import { listAt, memberOf } from '../../history/json.ts';
+import { listAt, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { PrefixSummary } from './commit-chain.ts';
 
@@ -22,7 +22,7 @@ export function parseFactsCached(json: Json | undefined): StatusFacts {
 }
 
 function parseFacts(json: Json | undefined): StatusFacts {
-  const snapshot = memberOf(json, 'snapshot');
+  const snapshot = getOwnProperty(json, 'snapshot');
   return {
     led: listAt(json, 'led').filter((term) => typeof term === 'number'),
     committed: listAt(json, 'committed').filter(isPrefixSummary),

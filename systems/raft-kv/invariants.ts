@@ -52,7 +52,7 @@ class LogsMatch implements Invariant {
       if (first === undefined || first.value === hash) continue;
       return {
         what: `${describeConflictingNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
-        nodes: nodesOf(first.node, node),
+        nodes: distinctNodes(first.node, node),
         evidence: { index, term, hashes: [first.value, hash] },
       };
     }
@@ -80,7 +80,7 @@ class CommittedEntriesSurvive implements Invariant {
           : `${first.node} has committed an entry of term ${first.value[1]} at ${index}, and ${node === first.node ? 'later' : node} one of term ${term}`;
       return {
         what: description,
-        nodes: nodesOf(first.node, node),
+        nodes: distinctNodes(first.node, node),
         evidence: { index, claims: [first.value, claim] },
       };
     }
@@ -94,7 +94,7 @@ export const invariants: readonly (() => Invariant)[] = [
   () => new CommittedEntriesSurvive(),
 ];
 
-function nodesOf(first: string, second: string): readonly string[] {
+function distinctNodes(first: string, second: string): readonly string[] {
   return first === second ? [first] : [first, second];
 }
 

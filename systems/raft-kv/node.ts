@@ -13,7 +13,7 @@ import { Member } from './member.ts';
 import { MEMBERS_COMMAND, type MemberChange } from './membership.ts';
 import { parseMessage, type Message } from './messages.ts';
 import { Proposals } from './proposals.ts';
-import { Reads } from './reads.ts';
+import { ReadQueue } from './reads.ts';
 import { Replication } from './replication.ts';
 import type { Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
@@ -30,7 +30,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   readonly #follower: Follower;
   readonly #replication: Replication;
   protected readonly proposals: Proposals;
-  protected readonly reads: Reads;
+  protected readonly reads: ReadQueue;
   /** Timers that run only while this node is leader. */
   #heartbeat: TimerId | undefined;
   #quorumCheck: TimerId | undefined;
@@ -49,7 +49,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.#follower = new Follower(this.member);
     this.#replication = new Replication(this.member);
     this.proposals = new Proposals(this.member, this.#replication);
-    this.reads = new Reads(this.member, this.#replication);
+    this.reads = new ReadQueue(this.member, this.#replication);
   }
 
   /** Whether the node ignores vote requests, because it is leader or recently heard from one. */

@@ -15,20 +15,20 @@ import type { Member } from './member.ts';
 import type { Replication } from './replication.ts';
 
 /** Callback, called once: without an argument if the state may be read, otherwise with the refusal. */
-type Read = (refusal?: Response) => void;
+type ReadCallback = (refusal?: Response) => void;
 
-export class Reads {
+export class ReadQueue {
   readonly #member: Member;
   readonly #replication: Replication;
-  #waitingReads: Read[] = [];
-  #roundInProgress: { readonly round: number; readonly reads: readonly Read[] } | undefined;
+  #waitingReads: ReadCallback[] = [];
+  #roundInProgress: { readonly round: number; readonly reads: readonly ReadCallback[] } | undefined;
 
   constructor(member: Member, replication: Replication) {
     this.#member = member;
     this.#replication = replication;
   }
 
-  add(read: Read): void {
+  add(read: ReadCallback): void {
     const { env, settings } = this.#member;
     if (settings.leaseReads && this.#replication.lease.isValid && this.#hasCommittedInTerm) {
       env.reached('lease-read');

@@ -3,7 +3,7 @@
  * on nothing else, so other systems can reuse the same log.
  */
 import type { Json } from '../contract.ts';
-import type { EntryKind } from '../kit/log.ts';
+import type { EntryTraits } from '../kit/log.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 
 export type Command = readonly [f: string, ...parts: readonly Json[]];
@@ -24,6 +24,6 @@ export interface Machine {
 
 export interface ReplicatedService<M extends Machine> {
   readonly machine: M;
-  readonly entries: EntryKind<Entry>;
+  readonly entries: EntryTraits<Entry>;
   readonly isState: (json: Json | undefined) => boolean;
 }

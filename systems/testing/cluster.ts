@@ -58,7 +58,7 @@ export class Cluster extends SimHost {
     this.#seed = seeds;
     this.network.interceptArrival = (link, parcel) => {
       const isBetweenNodes = link.from !== CLIENTS && link.to !== CLIENTS;
-      if (!isBetweenNodes) this.network.admit(link, parcel);
+      if (!isBetweenNodes) this.network.deliverUnlessCut(link, parcel);
       else if (this.isHoldingMessages) this.heldMessages.push({ link, inFlightMessage: parcel });
       else this.admit({ link, inFlightMessage: parcel });
     };
@@ -66,7 +66,7 @@ export class Cluster extends SimHost {
 
   admit(arrivingMessage: ArrivingMessage): void {
     this.onArriving?.(arrivingMessage);
-    this.network.admit(arrivingMessage.link, arrivingMessage.inFlightMessage);
+    this.network.deliverUnlessCut(arrivingMessage.link, arrivingMessage.inFlightMessage);
   }
 
   /** Returns the reason why the node halted, or undefined if it has not halted. */

@@ -28,7 +28,7 @@ const MAX_STATES = 300_000;
  * up after `MAX_STATES` states, which is rare.
  */
 export function isLinearizable(operations: readonly ObservedOperation[]): boolean {
-  const all = operations.flatMap(stepOf);
+  const all = operations.flatMap(buildTimedOperations);
   // Sort completed operations first, so that operations of unknown outcome are tried only if needed.
   const steps = withoutUnobservedWrites(all).sort((a, b) => a.to - b.to);
   const isLinearized = new Uint8Array(steps.length);
@@ -75,7 +75,7 @@ function withoutUnobservedWrites(steps: readonly TimedOperation[]): TimedOperati
   });
 }
 
-function stepOf(observedOperation: ObservedOperation): TimedOperation[] {
+function buildTimedOperations(observedOperation: ObservedOperation): TimedOperation[] {
   const { invocation, invokedAt, completion, completedAt } = observedOperation;
   if (completion === undefined || completion.type === 'info') {
     return invocation.f === 'get' ? [] : [{ operation: observedOperation, from: invokedAt, to: Infinity }];

@@ -94,7 +94,7 @@ export abstract class TranscriptPlayer implements Player {
       ...this.#options,
       nodes,
       seed: 1,
-      options: Object.fromEntries(settings.map(settingOf)),
+      options: Object.fromEntries(settings.map(parseSetting)),
       onLog: (node, event, data) => this.print(`${node} ${event}${formatFields(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
@@ -114,7 +114,7 @@ export abstract class TranscriptPlayer implements Player {
   }
 }
 
-function settingOf(setting: string): readonly [string, number | boolean | string] {
+function parseSetting(setting: string): readonly [string, number | boolean | string] {
   const [name = '', value = ''] = setting.split('=');
   if (value === 'true' || value === 'false') return [name, value === 'true'];
   return [name, Number.isNaN(Number(value)) ? value : Number(value)];

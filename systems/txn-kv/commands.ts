@@ -4,7 +4,7 @@
  */
 import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
-import type { EntryKind } from '../kit/log.ts';
+import type { EntryTraits } from '../kit/log.ts';
 import type { SessionId } from '../kit/sessions.ts';
 import type { Entry } from '../raft-kv/replicated.ts';
 import { areSteps, type Step } from './steps.ts';
@@ -43,7 +43,7 @@ function isCommand(json: Json | undefined): json is Command {
 /** Estimated size of a step in characters. */
 const ESTIMATED_STEP_CHARS = 16;
 
-export const txnEntries: EntryKind<Entry> = {
+export const txnEntries: EntryTraits<Entry> = {
   isEntry: (json): json is Entry =>
     isList(json) && json.length === 2 && isCount(json[0]) && (json[1] === null || isCommand(json[1])),
   size: ([, any]) => {

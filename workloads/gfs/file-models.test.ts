@@ -3,15 +3,15 @@ import fc from 'fast-check';
 import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { Linearizable } from '../../checkers/linearizable/linearizable.ts';
+import { LinearizabilityChecker } from '../../checkers/linearizable/linearizable.ts';
 import { namespaceModel } from './namespace-model.ts';
 import { recordLog } from './record-log-model.ts';
 import { snapshotModel } from './snapshot-model.ts';
-import { judge } from '../../checkers/testing/judge.ts';
-import { ops } from '../../checkers/testing/ops.ts';
+import { runCheckerOnHistory } from '../../checkers/testing/judge.ts';
+import { parseOps } from '../../checkers/testing/ops.ts';
 import { arbitraryCalls, simulate, formatHistory } from '../../checkers/testing/simulate.ts';
 import {
-  hasOrder,
+  hasLegalOrder,
   precedesInRealTime,
   operationsOf,
   type StepFunction,
@@ -101,7 +101,10 @@ function withoutOffsets(answer: Json): Json {
 }
 
 async function verdictOf(model: Model, history: readonly Op[]): Promise<string> {
-  const { verdict } = await judge(new Linearizable(model, { explain: false }), history);
+  const { verdict } = await runCheckerOnHistory(
+    new LinearizabilityChecker(model, { explain: false }),
+    history,
+  );
   return verdict;
 }
 
@@ -146,7 +149,7 @@ function describeModel<S>(
             const isMutable = op.type === 'ok' && !uncheckedFunctions.includes(op.f);
             return op.index === at && isMutable ? { ...op, value: answer } : op;
           });
-          const expected = hasOrder(init, step, operationsOf(mutated, reads), precedesInRealTime)
+          const expected = hasLegalOrder(init, step, operationsOf(mutated, reads), precedesInRealTime)
             ? 'valid'
             : 'invalid';
           const verdict = await verdictOf(model(), mutated);
@@ -310,7 +313,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
 test.each(cases)(
   'the file system models accept a history only if each operation appears to take effect atomically: %s',
   async (_, model, text, verdict) => {
-    expect(await verdictOf(model, ops(text)), text).toBe(verdict);
+    expect(await verdictOf(model, parseOps(text)), text).toBe(verdict);
   },
 );
 

@@ -32,36 +32,40 @@ export const gfsAppend: Workload = {
   defaultKeys: 3,
   needs: ['append', 'records'],
   generator: (options, random) => new KeyedGenerator(vocabulary, options, random),
-  toClient,
-  fromClient,
+  toClient: encodeClientInvocation,
+  fromClient: decodeClientCompletion,
   model: recordLog(),
   checks: ['linearizable', 'record-append'],
 };
 
-function toClient({ f, key = '', value }: Invocation): Invocation {
+function encodeClientInvocation({ f, key = '', value }: Invocation): Invocation {
   const path = `/${key}`;
   if (f === 'append') {
     const token = String(value);
-    return { f, key: path, value: { data: repeatToLength(key, token, lengthOf(token)), create: true } };
+    return {
+      f,
+      key: path,
+      value: { data: repeatToLength(key, token, recordLengthForToken(token)), create: true },
+    };
   }
   if (f !== 'records') throw new RangeError(`this workload has no function ${f}`);
   return { f, key: path, value: { create: true } };
 }
 
-function fromClient({ f, key = '' }: Invocation, completion: Completion): Completion {
+function decodeClientCompletion({ f, key = '' }: Invocation, completion: Completion): Completion {
   const { value, ...rest } = completion;
   if (completion.type !== 'ok') return rest;
   if (f === 'append') return extendObject(rest, { value: value ?? null });
   if (!isList(value)) return extendObject(rest, { value: [[-1, { torn: value ?? null }]] });
-  return extendObject(rest, { value: value.map((record) => recordOf(key, record)) });
+  return extendObject(rest, { value: value.map((record) => decodeRecord(key, record)) });
 }
 
-function recordOf(key: string, record: Json): Json {
+function decodeRecord(key: string, record: Json): Json {
   if (!isList(record) || record.length !== 2) return [-1, { torn: record }];
   const [offset, data] = record;
-  return [offset!, decodeToken(key, data!, lengthOf)];
+  return [offset!, decodeToken(key, data!, recordLengthForToken)];
 }
 
-function lengthOf(token: string): number {
+function recordLengthForToken(token: string): number {
   return MIN_RECORD_BYTES + ((Number(token) * LENGTH_STRIDE) % DISTINCT_LENGTHS);
 }

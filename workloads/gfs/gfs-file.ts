@@ -36,8 +36,8 @@ export const gfsFile: Workload = {
   defaultKeys: 16,
   needs: ['read', 'write'],
   generator: (options, random) => new RegionGenerator(options, random),
-  toClient,
-  fromClient,
+  toClient: encodeClientInvocation,
+  fromClient: decodeClientCompletion,
   model: register(),
   checks: ['linearizable'],
 };
@@ -70,7 +70,7 @@ class RegionGenerator implements Generator {
   }
 }
 
-function toClient({ f, key = '', value }: Invocation): Invocation {
+function encodeClientInvocation({ f, key = '', value }: Invocation): Invocation {
   const { path, offset } = regionOfKey(key);
   if (f === 'write') {
     return {
@@ -84,8 +84,8 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
   return { f, key: path, value: { offset: from, length: before + REGION_BYTES + after, create: true } };
 }
 
-function fromClient({ f, key = '', value }: Invocation, completion: Completion): Completion {
-  if (f !== 'read' || completion.type !== 'ok') return withoutValue(completion);
+function decodeClientCompletion({ f, key = '', value }: Invocation, completion: Completion): Completion {
+  if (f !== 'read' || completion.type !== 'ok') return omitCompletionValue(completion);
   const { before } = readRange(regionOfKey(key).offset, value);
   const bytes = completion.value;
   if (typeof bytes !== 'string') return extendObject(completion, { value: { torn: bytes ?? null } });
@@ -98,7 +98,7 @@ function fromClient({ f, key = '', value }: Invocation, completion: Completion):
 }
 
 /** Removes the completion's value, which matters only for reads. */
-function withoutValue({ value: _, ...completion }: Completion): Completion {
+function omitCompletionValue({ value: _, ...completion }: Completion): Completion {
   return completion;
 }
 

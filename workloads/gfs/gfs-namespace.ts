@@ -10,17 +10,17 @@ import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 
-const FUNCTIONS = { create: 4, delete: 3, rename: 2, snapshot: 2, stat: 4, list: 2 };
+const FUNCTION_WEIGHTS = { create: 4, delete: 3, rename: 2, snapshot: 2, stat: 4, list: 2 };
 
 export const gfsNamespace: Workload = {
   name: 'gfs-namespace',
   about: 'create, delete, rename, snapshot, stat and list a few paths, checked as one object',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 5,
-  needs: Object.keys(FUNCTIONS),
+  needs: Object.keys(FUNCTION_WEIGHTS),
   generator: (options, random) => new NamesGenerator(options, random),
-  toClient,
-  fromClient,
+  toClient: encodeClientInvocation,
+  fromClient: decodeClientCompletion,
   model: namespaceModel(),
   checks: ['linearizable'],
 };
@@ -33,7 +33,7 @@ class NamesGenerator implements Generator {
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#paths = Array.from({ length: keys }, (_, index) => `/names/${index + 1}`);
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
   }
 
@@ -53,14 +53,14 @@ class NamesGenerator implements Generator {
   }
 }
 
-function toClient({ f, value }: Invocation): Invocation {
-  if (!Object.hasOwn(FUNCTIONS, f)) throw new RangeError(`this workload has no function ${f}`);
+function encodeClientInvocation({ f, value }: Invocation): Invocation {
+  if (!Object.hasOwn(FUNCTION_WEIGHTS, f)) throw new RangeError(`this workload has no function ${f}`);
   if (f === 'list') return { f };
   if (!isList(value)) return { f, key: String(value) };
   return { f, key: String(value[0]), value: value[1] ?? null };
 }
 
-function fromClient({ f }: Invocation, completion: Completion): Completion {
+function decodeClientCompletion({ f }: Invocation, completion: Completion): Completion {
   const { value: answer, error, ...rest } = completion;
   if (completion.type === 'fail' && (error === EXISTS || error === NO_SUCH_FILE)) {
     return extendObject(rest, { type: 'ok' as const, value: error });

@@ -13,18 +13,18 @@ import { Weights } from '../weights.ts';
 
 /** The write size in bytes, less than the minimum chunk size. */
 const WRITE_BYTES = 64;
-const FUNCTIONS = { write: 4, read: 3, snapshot: 1, 'read-snapshot': 2 };
+const FUNCTION_WEIGHTS = { write: 4, read: 3, snapshot: 1, 'read-snapshot': 2 };
 
 export const gfsSnapshot: Workload = {
   name: 'gfs-snapshot',
   about: 'write files while taking snapshots of them, and read both',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 3,
   needs: ['write', 'read', 'snapshot'],
   words: { 'read-snapshot': 'read' },
   generator: (options, random) => new SnapshotGenerator(options, random),
-  toClient,
-  fromClient,
+  toClient: encodeClientInvocation,
+  fromClient: decodeClientCompletion,
   model: snapshotModel(),
   checks: ['linearizable'],
 };
@@ -47,7 +47,7 @@ class SnapshotGenerator implements Generator {
       writeCount: 0,
       snapshotCount: 0,
     }));
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
   }
 
@@ -71,7 +71,7 @@ class SnapshotGenerator implements Generator {
 /** Reads choose among this many of the most recent snapshots. */
 const RECENT_SNAPSHOTS = 8;
 
-function toClient({ f, key = '', value }: Invocation): Invocation {
+function encodeClientInvocation({ f, key = '', value }: Invocation): Invocation {
   const path = `/${key}`;
   const snapshot = `${path}.${String(value)}`;
   const all = { offset: 0, length: WRITE_BYTES };
@@ -93,17 +93,17 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
   }
 }
 
-function fromClient({ f, key = '' }: Invocation, completion: Completion): Completion {
+function decodeClientCompletion({ f, key = '' }: Invocation, completion: Completion): Completion {
   const { value: answer, error, ...rest } = completion;
   if (completion.type === 'fail' && f !== 'write' && (error === EXISTS || error === NO_SUCH_FILE)) {
     return extendObject(rest, { type: 'ok' as const, value: f === 'read' ? null : error });
   }
   if (completion.type !== 'ok') return { ...rest, ...(error !== undefined && { error }) };
   if (f === 'write') return rest;
-  return extendObject(rest, { value: f === 'snapshot' ? DONE : contentOf(key, answer ?? null) });
+  return extendObject(rest, { value: f === 'snapshot' ? DONE : decodeFileContent(key, answer ?? null) });
 }
 
-function contentOf(key: string, answer: Json): Json {
+function decodeFileContent(key: string, answer: Json): Json {
   return answer === '' || (typeof answer === 'string' && isEmpty(answer))
     ? null
     : decodeToken(key, answer, () => WRITE_BYTES);

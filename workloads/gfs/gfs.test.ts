@@ -14,7 +14,7 @@ import { gfsNamespace } from './gfs-namespace.ts';
 import { gfsSnapshot } from './gfs-snapshot.ts';
 import type { Generator, Random, Workload } from '../types.ts';
 
-function randomOf(seed: number): Random {
+function createSeededRandom(seed: number): Random {
   const generator = xoroshiro128plus(seed);
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
@@ -106,7 +106,7 @@ class FileSystem {
  * Runs the operations in sequence and then the final reads. Each takes a second, so that no read is allowed to be
  * stale.
  */
-function historyOf(workload: Workload, generator: Generator, count: number, bug?: FileSystemBug): Op[] {
+function generateHistory(workload: Workload, generator: Generator, count: number, bug?: FileSystemBug): Op[] {
   const files = new FileSystem(bug);
   const history: Op[] = [];
   const invocations = Array.from({ length: count }, () => () => generator.next(0));
@@ -151,26 +151,34 @@ const gfsWorkloads = [gfsFile, gfsAppend, gfsNamespace, gfsSnapshot];
 describe.each(gfsWorkloads)('$name', (workload) => {
   test('a GFS workload generates the same operations for the same seed, and different ones for another', () => {
     const run = (seed: number): Op[] =>
-      historyOf(workload, workload.generator({ keys: 3, ops: workload.functions }, randomOf(seed)), 60);
+      generateHistory(
+        workload,
+        workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(seed)),
+        60,
+      );
     expect(run(1)).toEqual(run(1));
     expect(run(1)).not.toEqual(run(2));
   });
 
   test("a client that has a GFS workload's required operations supports every operation that it generates", () => {
-    const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
+    const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(7));
     for (let i = 0; i < 500; i++) expect(workload.needs).toContain(workload.toClient(generator.next(0)).f);
   });
 
   test('a GFS workload respects operation weights, and never invokes an operation without a weight', () => {
     const [first, second] = Object.keys(workload.functions) as [string, string];
-    const generator = workload.generator({ keys: 2, ops: { [first]: 3, [second]: 1 } }, randomOf(5));
+    const generator = workload.generator(
+      { keys: 2, ops: { [first]: 3, [second]: 1 } },
+      createSeededRandom(5),
+    );
     const drawnFunctions = Array.from({ length: 4000 }, () => generator.next(0).f);
     expect(new Set(drawnFunctions)).toEqual(new Set([first, second]));
     expect(Math.abs(drawnFunctions.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
   });
 
   test('a GFS workload rejects unknown functions and all-zero weights', () => {
-    const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
+    const make = (ops: { [f: string]: number }) => () =>
+      workload.generator({ keys: 1, ops }, createSeededRandom(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ read: 0 })).toThrow('no function has a weight');
     expect(() => workload.toClient({ f: 'fly', key: 'k1' })).toThrow('no function fly');
@@ -189,8 +197,8 @@ describe.each(gfsWorkloads)('$name', (workload) => {
   test('a correct file system passes every applicable check', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 9 }), async (seed, keys) => {
-        const generator = workload.generator({ keys, ops: workload.functions }, randomOf(seed));
-        const history = historyOf(workload, generator, 80);
+        const generator = workload.generator({ keys, ops: workload.functions }, createSeededRandom(seed));
+        const history = generateHistory(workload, generator, 80);
         for (const check of workload.checks as readonly Check[]) {
           expect(await verdictOf(workload, check, history), check).toBe('valid');
         }
@@ -201,8 +209,8 @@ describe.each(gfsWorkloads)('$name', (workload) => {
 });
 
 test('a correct run of the workload gfs-file also passes the gfs-regions check', async () => {
-  const generator = gfsFile.generator({ keys: 4, ops: gfsFile.functions }, randomOf(1));
-  expect(await verdictOf(gfsFile, 'gfs-regions', historyOf(gfsFile, generator, 200))).toBe('valid');
+  const generator = gfsFile.generator({ keys: 4, ops: gfsFile.functions }, createSeededRandom(1));
+  expect(await verdictOf(gfsFile, 'gfs-regions', generateHistory(gfsFile, generator, 200))).toBe('valid');
 });
 
 test.each<[FileSystemBug, Workload, Check]>([
@@ -217,19 +225,19 @@ test.each<[FileSystemBug, Workload, Check]>([
   ['lost-record', gfsAppend, 'record-append'],
   ['doubled-record', gfsAppend, 'linearizable'],
 ])('the defect %s is found by the workload $name', async (broken, workload, check) => {
-  const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(11));
-  expect(await verdictOf(workload, check, historyOf(workload, generator, 200, broken))).toBe('invalid');
+  const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(11));
+  expect(await verdictOf(workload, check, generateHistory(workload, generator, 200, broken))).toBe('invalid');
 });
 
 test('the record-append check accepts a duplicated record, because appends are at-least-once', async () => {
-  const generator = gfsAppend.generator({ keys: 3, ops: gfsAppend.functions }, randomOf(11));
-  const history = historyOf(gfsAppend, generator, 200, 'doubled-record');
+  const generator = gfsAppend.generator({ keys: 3, ops: gfsAppend.functions }, createSeededRandom(11));
+  const history = generateHistory(gfsAppend, generator, 200, 'doubled-record');
   expect(await verdictOf(gfsAppend, 'record-append', history)).toBe('valid');
 });
 
 describe('regions', () => {
   test("generated GFS reads often span several regions, stay inside the file and return their region's value", () => {
-    const generator = gfsFile.generator({ keys: 16, ops: { read: 1 } }, randomOf(3));
+    const generator = gfsFile.generator({ keys: 16, ops: { read: 1 } }, createSeededRandom(3));
     const places = Array.from({ length: 300 }, () => gfsFile.toClient(generator.next(0)));
     const spans = places.map(({ value }) => value as { offset: number; length: number });
     expect(spans.every(({ offset, length }) => offset >= 0 && length >= 64)).toBe(true);

@@ -44,10 +44,10 @@ function toLogInput(input: RecordInput): LogInput {
 function toLogOutput({ f }: RecordInput, output: Answer | undefined): Answer | undefined {
   if (output === undefined) return undefined;
   if (f === 'append') return {};
-  return { value: isList(output.value) ? output.value.map(recordOf) : [] };
+  return { value: isList(output.value) ? output.value.map(recordPayload) : [] };
 }
 
-function recordOf(entry: Value): Value {
+function recordPayload(entry: Value): Value {
   return isList(entry) ? (entry[1] ?? null) : entry;
 }
 
@@ -67,7 +67,7 @@ function describeStep(
     return `${[...callWords, JSON.stringify(value)].join(' ')} → ${resultText}`;
   }
   if (output === undefined) return `${callWords.join(' ')} → ?`;
-  const records = isList(output.value) ? output.value.map(recordOf) : [];
+  const records = isList(output.value) ? output.value.map(recordPayload) : [];
   const last = records.slice(-SHOWN_RECORDS).map((record) => JSON.stringify(record));
   const text = [...(records.length > SHOWN_RECORDS ? ['…'] : []), ...last].join(', ');
   return `${callWords.join(' ')} → [${text}] (${records.length})`;

@@ -28,7 +28,7 @@ export interface SnapshotState {
 export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
   return {
     name: 'snapshots',
-    init: () => stateOf(null, new Map()),
+    init: () => createSnapshotState(null, new Map()),
     step(state, { f, value = null }, output) {
       const result = output?.value;
       const says = (...answers: readonly Value[]): boolean =>
@@ -36,14 +36,14 @@ export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
       const { content, taken } = state;
       switch (f) {
         case 'write':
-          return stateOf(value, taken);
+          return createSnapshotState(value, taken);
         case 'read':
           return says(content) ? state : ILLEGAL;
         case 'snapshot': {
           if (taken.has(Number(value))) return says(EXISTS) ? state : ILLEGAL;
           if (result === NO_SUCH_FILE) return content === null ? state : ILLEGAL;
           if (!says(DONE)) return ILLEGAL;
-          return stateOf(content, new Map([...taken, [Number(value), content]]));
+          return createSnapshotState(content, new Map([...taken, [Number(value), content]]));
         }
         case 'read-snapshot': {
           const snapshotValue = taken.get(Number(value));
@@ -67,7 +67,7 @@ export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
 }
 
 /** Builds a state. Snapshots are sorted by number so that equal states have the same `text`. */
-function stateOf(content: Value, snapshots: ReadonlyMap<number, Value>): SnapshotState {
+function createSnapshotState(content: Value, snapshots: ReadonlyMap<number, Value>): SnapshotState {
   const inOrder = [...snapshots].sort(([a], [b]) => a - b);
   const snapshotTexts = inOrder.map(([n, value]) => `${n}: ${JSON.stringify(value)}`);
   const text = [JSON.stringify(content), ...snapshotTexts].join(', ');

@@ -8,7 +8,7 @@ import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 import { translateFunctions } from './wording.ts';
 
-const FUNCTIONS = { add: 1, read: 1 };
+const FUNCTION_WEIGHTS = { add: 1, read: 1 };
 
 export const gCounter = counter('g-counter', 'Maelstrom: a grow-only counter', { from: 0, to: 4 });
 
@@ -26,7 +26,7 @@ function counter(name: string, description: string, deltas: Span): Workload {
   return {
     name,
     about: `${description}; every node must converge on the total`,
-    functions: FUNCTIONS,
+    functions: FUNCTION_WEIGHTS,
     defaultKeys: 1,
     checks: ['final-sum', 'answers'],
     ...translateFunctions({ add: 'add-delta', read: 'read-sum' }),
@@ -43,7 +43,7 @@ class SumGenerator implements Generator {
 
   constructor(deltas: Span, { ops }: WorkloadOptions, random: Random) {
     this.#deltas = deltas;
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
   }
 

@@ -10,17 +10,17 @@ import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 import { translateFunctions } from './wording.ts';
 
-const FUNCTIONS = { send: 10, poll: 9, commit: 2, assign: 1, 'poll-all': 0 };
+const FUNCTION_WEIGHTS = { send: 10, poll: 9, commit: 2, assign: 1, 'poll-all': 0 };
 /** Maelstrom's default for `--max-writes-per-key`. */
 const WRITES_PER_KEY = 16;
 
 export const kafka: Workload = {
   name: 'kafka',
   about: 'Maelstrom: send to logs and poll them; no message may be lost, moved or skipped',
-  functions: FUNCTIONS,
+  functions: FUNCTION_WEIGHTS,
   defaultKeys: 4,
   checks: ['logs', 'answers'],
-  ...translateFunctions(Object.fromEntries(Object.keys(FUNCTIONS).map((f) => [f, f]))),
+  ...translateFunctions(Object.fromEntries(Object.keys(FUNCTION_WEIGHTS).map((f) => [f, f]))),
   generator: (options, random) => new LogGenerator(options, random),
 };
 
@@ -48,7 +48,7 @@ class LogGenerator implements Generator {
   #sentCount = 0;
 
   constructor({ keys, ops, writesPerKey = WRITES_PER_KEY }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
     this.#writesPerKey = writesPerKey;
     this.#sendTargets = Array.from({ length: keys }, () => ({ key: keyName(++this.#keys), sends: 0 }));

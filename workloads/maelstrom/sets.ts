@@ -9,7 +9,7 @@ import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 import { translateFunctions } from './wording.ts';
 
-const FUNCTIONS = { add: 1, read: 1 };
+const FUNCTION_WEIGHTS = { add: 1, read: 1 };
 
 export const broadcast: Workload = setWorkload(
   'broadcast',
@@ -27,7 +27,7 @@ function setWorkload(name: string, description: string, words: { readonly [f: st
   return {
     name,
     about: description,
-    functions: FUNCTIONS,
+    functions: FUNCTION_WEIGHTS,
     defaultKeys: 1,
     checks: ['everywhere', 'answers'],
     ...translateFunctions(words),
@@ -43,7 +43,7 @@ class ReplicatedSetGenerator implements Generator {
   #addedCount = 0;
 
   constructor({ ops }: WorkloadOptions, random: Random) {
-    this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
+    this.#weights = new Weights(ops, Object.keys(FUNCTION_WEIGHTS));
     this.#random = random;
   }
 

@@ -15,13 +15,13 @@ export interface PlanOptions {
   readonly extraYaml?: string;
 }
 
-export async function catalogueOf(path: string): Promise<TestCatalogue> {
+export async function loadTestCatalogue(path: string): Promise<TestCatalogue> {
   const text = `system: { name: ${path} }`;
   return { path, catalogue: await loadCatalogue([{ file: 'p.yaml', text }]) };
 }
 
 /** Returns a plan that tests the given object type with the workload of the same name. */
-export function planOf(
+export function createTestPlan(
   { path, catalogue }: TestCatalogue,
   object: string,
   { seed, bug, extraYaml = '' }: PlanOptions,

@@ -6,7 +6,7 @@ import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
   citeObservation,
-  violationFrom,
+  createViolation,
   type CitedObservation,
   type Observation,
   type GroupRule,
@@ -48,7 +48,7 @@ export class CommittedEntries implements GroupRule {
     const first = this.#hashes.earlierReport(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
     const subject = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
-    return violationFrom(`${subject} committed different entries at index ${index}`, first, claim);
+    return createViolation(`${subject} committed different entries at index ${index}`, first, claim);
   }
 
   /** Terms never decrease along a log, so this finds a conflict even if no two statuses have the same index. */
@@ -71,5 +71,5 @@ function conflictBetween(earlier: CommittedEntry, later: CommittedEntry): Broken
   const first = `${earlier.claim.node} committed an entry of term ${earlier.term} at index ${earlier.index}`;
   const second = `${node === earlier.claim.node ? 'later' : node} one of term ${later.term} at index ${later.index}`;
   const reasonSuffix = earlier.index === later.index ? '' : ', but terms never decrease along a log';
-  return violationFrom(`${first}, and ${second}${reasonSuffix}`, earlier.claim, later.claim);
+  return createViolation(`${first}, and ${second}${reasonSuffix}`, earlier.claim, later.claim);
 }

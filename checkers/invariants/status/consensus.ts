@@ -2,10 +2,10 @@
 import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import { CommittedEntries } from './committed-entries.ts';
-import { Leaderships } from './leaderships.ts';
+import { LeadershipTracker } from './leaderships.ts';
 import {
   citeObservation,
-  violationFrom,
+  createViolation,
   describeSource,
   type CitedObservation,
   type Observation,
@@ -13,16 +13,16 @@ import {
 } from './observation.ts';
 
 /** A node in a pre-vote may report the term that it asks for, and then return to its own. */
-const PRE_VOTE = /pre.?(vote|candidate)/i;
+const PRE_VOTE_PATTERN = /pre.?(vote|candidate)/i;
 
 class OneLeaderPerTerm implements GroupRule {
   readonly about = 'each term has at most one leader';
-  readonly #leaderships: Leaderships;
+  readonly #leaderships: LeadershipTracker;
   readonly #leaders = new FirstReports<number, CitedObservation>();
   #hasLeader = false;
 
   constructor(leaderRole: string) {
-    this.#leaderships = new Leaderships(leaderRole);
+    this.#leaderships = new LeadershipTracker(leaderRole);
   }
 
   observe(observation: Observation): Broken | undefined {
@@ -32,7 +32,7 @@ class OneLeaderPerTerm implements GroupRule {
     const claim = citeObservation(observation, { role: observation.status.role, term });
     const first = this.#leaders.earlierReport(term, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
-    return violationFrom(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
+    return createViolation(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
   }
 
   missingEvidence(): string | undefined {
@@ -57,7 +57,7 @@ class NeverDecreasesUntilRestart implements GroupRule {
     const field = this.#field;
     const { node, incarnation, status } = observation;
     const value = status[field];
-    if (value === undefined || value < 0 || (field === 'term' && PRE_VOTE.test(status.role)))
+    if (value === undefined || value < 0 || (field === 'term' && PRE_VOTE_PATTERN.test(status.role)))
       return undefined;
     const last = this.#lastByNode.get(describeSource(observation));
     this.#lastByNode.set(describeSource(observation), observation);
@@ -65,7 +65,7 @@ class NeverDecreasesUntilRestart implements GroupRule {
     const cite = (one: Observation): CitedObservation =>
       citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
     const description = `the ${this.#fieldNoun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
-    return violationFrom(description, cite(last), cite(observation));
+    return createViolation(description, cite(last), cite(observation));
   }
 
   missingEvidence(): string | undefined {
@@ -77,13 +77,13 @@ class NeverDecreasesUntilRestart implements GroupRule {
 class TermNeverDecreases extends NeverDecreasesUntilRestart {
   override readonly about =
     'a node’s term does not decrease while the node runs, and after a restart it leads no term older than one that it led';
-  readonly #leaderships: Leaderships;
+  readonly #leaderships: LeadershipTracker;
   readonly #nodes = new Set<string>();
   readonly #leaderClaims = new Map<string, { readonly term: number; readonly claim: CitedObservation }>();
 
   constructor(leaderRole: string) {
     super('term', 'term');
-    this.#leaderships = new Leaderships(leaderRole);
+    this.#leaderships = new LeadershipTracker(leaderRole);
   }
 
   override observe(observation: Observation): Broken | undefined {
@@ -99,7 +99,7 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     this.#leaderClaims.set(describeSource(observation), { term, claim });
     // A single node needs no votes, so it may lead before it has synced the term.
     if (last === undefined || last.term <= term || this.#nodes.size === 1) return undefined;
-    return violationFrom(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
+    return createViolation(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
   }
 }
 

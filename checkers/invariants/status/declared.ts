@@ -5,7 +5,7 @@ import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
   citeObservation,
-  violationFrom,
+  createViolation,
   parseNumber,
   describeSource,
   type CitedObservation,
@@ -25,16 +25,16 @@ export interface RuleScope {
 }
 
 /** Returns undefined for a field that is missing or null. */
-function fieldOf({ status }: Observation, name: string): Json | undefined {
+function getStatusField({ status }: Observation, name: string): Json | undefined {
   const statusField = STATUS_FIELDS.find((field) => field === name);
   return (statusField && status[statusField]) ?? valueAt(status.facts, name) ?? undefined;
 }
 
 /** Returns the same text for `7` and `"7"`, and for objects that differ only in the order of their members. */
-function textOf(value: Json): string {
+function canonicalizeValue(value: Json): string {
   if (typeof value !== 'object' || value === null) return String(value);
-  if (!isObject(value)) return `[${value.map(textOf).join(', ')}]`;
-  const members = Object.entries(value).map(([name, member]) => `${name}: ${textOf(member)}`);
+  if (!isObject(value)) return `[${value.map(canonicalizeValue).join(', ')}]`;
+  const members = Object.entries(value).map(([name, member]) => `${name}: ${canonicalizeValue(member)}`);
   return `{ ${members.sort().join(', ')} }`;
 }
 
@@ -54,16 +54,17 @@ abstract class FieldRule implements GroupRule {
 
   observe(observation: Observation): Broken | undefined {
     const { per, when } = this.#scope;
-    const [value, ...keys] = [this.field, ...per].map((name) => fieldOf(observation, name));
+    const [value, ...keys] = [this.field, ...per].map((name) => getStatusField(observation, name));
     if (value === undefined || keys.includes(undefined) || !this.accepts(value)) return undefined;
     for (const [name, requiredValue] of Object.entries(when))
-      if (textOf(fieldOf(observation, name) ?? null) !== String(requiredValue)) return undefined;
+      if (canonicalizeValue(getStatusField(observation, name) ?? null) !== String(requiredValue))
+        return undefined;
     this.#hasSeenStatus = true;
     const citedFields = [...Object.keys(when), ...per, this.field].map((name) => [
       name,
-      fieldOf(observation, name),
+      getStatusField(observation, name),
     ]);
-    const key = per.map((name, place) => `${name} ${textOf(keys[place]!)}`).join(' and ');
+    const key = per.map((name, place) => `${name} ${canonicalizeValue(keys[place]!)}`).join(' and ');
     return this.compare(
       value,
       key && ` for ${key}`,
@@ -141,7 +142,7 @@ export class NeverDecreases extends FieldRule {
       if (last === undefined || last.number <= number) continue;
       if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
       const description = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${scopeText}`;
-      return violationFrom(description, last.claim, claim);
+      return createViolation(description, last.claim, claim);
     }
     return undefined;
   }
@@ -155,10 +156,10 @@ export class UniqueRule extends FieldRule {
   }
 
   protected compare(value: Json, scopeText: string, claim: CitedObservation): Broken | undefined {
-    const reported = `${this.field} ${textOf(value)}${scopeText}`;
+    const reported = `${this.field} ${canonicalizeValue(value)}${scopeText}`;
     const first = this.#owners.earlierReport(reported, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
-    return violationFrom(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
+    return createViolation(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
   }
 }
 
@@ -174,11 +175,11 @@ export class EqualRule extends FieldRule {
   }
 
   protected compare(value: Json, scopeText: string, claim: CitedObservation): Broken | undefined {
-    const text = textOf(value);
+    const text = canonicalizeValue(value);
     const first = this.#values.earlierReport(scopeText, claim.node, { text, claim });
     if (first === undefined || first.value.text === text) return undefined;
     const second = first.node === claim.node ? 'later' : claim.node;
     const description = `${first.node} reported ${this.field} ${first.value.text}${scopeText}, and ${second} ${text}`;
-    return violationFrom(description, first.value.claim, claim);
+    return createViolation(description, first.value.claim, claim);
   }
 }

@@ -4,7 +4,7 @@ import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
 import {
   citeObservation,
-  violationFrom,
+  createViolation,
   describeSource,
   type Observation,
   type GroupRule,
@@ -44,7 +44,7 @@ export class FunctionRule implements GroupRule {
       );
     }
     const steps = previous === undefined ? [observation] : [previous, observation];
-    return violationFrom(
+    return createViolation(
       `on ${node}, ${violation}`,
       ...steps.map((one) => citeObservation(one, reportedFieldsOf(one))),
     );

@@ -16,7 +16,7 @@ interface NodeResponses {
   readonly mayHaveFollowedOtherLeader: boolean;
 }
 
-export class Leaderships {
+export class LeadershipTracker {
   readonly #leaderRole: string;
   readonly #responses = new Map<string, NodeResponses>();
 

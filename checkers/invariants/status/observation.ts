@@ -54,7 +54,7 @@ export function citeObservation(
   };
 }
 
-export function violationFrom(description: string, ...observations: readonly CitedObservation[]): Broken {
+export function createViolation(description: string, ...observations: readonly CitedObservation[]): Broken {
   return {
     what: description,
     nodes: [...new Set(observations.map(({ node }) => node))],

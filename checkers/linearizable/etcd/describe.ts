@@ -4,7 +4,7 @@ import type { EtcdRange, EtcdRequest, EtcdResponse, EtcdResult, EtcdStep } from 
 const MAX_ENTRIES = 3;
 
 export function describeExchange(request: EtcdRequest, response: EtcdResponse | undefined): string {
-  return `${describeRequest(request)} → ${response === undefined ? unknownOutcome(request) : describeResponse(request, response)}`;
+  return `${describeRequest(request)} → ${response === undefined ? describeUnknownOutcome(request) : describeResponse(request, response)}`;
 }
 
 function describeRequest({ f, value }: EtcdRequest): string {
@@ -49,7 +49,7 @@ function describeResponse(
   return parts.join(', ');
 }
 
-function unknownOutcome({ f, value }: EtcdRequest): string {
+function describeUnknownOutcome({ f, value }: EtcdRequest): string {
   return f === 'etcd.txn' && value.revisions?.length === 1
     ? `unknown (revision ${value.revisions[0]}, if any)`
     : 'unknown';

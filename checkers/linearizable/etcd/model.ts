@@ -17,7 +17,7 @@ import {
   readRange,
   sameSnapshots,
   snapshotAt,
-  withEntry,
+  upsertEntry,
   type Snapshot,
 } from './snapshot.ts';
 
@@ -128,7 +128,7 @@ function applyTransaction(state: State, request: EtcdTransaction) {
     const { put: key, value, lease } = one;
     const version = (entryOf(key)?.version ?? 0) + 1;
     if (lease === undefined || leases.includes(lease))
-      entries = withEntry(entries, { key, value, revision: snapshot.revision + 1, version, lease });
+      entries = upsertEntry(entries, { key, value, revision: snapshot.revision + 1, version, lease });
     return NO_RESULT;
   });
   const next = entries === snapshot.entries ? state : { ...state, snapshot: nextSnapshot(snapshot, entries) };

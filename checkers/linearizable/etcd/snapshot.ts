@@ -46,7 +46,7 @@ export function sameSnapshots(a: Snapshot | undefined, b: Snapshot | undefined):
   return true;
 }
 
-export function withEntry(entries: readonly StoredEntry[], entry: StoredEntry): readonly StoredEntry[] {
+export function upsertEntry(entries: readonly StoredEntry[], entry: StoredEntry): readonly StoredEntry[] {
   const at = entries.findLastIndex(({ key }) => key < entry.key) + 1;
   return entries.toSpliced(at, entries[at]?.key === entry.key ? 1 : 0, entry);
 }

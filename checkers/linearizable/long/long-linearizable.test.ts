@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { kv, register, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { simulate, type TrafficSettings } from '../../../bench/check/simulate.ts';
-import { withStaleRead } from '../../../bench/check/stale-read.ts';
+import { injectStaleRead } from '../../../bench/check/stale-read.ts';
 import type { Op } from '../../../history/op.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
-import { judge } from '../../testing/judge.ts';
-import { ops } from '../../testing/ops.ts';
-import { Linearizable, type LinearizableDetails } from '../linearizable.ts';
-import { LongLinearizable } from './long-linearizable.ts';
+import { runCheckerOnHistory } from '../../testing/judge.ts';
+import { parseOps } from '../../testing/ops.ts';
+import { LinearizabilityChecker, type LinearizableDetails } from '../linearizable.ts';
+import { LongHistoryChecker } from './long-linearizable.ts';
 
 const KV_MODEL = kv() as Model;
 
@@ -31,8 +31,8 @@ async function checkInSegments(
     history.forEach(push);
     return Promise.resolve();
   };
-  const checker = new LongLinearizable(model, {}, { rereadHistory, size, timeLimit: () => ms });
-  const { verdict, summary, details } = await judge(checker, history);
+  const checker = new LongHistoryChecker(model, {}, { rereadHistory, size, timeLimit: () => ms });
+  const { verdict, summary, details } = await runCheckerOnHistory(checker, history);
   return { ...(details as unknown as LinearizableDetails), verdict, summary, rereadCount };
 }
 
@@ -61,8 +61,8 @@ test('checking a long history in segments takes one pass if it is valid and its 
 });
 
 test('a stale read near the end of a long history gets the same counterexample whether checked in segments or in memory', async () => {
-  const history = [...withStaleRead(simulate(SOAK_SETTINGS), 7600)];
-  const unsegmentedResult = await judge(new Linearizable(KV_MODEL), history);
+  const history = [...injectStaleRead(simulate(SOAK_SETTINGS), 7600)];
+  const unsegmentedResult = await runCheckerOnHistory(new LinearizabilityChecker(KV_MODEL), history);
   const { summary, keys, rereadCount } = await checkInSegments(history, 500);
   expect(unsegmentedResult.verdict).toBe('invalid');
   expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 1]);
@@ -73,7 +73,7 @@ test('a stale read near the end of a long history gets the same counterexample w
 
 test('checking a long history in segments shows a stale read with the write of its value, even from the first segment', async () => {
   const { verdict, keys } = await checkInSegments(
-    ops(`${putGetPairs(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`),
+    parseOps(`${putGetPairs(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`),
     20,
   );
   expect(verdict).toBe('invalid');
@@ -83,15 +83,19 @@ test('checking a long history in segments shows a stale read with the write of i
 test('in a long history that is checked in segments, a timed-out write may take effect many segments later, but only once', async () => {
   const lost = '0 0 invoke put x "late"\n0 0 info put x';
   const seen = '1 1 invoke get x\n1 1 ok get x "late"';
-  expect((await checkInSegments(ops([lost, putGetPairs(200), seen].join('\n')), 20)).verdict).toBe('valid');
-  expect((await checkInSegments(ops([lost, seen, putGetPairs(200), seen].join('\n')), 20)).summary).toBe(
+  expect((await checkInSegments(parseOps([lost, putGetPairs(200), seen].join('\n')), 20)).verdict).toBe(
+    'valid',
+  );
+  expect((await checkInSegments(parseOps([lost, seen, putGetPairs(200), seen].join('\n')), 20)).summary).toBe(
     'not linearizable on key "x": no valid order allows get x → "late" (op 804)',
   );
 });
 
 test('in a long history that is checked in segments, a write that was read and fails many segments later is a violation', async () => {
   const history = (end: string): Op[] =>
-    ops(`0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${putGetPairs(200)}\n2 0 ${end} put x`);
+    parseOps(
+      `0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${putGetPairs(200)}\n2 0 ${end} put x`,
+    );
   expect((await checkInSegments(history('fail'), 20)).verdict).toBe('invalid');
   for (const end of ['ok', 'info']) expect((await checkInSegments(history(end), 20)).verdict).toBe('valid');
 });
@@ -144,7 +148,10 @@ test(
             : history.with(history.indexOf(op), changed);
       }
       const model = 'get' in rest.weights ? KV_MODEL : (register() as Model);
-      const unsegmentedResult = await judge(new Linearizable(model, { explain: false }), history);
+      const unsegmentedResult = await runCheckerOnHistory(
+        new LinearizabilityChecker(model, { explain: false }),
+        history,
+      );
       expect(verdicts(await checkInSegments(history, size, model))).toEqual(
         verdicts(unsegmentedResult.details as unknown as LinearizableDetails),
       );

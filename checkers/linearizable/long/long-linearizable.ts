@@ -8,7 +8,7 @@ import type { Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
 import type { Checker, CheckResult } from '../../types.ts';
-import { keyDetails, buildCheckResult, withoutVerdict, type KeyDetails } from '../details.ts';
+import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from '../details.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
 import {
   checkOnline,
@@ -17,7 +17,7 @@ import {
   type RecheckOptions,
   type RereadHistory,
 } from './recheck.ts';
-import { Segments, type KeyProgress } from './segments.ts';
+import { SegmentChecker, type KeyProgress } from './segments.ts';
 
 export interface LongHistoryOptions {
   readonly rereadHistory: RereadHistory;
@@ -31,11 +31,11 @@ export interface LongHistoryOptions {
 
 const SEGMENT_SIZE = 50_000;
 
-export class LongLinearizable implements Checker {
+export class LongHistoryChecker implements Checker {
   readonly #model: Model;
   readonly #timeLimit: () => number;
   readonly #options: RecheckOptions;
-  readonly #segments: Segments;
+  readonly #segments: SegmentChecker;
   readonly #startTime = performance.now();
   #malformedError: MalformedHistoryError | undefined;
 
@@ -49,7 +49,7 @@ export class LongLinearizable implements Checker {
     this.#model = model;
     this.#timeLimit = timeLimit;
     this.#options = { ...options, counterexample: explain, rereadHistory, size, timeLeft };
-    this.#segments = new Segments(model, {
+    this.#segments = new SegmentChecker(model, {
       size,
       timeLeft,
       nullReads: modelOptions?.nullReads,
@@ -70,9 +70,10 @@ export class LongLinearizable implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformedError) return withoutVerdict(`malformed history: ${this.#malformedError.message}`);
+    if (this.#malformedError)
+      return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
     const keys = this.#segments.finish();
-    if (keys.length === 0) return withoutVerdict('no operation to check');
+    if (keys.length === 0) return createUnknownResult('no operation to check');
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     return buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),

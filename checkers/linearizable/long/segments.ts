@@ -42,7 +42,7 @@ const MIN_RETAINED_UNKNOWNS = 16;
 /** The maximum number of segments for which a pending invocation keeps its key's earlier operations in memory. */
 const MAX_PENDING_SEGMENTS = 3;
 
-export class Segments {
+export class SegmentChecker {
   readonly #model: KeyModel;
   readonly #options: SegmentOptions;
   readonly #reader: OperationReader;
@@ -70,7 +70,7 @@ export class Segments {
       this.#consumedIndices.has(invocation.index) &&
       outcome.kind !== 'unknown'
     )
-      this.#keyOf(invocation).failure ??= { blockedOperation: undefined };
+      this.#getOrCreateKeyState(invocation).failure ??= { blockedOperation: undefined };
     if (outcome.kind === 'known') this.#add(invocation, outcome.output, op.index);
     else if (outcome.kind === 'unknown') this.#add(invocation, undefined, Infinity);
     if (this.#addedCount >= this.#options.size)
@@ -87,7 +87,7 @@ export class Segments {
   #add(invocation: Op, output: Output | undefined, end: number): void {
     const operation = this.#toPendingOperation(invocation, output, end);
     if (operation === undefined) return;
-    const key = this.#keyOf(invocation);
+    const key = this.#getOrCreateKeyState(invocation);
     key.operations++;
     if (output !== undefined) key.completions++;
     if (this.#consumedIndices.size > 0 && this.#consumedIndices.delete(invocation.index)) return;
@@ -105,7 +105,7 @@ export class Segments {
     return { id: 0, process: invocation.process, input, output, call: invocation.index, return: end };
   }
 
-  #keyOf({ key: label = '' }: Op): KeyState {
+  #getOrCreateKeyState({ key: label = '' }: Op): KeyState {
     let key = this.#keys.get(label);
     if (key !== undefined) return key;
     key = {

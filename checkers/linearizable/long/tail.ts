@@ -70,10 +70,10 @@ export class HistoryTail {
     if (result.witness === undefined) {
       this.#operations = [];
       const blockedOperation = result.blocked === undefined ? undefined : operations[result.blocked];
-      return { result: withIndices(result, operations), blockedOperation, consumedOperations: [] };
+      return { result: mapToHistoryIndices(result, operations), blockedOperation, consumedOperations: [] };
     }
     const order = result.witness.map((id) => operations[id]!);
-    const length = prefixLength(model, order, retention);
+    const length = discardablePrefixLength(model, order, retention);
     const isDiscarded = new Uint8Array(operations.length);
     for (let i = 0; i < length; i++) {
       const { id, input, output } = order[i]!;
@@ -81,7 +81,7 @@ export class HistoryTail {
       isDiscarded[id] = 1;
     }
     const rest = this.#operations.filter(({ id }) => isDiscarded[id] === 0);
-    this.#operations = withoutOldestUnknowns(rest, order.slice(length), retention.maxUnknownOperations);
+    this.#operations = dropOldestUnknownOperations(rest, order.slice(length), retention.maxUnknownOperations);
     return {
       result,
       blockedOperation: undefined,
@@ -95,7 +95,7 @@ export class HistoryTail {
  * the prefix ends before an anchor: a completed operation that determines the state, and that precedes every
  * operation still to complete. The order of operations before an anchor cannot be observed later.
  */
-function prefixLength(
+function discardablePrefixLength(
   model: KeyModel,
   order: readonly TailOperation[],
   { oldestPendingIndex, extraOperations }: RetentionLimits,
@@ -112,7 +112,7 @@ function prefixLength(
 }
 
 /** Dropping an operation of unknown outcome assumes that it never takes effect, which is always allowed. */
-function withoutOldestUnknowns(
+function dropOldestUnknownOperations(
   operations: TailOperation[],
   orderedOperations: readonly TailOperation[],
   maxCount: number,
@@ -125,7 +125,10 @@ function withoutOldestUnknowns(
 }
 
 /** Replaces the positions in a reason with indices of the history. */
-function withIndices(result: CheckedPartition, operations: readonly TailOperation[]): CheckedPartition {
+function mapToHistoryIndices(
+  result: CheckedPartition,
+  operations: readonly TailOperation[],
+): CheckedPartition {
   const { reason } = result;
   if (reason === undefined) return result;
   const costly = reason.costly.map((one) => ({ ...one, id: operations[one.id]!.call }));

@@ -22,7 +22,7 @@ const OPERATION_MIXES = [
   { get: 4, put: 1, cas: 0, append: 3, delete: 0 },
 ];
 
-function settings(seed: number): SimulationSettings {
+function simulationSettingsForSeed(seed: number): SimulationSettings {
   return {
     seed,
     operations: 30 + (seed % 170),
@@ -55,7 +55,7 @@ describe.each(['none', ...MUTATION_NAMES] as const)('mutation: %s', (change) => 
     const decided = { auto: 0, zones: 0, jit: 0, general: 0, online: 0 };
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const valid = simulate(settings(seed));
+      const valid = simulate(simulationSettingsForSeed(seed));
       const history = change === 'none' ? valid : mutate(valid, change, new Random(seed));
       const verdictByAlgorithm = verdictsOf(history);
       verdicts[verdictByAlgorithm.auto]++;

@@ -55,7 +55,7 @@ export class Budget {
     return Math.max(0, this.#deadline - performance.now());
   }
 
-  get isOver(): boolean {
+  get isPastDeadline(): boolean {
     return performance.now() >= this.#deadline;
   }
 

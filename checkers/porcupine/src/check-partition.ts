@@ -1,7 +1,7 @@
 /** Checks one partition, verifies the witness of a valid one, and explains an invalid or undecided one. */
 import type { AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
 import { Budget, OutOfBudget } from './budget.ts';
-import { algorithmsForSubhistory, choose } from './choose.ts';
+import { algorithmsForSubhistory, chooseAlgorithms } from './choose.ts';
 import { costliestOperations } from './costly.ts';
 import { isUnknown } from './jit/compile.ts';
 import { buildCounterexample } from './counterexample.ts';
@@ -11,7 +11,7 @@ import type { Model, Operation } from './model.ts';
 import { firstViolation } from './prefix.ts';
 import type { CheckedPartition, CheckOptions, UnknownReason } from './result.ts';
 import type { Rows } from './rows.ts';
-import { Scratch } from './scratch.ts';
+import { ScratchArena } from './scratch.ts';
 import type { LazyPartition } from './split.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
 import { verificationErrors, verifyWitness } from './verify.ts';
@@ -23,11 +23,11 @@ export function checkPartition<S, I, O>(
   rows: Rows<S, I, O> | undefined,
   options: CheckOptions,
   budget: Budget,
-  scratch: Scratch,
+  scratch: ScratchArena,
 ): CheckedPartition {
   const start = performance.now();
   const read = rows && ((): HistoryOrUndecided<S, I, O> => historyFromRows(rows, model, part, scratch));
-  const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
+  const decision = new FirstToDecide(chooseAlgorithms(options.algorithm), model, part, budget, read);
   // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
   const result = (
     resultFields: Omit<CheckedPartition, 'label' | 'operations' | 'algorithm' | 'elapsed'>,

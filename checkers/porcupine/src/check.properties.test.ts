@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Budget } from './budget.ts';
 import { checkOperations } from './check.ts';
-import { jit } from './jit/jit.ts';
+import { createJitAlgorithm } from './jit/jit.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
@@ -18,7 +18,7 @@ import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
-import { withUnknownOutcome } from './prefix.ts';
+import { makeOutcomeUnknown } from './prefix.ts';
 import { caseCount } from './testing/draws.ts';
 
 const RUNS = caseCount(20_000, 400);
@@ -43,18 +43,21 @@ function histories<I, O>(step: fc.Arbitrary<readonly [I, O | undefined]>): fc.Ar
 }
 
 const smallValue = fc.constantFrom(null, 1, 2);
-const mayBeUnknown = <O>(output: fc.Arbitrary<O>): fc.Arbitrary<O | undefined> =>
+const optionalOutputArbitrary = <O>(output: fc.Arbitrary<O>): fc.Arbitrary<O | undefined> =>
   fc.oneof({ weight: 15, arbitrary: output }, { weight: 1, arbitrary: fc.constant(undefined) });
 
 function cas<V>(
   value: fc.Arbitrary<V>,
 ): fc.Arbitrary<readonly [{ f: 'cas'; value: readonly [V, V] }, { ok: boolean } | undefined]> {
   const input = fc.tuple(value, value).map((pair) => ({ f: 'cas' as const, value: pair }));
-  return fc.tuple(input, mayBeUnknown(fc.record({ ok: fc.boolean() })));
+  return fc.tuple(input, optionalOutputArbitrary(fc.record({ ok: fc.boolean() })));
 }
 
 const registerStep: fc.Arbitrary<readonly [RegisterInput, RegisterOutput | undefined]> = fc.oneof(
-  fc.tuple(fc.constant({ f: 'read' as const }), mayBeUnknown(smallValue.map((value) => ({ value })))),
+  fc.tuple(
+    fc.constant({ f: 'read' as const }),
+    optionalOutputArbitrary(smallValue.map((value) => ({ value }))),
+  ),
   fc.tuple(
     smallValue.map((value) => ({ f: 'write' as const, value })),
     fc.constant({}),
@@ -68,7 +71,7 @@ const kvStep: fc.Arbitrary<readonly [KvInput, KvOutput | undefined]> = fc.oneof(
     weight: 3,
     arbitrary: fc.tuple(
       fc.constant({ f: 'get' as const }),
-      mayBeUnknown(kvValue.map((value) => ({ value }))),
+      optionalOutputArbitrary(kvValue.map((value) => ({ value }))),
     ),
   },
   {
@@ -90,7 +93,7 @@ const kvStep: fc.Arbitrary<readonly [KvInput, KvOutput | undefined]> = fc.oneof(
 );
 
 /** Strips a model's performance hints, so that the search uses only `step`. */
-function withoutHints<S, I, O>({
+function stripModelHints<S, I, O>({
   name,
   init,
   step,
@@ -132,11 +135,11 @@ const counter: Model<number, 'increment' | 'read', number> = {
 
 const queueStep: fc.Arbitrary<readonly [number | 'take', { value: number | null } | undefined]> = fc.oneof(
   fc.tuple(fc.constantFrom(1, 2), fc.constant({ value: null })),
-  fc.tuple(fc.constant('take' as const), mayBeUnknown(smallValue.map((value) => ({ value })))),
+  fc.tuple(fc.constant('take' as const), optionalOutputArbitrary(smallValue.map((value) => ({ value })))),
 );
 const counterStep: fc.Arbitrary<readonly ['increment' | 'read', number | undefined]> = fc.oneof(
   fc.tuple(fc.constant('increment' as const), fc.constant(0)),
-  fc.tuple(fc.constant('read' as const), mayBeUnknown(fc.nat(3))),
+  fc.tuple(fc.constant('read' as const), optionalOutputArbitrary(fc.nat(3))),
 );
 
 /** Asserts that the verdict, witness and counterexample of a small history agree with brute force. */
@@ -144,7 +147,7 @@ function expectBruteForceAgrees<S, I, O>(model: Model<S, I, O>, history: Operati
   const { verdict, partitions } = checkOperations(model, history, { witness: true, counterexample: true });
   expect(verdict).toBe(isLinearizable(model, history) ? 'valid' : 'invalid');
   // The `jit` search must reach the same verdict, whichever algorithm decided above.
-  expect(jit(model, { operations: history }, new Budget({})).run().kind).toBe(verdict);
+  expect(createJitAlgorithm(model, { operations: history }, new Budget({})).run().kind).toBe(verdict);
   const [partition] = partitions;
   if (verdict === 'valid') expect(verifyWitness(model, history, partition?.witness ?? [])).toBeUndefined();
   else violationHolds(model, history, partition!);
@@ -160,7 +163,7 @@ function violationHolds<S, I, O>(
     history
       .filter(({ call }) => call <= blocked.return)
       .flatMap((operation) =>
-        explained(operation.return) ? [operation] : withUnknownOutcome(model, operation),
+        explained(operation.return) ? [operation] : makeOutcomeUnknown(model, operation),
       );
   expect(
     isLinearizable(
@@ -199,13 +202,13 @@ describe('random histories', () => {
   test('without model hints, the verdict of a random register history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(registerStep), (history) =>
-        expectBruteForceAgrees(withoutHints(register()), history),
+        expectBruteForceAgrees(stripModelHints(register()), history),
       ),
       { numRuns: RUNS / 4 },
     ));
   test('without model hints, the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(kvStep), (history) => expectBruteForceAgrees(withoutHints(kv()), history)),
+      fc.property(histories(kvStep), (history) => expectBruteForceAgrees(stripModelHints(kv()), history)),
       { numRuns: RUNS / 4 },
     ));
   test('the verdict of a random queue history equals that of brute force', () =>
@@ -255,7 +258,7 @@ describe('histories of a correct store, with one answer changed', () => {
         const history = mutate(valid, new Random(options.seed));
         expect(checkOperations(kv(), valid).verdict).toBe('valid');
         expect(checkOperations(kv(), history).verdict).toBe(
-          checkOperations(withoutHints(kv()), history).verdict,
+          checkOperations(stripModelHints(kv()), history).verdict,
         );
       }),
       { numRuns: RUNS / 10 },

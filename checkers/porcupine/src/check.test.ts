@@ -7,7 +7,7 @@ import { register, type RegisterInput } from './models/register.ts';
 import { set } from './models/set.ts';
 import type { CheckProgress } from './result.ts';
 import type { KvOperation } from './testing/simulate.ts';
-import { timeline } from './testing/timeline.ts';
+import { parseTimeline } from './testing/timeline.ts';
 import { useSteppingClock } from './testing/stepping-clock.ts';
 
 type Row = readonly [name: string, verdict: Verdict, drawing: string];
@@ -188,7 +188,7 @@ describe.each([
   test.each(rows)(
     'the linearizability checker gives the history "%s" the verdict %s',
     (_name, verdict, drawing) => {
-      const result = checkOperations(model as Model, timeline(drawing), {
+      const result = checkOperations(model as Model, parseTimeline(drawing), {
         witness: true,
         counterexample: true,
       });
@@ -318,7 +318,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
 
 describe('the counterexample', () => {
   const explain = (drawing: string): unknown => {
-    const { partitions } = checkOperations(register(), timeline(drawing), { counterexample: true });
+    const { partitions } = checkOperations(register(), parseTimeline(drawing), { counterexample: true });
     const { operations, configurations, minimal, confirmed } = partitions[0]!.counterexample!;
     return {
       operations: operations.map(({ id, outcome, description }) => `${id} ${outcome}: ${description}`),
@@ -385,7 +385,7 @@ describe('the counterexample', () => {
   test('a counterexample ends at the first illegal completion, even if later ones are illegal too', () => {
     const { partitions } = checkOperations(
       register(),
-      timeline(`write 1   |--|
+      parseTimeline(`write 1   |--|
                 write 2        |--|
                 read → 2            |--|
                 read → 2                 |--|
@@ -430,7 +430,7 @@ describe('a model with its own handling of unknown outputs', () => {
     'every algorithm finds a violation if the model changes what a write of unknown outcome stores: %s',
     (_, lost, said, blocked) => {
       for (const algorithm of ['auto', 'zones', 'jit', 'general'] as const) {
-        const { partitions } = checkOperations(model(lost, said), timeline(drawing), { algorithm });
+        const { partitions } = checkOperations(model(lost, said), parseTimeline(drawing), { algorithm });
         expect(partitions.map((one) => [one.verdict, one.blocked])).toEqual([['invalid', blocked]]);
       }
     },

@@ -1,15 +1,21 @@
 /** The checker's entry points. Partitions are searched one after another, and each witness is verified. */
 import { validateAnnotations } from './annotation.ts';
 import { Budget, OutOfBudget } from './budget.ts';
-import { choose } from './choose.ts';
+import { chooseAlgorithms } from './choose.ts';
 import { toOperations, type Event } from './events.ts';
 import type { Model, Operations, Partition, Verdict } from './model.ts';
 import type { Recording } from './recording.ts';
 import type { Replay } from './replay.ts';
 import type { CheckedHistory, CheckedPartition, CheckOptions, ChosenAlgorithm } from './result.ts';
-import { rowsWithCapacity, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
-import { Scratch, withScratch } from './scratch.ts';
-import { inMemoryOrder, split, splitFromPartitions, type LazyPartition, type Split } from './split.ts';
+import { allocateRows, ROW_BYTES, encodeOperationRows, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
+import { ScratchArena, runWithScratchArena } from './scratch.ts';
+import {
+  visitInMemoryOrder,
+  partitionHistory,
+  splitFromPartitions,
+  type LazyPartition,
+  type PartitionedHistory,
+} from './split.ts';
 import { STATE_BYTES } from './states.ts';
 import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
@@ -28,7 +34,7 @@ export function checkOperations<S, I, O>(
   options: CheckOptions = {},
 ): CheckedHistory {
   const start = performance.now();
-  return check(model, split(model, operations), options, start);
+  return check(model, partitionHistory(model, operations), options, start);
 }
 
 /** Like `checkOperations`, for a history given as call and return events in time order. */
@@ -58,7 +64,7 @@ export function checkRecording<S, I, O>(
   const start = performance.now();
   const { partitions, rows, replay } = recording.read();
   const usesReplay = (options.algorithm ?? 'auto') === 'auto' && !options.witness;
-  return withScratch(BYTES_PER_OPERATION * largestPartitionSize(partitions), (scratch) =>
+  return runWithScratchArena(BYTES_PER_OPERATION * largestPartitionSize(partitions), (scratch) =>
     checkWithScratch(
       scratch,
       recording.model,
@@ -73,16 +79,16 @@ export function checkRecording<S, I, O>(
 
 function check<S, I, O>(
   model: Model<S, I, O>,
-  history: Split<I, O>,
+  history: PartitionedHistory<I, O>,
   options: CheckOptions,
   start: number,
 ): CheckedHistory {
   const { partitions, operations } = history;
   const bytes =
     (ROW_BYTES + STATE_BYTES) * operations.length + BYTES_PER_OPERATION * largestPartitionSize(partitions);
-  return withScratch(bytes, (scratch) => {
+  return runWithScratchArena(bytes, (scratch) => {
     const read: RowTableReader<S, I, O> = (isAsked, budget) => {
-      const rows = firstPass(model, history, isAsked, budget, scratch);
+      const rows = validateAndBuildRows(model, history, isAsked, budget, scratch);
       scratch.retainAll();
       return rows;
     };
@@ -106,7 +112,7 @@ type RowTableReader<S, I, O> = (
 const REPLAY_ALGORITHM: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
 
 function checkWithScratch<S, I, O>(
-  scratch: Scratch,
+  scratch: ScratchArena,
   model: Model<S, I, O>,
   partitions: readonly LazyPartition<I, O>[],
   read: RowTableReader<S, I, O>,
@@ -118,13 +124,13 @@ function checkWithScratch<S, I, O>(
   const budget = new Budget(options, undefined, undefined, progress.reportIfDue);
   const { annotations = [] } = options;
   validateAnnotations(annotations);
-  const isAsked = choose(options.algorithm).some((choice) => choice.usesRows);
+  const isAsked = chooseAlgorithms(options.algorithm).some((choice) => choice.usesRows);
   const rows = read(isAsked, budget);
-  const lateScratch = new Scratch(0);
+  const lateScratch = new ScratchArena(0);
   const rowsOfPart = (i: number): Rows<S, I, O> | undefined => {
     if (rows === undefined || rows[i] !== undefined) return rows?.[i];
     lateScratch.begin();
-    return rowsOf(model, partitions[i]!.readUncached(), lateScratch);
+    return encodeOperationRows(model, partitions[i]!.readUncached(), lateScratch);
   };
   const results = new Array<CheckedPartition | undefined>(partitions.length);
   const open: number[] = [];
@@ -141,7 +147,7 @@ function checkWithScratch<S, I, O>(
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
     // Keep an `invalid` verdict, even if a retry of the partition runs out of time before finding the violation again.
     if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
-    if (hasTimedOut(result, options) && share.isOver) return 'late';
+    if (hasTimedOut(result, options) && share.isPastDeadline) return 'late';
     progress.decidedCount++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
@@ -166,19 +172,19 @@ function hasTimedOut({ verdict, reason, counterexample }: CheckedPartition, opti
  * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, writes them to numeric
  * tables (`rows.ts`). Returns undefined if no tables were requested or time ran out.
  */
-function firstPass<S, I, O>(
+function validateAndBuildRows<S, I, O>(
   model: Model<S, I, O>,
-  history: Split<I, O>,
+  history: PartitionedHistory<I, O>,
   isAsked: boolean,
   budget: Budget,
-  scratch: Scratch,
+  scratch: ScratchArena,
 ): readonly Rows<S, I, O>[] | undefined {
   const { validators, partitions } = history;
   let rows = isAsked
-    ? partitions.slice(0, MAX_EAGER_PARTITIONS).map(({ length }) => rowsWithCapacity(length, model, scratch))
+    ? partitions.slice(0, MAX_EAGER_PARTITIONS).map(({ length }) => allocateRows(length, model, scratch))
     : undefined;
   if (!rows && !validators) return undefined;
-  inMemoryOrder(history, (operation, partition) => {
+  visitInMemoryOrder(history, (operation, partition) => {
     validators?.validate(operation, partition);
     if (!rows || partition >= rows.length) return;
     try {

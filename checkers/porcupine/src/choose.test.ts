@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
-import { algorithmsForSubhistory, choose } from './choose.ts';
+import { algorithmsForSubhistory, chooseAlgorithms } from './choose.ts';
 import { FirstToDecide } from './first-to-decide.ts';
 import { Budget } from './budget.ts';
 import { register } from './models/register.ts';
 import type { RegisterInput, RegisterOutput } from './models/register.ts';
-import { timeline } from './testing/timeline.ts';
+import { parseTimeline } from './testing/timeline.ts';
 
-const staleReadHistory = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
+const staleReadHistory = parseTimeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        write 2        |--|
                                                        read → 2            |--|
                                                        read → 1                 |--|`);
@@ -44,7 +44,7 @@ describe('the choice of linearizability algorithm', () => {
   test('an inapplicable linearizability algorithm falls back to the next one, and this is reported', () => {
     const choices = [
       { name: 'zones', make: undecidingAlgorithm('values repeat'), why: 'values are distinct' } as const,
-      ...choose('jit'),
+      ...chooseAlgorithms('jit'),
     ];
     const decision = new FirstToDecide(choices, register(), { operations: staleReadHistory }, new Budget({}));
     expect(decision.run().kind).toBe('invalid');
@@ -55,16 +55,19 @@ describe('the choice of linearizability algorithm', () => {
   });
 
   test('prefixes of a history are checked with the chosen linearizability algorithm, with just-in-time search as the fallback', () => {
-    expect(algorithmsForSubhistory(choose('general')[0]!).map(({ name }) => name)).toEqual([
+    expect(algorithmsForSubhistory(chooseAlgorithms('general')[0]!).map(({ name }) => name)).toEqual([
       'general',
       'jit',
     ]);
-    expect(algorithmsForSubhistory(choose('zones')[0]!).map(({ name }) => name)).toEqual(['zones', 'jit']);
-    expect(algorithmsForSubhistory(choose('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);
+    expect(algorithmsForSubhistory(chooseAlgorithms('zones')[0]!).map(({ name }) => name)).toEqual([
+      'zones',
+      'jit',
+    ]);
+    expect(algorithmsForSubhistory(chooseAlgorithms('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);
   });
 });
 
-function undecidingAlgorithm(reason: string): ReturnType<typeof choose>[number]['make'] {
+function undecidingAlgorithm(reason: string): ReturnType<typeof chooseAlgorithms>[number]['make'] {
   return () => ({
     run: () => ({ kind: 'undecided', why: reason }),
     progress: () => ({ explainedCount: 0, longestLinearization: [] }),

@@ -3,10 +3,10 @@
  * requested algorithm is the only one tried.
  */
 import type { MakeAlgorithm } from './algorithm.ts';
-import { distinct } from './distinct/distinct.ts';
-import { general } from './general/general.ts';
-import { jit } from './jit/jit.ts';
-import { zones } from './zones/zones.ts';
+import { createDistinctElementsAlgorithm } from './distinct/distinct.ts';
+import { createGeneralAlgorithm } from './general/general.ts';
+import { createJitAlgorithm } from './jit/jit.ts';
+import { createZonesAlgorithm } from './zones/zones.ts';
 import type { AlgorithmName, ChosenAlgorithm } from './result.ts';
 
 export interface AlgorithmChoice extends ChosenAlgorithm {
@@ -19,21 +19,34 @@ export interface AlgorithmChoice extends ChosenAlgorithm {
   readonly usesRows?: boolean;
 }
 
-interface Row extends AlgorithmChoice {
+interface AlgorithmEntry extends AlgorithmChoice {
   /** True if `auto` tries the algorithm. */
   readonly isTriedByAuto: boolean;
 }
 
 /** Specialized algorithms, which report when they cannot decide a history, come before `jit`. */
-const ALGORITHMS: readonly Row[] = [
-  { name: 'zones', make: zones, isTriedByAuto: true, usesRows: true, why: 'all written values are distinct' },
-  { name: 'distinct', make: distinct, isTriedByAuto: true, why: 'all elements are distinct' },
-  { name: 'jit', make: jit, isTriedByAuto: true, why: 'applies to every history' },
-  { name: 'general', make: general, isTriedByAuto: false, why: 'applies to every history' },
+const ALGORITHMS: readonly AlgorithmEntry[] = [
+  {
+    name: 'zones',
+    make: createZonesAlgorithm,
+    isTriedByAuto: true,
+    usesRows: true,
+    why: 'all written values are distinct',
+  },
+  {
+    name: 'distinct',
+    make: createDistinctElementsAlgorithm,
+    isTriedByAuto: true,
+    why: 'all elements are distinct',
+  },
+  { name: 'jit', make: createJitAlgorithm, isTriedByAuto: true, why: 'applies to every history' },
+  { name: 'general', make: createGeneralAlgorithm, isTriedByAuto: false, why: 'applies to every history' },
 ];
 
 /** Returns the algorithms to try, in order. */
-export function choose(requestedAlgorithm: AlgorithmName | 'auto' = 'auto'): readonly AlgorithmChoice[] {
+export function chooseAlgorithms(
+  requestedAlgorithm: AlgorithmName | 'auto' = 'auto',
+): readonly AlgorithmChoice[] {
   if (requestedAlgorithm === 'auto') return ALGORITHMS.filter(({ isTriedByAuto }) => isTriedByAuto);
   const reason = 'requested explicitly';
   const found = ALGORITHMS.filter(({ name }) => name === requestedAlgorithm).map((row) => ({
@@ -42,15 +55,15 @@ export function choose(requestedAlgorithm: AlgorithmName | 'auto' = 'auto'): rea
   }));
   return found.length > 0
     ? found
-    : [{ name: requestedAlgorithm, make: missingAlgorithm(requestedAlgorithm), why: reason }];
+    : [{ name: requestedAlgorithm, make: createMissingAlgorithmStub(requestedAlgorithm), why: reason }];
 }
 
 /** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
 export function algorithmsForSubhistory({ name, make, why }: AlgorithmChoice): readonly AlgorithmChoice[] {
-  return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...choose('jit')];
+  return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...chooseAlgorithms('jit')];
 }
 
-function missingAlgorithm(name: string): MakeAlgorithm {
+function createMissingAlgorithmStub(name: string): MakeAlgorithm {
   return () => ({
     run: () => ({ kind: 'undecided', why: `there is no algorithm '${name}'` }),
     progress: () => ({ explainedCount: 0, longestLinearization: [] }),

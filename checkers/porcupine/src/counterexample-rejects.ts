@@ -5,7 +5,7 @@
  * before the cas is called, then nothing that precedes that operation can explain the cas.
  */
 import type { Model, Operation } from './model.ts';
-import { withUnknownOutcome } from './prefix.ts';
+import { makeOutcomeUnknown } from './prefix.ts';
 import { StateTable } from './states.ts';
 
 export interface RejectedOperations<I, O> {
@@ -33,7 +33,7 @@ export function rejectedOperationsAmong<S, I, O>(
       (one) =>
         one.return >= (fixed?.call ?? -Infinity) &&
         one.call <= reject.return &&
-        withUnknownOutcome(model, one).length > 0,
+        makeOutcomeUnknown(model, one).length > 0,
     );
     return fixed === undefined ? operationsBetween : withoutImpossibleCas(model, fixed, operationsBetween);
   });

@@ -43,8 +43,8 @@ export function fewestExplainingOperations<S, I, O>(
   );
   const search = new Search(model, candidates, keptIds, givenIds, budget);
   for (const { position, isReturn } of eventsOf(candidates)) {
-    if (isReturn) search.return(position);
-    else search.call(position);
+    if (isReturn) search.applyReturn(position);
+    else search.applyCall(position);
     if (search.isStuck) return undefined;
   }
   return search.fewestOperations();
@@ -105,11 +105,11 @@ class Search<S, I, O> {
     return this.#configurations.size === 0;
   }
 
-  call(position: number): void {
+  applyCall(position: number): void {
     this.#pendingPositions.add(position);
   }
 
-  return(position: number): void {
+  applyReturn(position: number): void {
     const next = new Map<string, Configuration<I, O>>();
     const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
@@ -142,9 +142,9 @@ class Search<S, I, O> {
             other !== one &&
             other.others <= one.others &&
             this.#model.subsumes!(this.#states.get(other.state), this.#states.get(one.state)) &&
-            configurations.has(keyOf(other)),
+            configurations.has(configurationKey(other)),
         );
-        if (isSubsumed) configurations.delete(keyOf(one));
+        if (isSubsumed) configurations.delete(configurationKey(one));
       }
     }
   }
@@ -162,7 +162,7 @@ class Search<S, I, O> {
    * Applies operation `last` after any sequence of pending operations, and adds the resulting configurations to `next`.
    */
   #applyAfterPending(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
-    const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
+    const seen = new Map<string, Configuration<I, O>>([[configurationKey(from), from]]);
     // The configurations whose last step was an optional operation, outside the candidate counterexample. Overwriting
     // that operation's result immediately is equivalent to omitting the operation, so the search skips that case.
     const afterOptional = new Set<Configuration<I, O>>();
@@ -175,8 +175,8 @@ class Search<S, I, O> {
         const after = this.#applyOperation(configuration, position);
         if (after === undefined) continue;
         if (position === last) addConfiguration(next, withoutPendingOperation(after, last));
-        else if (!seen.has(keyOf(after))) {
-          seen.set(keyOf(after), after);
+        else if (!seen.has(configurationKey(after))) {
+          seen.set(configurationKey(after), after);
           if (!this.#isNeeded(position)) afterOptional.add(after);
         }
       }
@@ -209,7 +209,7 @@ class Search<S, I, O> {
   }
 }
 
-function keyOf({ state, linearizedPending }: Configuration<unknown, unknown>): string {
+function configurationKey({ state, linearizedPending }: Configuration<unknown, unknown>): string {
   return `${state} ${linearizedPending.join()}`;
 }
 
@@ -228,7 +228,7 @@ function addConfiguration<I, O>(
   to: Map<string, Configuration<I, O>>,
   configuration: Configuration<I, O>,
 ): void {
-  const key = keyOf(configuration);
+  const key = configurationKey(configuration);
   const existing = to.get(key);
   if (existing === undefined || configuration.others < existing.others) to.set(key, configuration);
 }

@@ -22,7 +22,7 @@ import { describeOperation } from './describe.ts';
 import { compile, isUnknown, keptOperations, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
 import { reducedHistory } from './observed.ts';
-import { withUnknownOutcome, type FirstViolation } from './prefix.ts';
+import { makeOutcomeUnknown, type FirstViolation } from './prefix.ts';
 import type { Counterexample, FinalConfiguration, KeptOperation } from './result.ts';
 import { Search } from './jit/search.ts';
 import { linearize } from './jit/witness.ts';
@@ -37,7 +37,7 @@ const BASE_TICKS = 200_000;
 const TICKS_TO_CONFIRM = 500_000;
 
 /** A search and its compiled input. */
-interface Attempt<S, I, O> {
+interface CompiledSearch<S, I, O> {
   readonly compiledProblem: CompiledProblem<S, I, O>;
   readonly search: Search;
 }
@@ -52,7 +52,7 @@ export function buildCounterexample<S, I, O>(
   budget: Budget,
 ): Counterexample {
   const blocked = violation.blockedOperation.id;
-  const minimalResult = minimalWithinBudget(model, violation, budget);
+  const minimalResult = tryMinimizeCounterexample(model, violation, budget);
   if (minimalResult !== undefined) {
     const { neededOperations, otherOperations, isMinimal } = minimalResult;
     try {
@@ -77,7 +77,7 @@ export function buildCounterexample<S, I, O>(
   return describeCounterexample(model, operations, new Set(knownOperations), blocked, minimal, budget);
 }
 
-function minimalWithinBudget<S, I, O>(
+function tryMinimizeCounterexample<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
@@ -120,7 +120,7 @@ class CounterexampleShrinker<S, I, O> {
    */
   run(): boolean {
     const isObserver = (operation: Operation<I, O>): boolean =>
-      withUnknownOutcome(this.#model, operation).length === 0;
+      makeOutcomeUnknown(this.#model, operation).length === 0;
     try {
       if (!this.#keepSuspects()) {
         this.#operations = keptOperations(compile(this.#model, this.#operations, this.#budget));
@@ -189,7 +189,7 @@ class CounterexampleShrinker<S, I, O> {
     let omittedIds = new Set(candidates.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>
       this.#operations.flatMap((operation) =>
-        omittedIds.has(operation.id) ? withUnknownOutcome(this.#model, operation) : [operation],
+        omittedIds.has(operation.id) ? makeOutcomeUnknown(this.#model, operation) : [operation],
       );
     let compiled = this.#compileIfInvalid(candidate());
     if (!compiled) return false;
@@ -230,7 +230,7 @@ function describeCounterexample<S, I, O>(
 ): Counterexample {
   const firstRecheck = recheckCounterexample(model, operations, budget, false);
   const recheck = firstRecheck ?? recheckCounterexample(model, operations, budget, true);
-  const found = recheck && configurationsOf(model, recheck, blocked);
+  const found = recheck && collectFinalConfigurations(model, recheck, blocked);
   const ordered = [...operations].sort((a, b) => a.call - b.call);
   return {
     operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
@@ -247,7 +247,7 @@ function recheckCounterexample<S, I, O>(
   operations: readonly Operation<I, O>[],
   totalBudget: Budget,
   hints: boolean,
-): Attempt<S, I, O> | undefined {
+): CompiledSearch<S, I, O> | undefined {
   const budget = totalBudget.subBudgetByWork(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
   try {
     const compiledProblem = compile(model, operations, budget, hints);
@@ -273,9 +273,9 @@ function toKeptOperation<S, I, O>(
   return { id, outcome: isUnknown(operation) ? 'unknown' : 'known', needed, description };
 }
 
-function configurationsOf<S, I, O>(
+function collectFinalConfigurations<S, I, O>(
   model: Model<S, I, O>,
-  { compiledProblem, search }: Attempt<S, I, O>,
+  { compiledProblem, search }: CompiledSearch<S, I, O>,
   last: number,
 ): { configurations: FinalConfiguration[]; hasMore: boolean } | undefined {
   const { paths, hasMore } = search.samples;

@@ -1,5 +1,5 @@
 /** Validates histories and converts events to operations. */
-import { repeatedId } from './ids.ts';
+import { findDuplicateId } from './ids.ts';
 import type { Operation, Operations } from './model.ts';
 
 /** A call or a return, in order of time. An operation without a return is of unknown outcome. */
@@ -75,7 +75,7 @@ export class OperationValidator {
 
   /** Checks for duplicate ids. Call after the last `validate`. */
   finish(): void {
-    const repeated = this.#ids && repeatedId(this.#ids.subarray(0, this.#count));
+    const repeated = this.#ids && findDuplicateId(this.#ids.subarray(0, this.#count));
     if (repeated !== undefined)
       throw new MalformedHistory(repeated, `two operations have the id ${repeated}`);
   }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { buildIdIndex, repeatedId, UNKNOWN_ID } from './ids.ts';
+import { buildIdIndex, findDuplicateId, UNKNOWN_ID } from './ids.ts';
 import type { Operation } from './model.ts';
 import { Random } from './testing/random.ts';
 
@@ -23,7 +23,7 @@ describe.each(ID_DISTRIBUTIONS)('ids %s', (_, draw) => {
       for (const id of [...ids, ...ids.map((id) => id + 1), draw(), ids[0]! + 0.5, NaN]) {
         expect(found.find(id)).toBe(ids.includes(id) ? ids.lastIndexOf(id) : UNKNOWN_ID);
       }
-      expect(repeatedId(Float64Array.from(ids))).toBe(ids.find((id, i) => ids.lastIndexOf(id) !== i));
+      expect(findDuplicateId(Float64Array.from(ids))).toBe(ids.find((id, i) => ids.lastIndexOf(id) !== i));
     }
   });
 });

@@ -16,7 +16,7 @@ export interface IdIndex {
 
 /** Builds the index. If an id is repeated, `find` returns the last operation with that id. */
 export function buildIdIndex(operations: readonly Operation[]): IdIndex {
-  const { lowest, range } = rangeOf(operations);
+  const { lowest, range } = computeIdRange(operations);
   if (!(range > 0)) return new MappedIds(operations);
   if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new DenseIds(operations, lowest, range);
   return range * operations.length <= Number.MAX_SAFE_INTEGER
@@ -25,31 +25,34 @@ export function buildIdIndex(operations: readonly Operation[]): IdIndex {
 }
 
 /** Returns the lowest id and the size of the id range. The range is NaN if any id is not an integer. */
-function rangeOf(operations: readonly Operation[]): { readonly lowest: number; readonly range: number } {
-  const span = new Span();
+function computeIdRange(operations: readonly Operation[]): {
+  readonly lowest: number;
+  readonly range: number;
+} {
+  const span = new IdRange();
   for (const { id } of operations) span.add(id);
   return span;
 }
 
-class Span {
+class IdRange {
   lowest = Infinity;
   #highestId = -Infinity;
-  #integers = true;
+  #areAllIntegers = true;
 
   get range(): number {
-    return this.#integers ? this.#highestId - this.lowest + 1 : NaN;
+    return this.#areAllIntegers ? this.#highestId - this.lowest + 1 : NaN;
   }
 
   add(id: number): void {
     if (id < this.lowest) this.lowest = id;
     if (id > this.#highestId) this.#highestId = id;
-    this.#integers &&= Number.isSafeInteger(id);
+    this.#areAllIntegers &&= Number.isSafeInteger(id);
   }
 }
 
 /** Returns the first id that occurs more than once, or undefined. */
-export function repeatedId(ids: Float64Array): number | undefined {
-  const span = new Span();
+export function findDuplicateId(ids: Float64Array): number | undefined {
+  const span = new IdRange();
   for (let i = 0; i < ids.length; i++) span.add(ids[i]!);
   const { lowest, range } = span;
   if (range > 0 && range <= MAX_ENTRIES_PER_OPERATION * ids.length && areDistinct(ids, lowest, range))

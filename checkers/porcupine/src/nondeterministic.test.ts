@@ -11,7 +11,7 @@ import { startingIn, toModel, type NondeterministicModel } from './nondeterminis
 import { isLinearizable } from './testing/brute-force.ts';
 import { randomHistory, registerStep } from './testing/random-history.ts';
 import { Random } from './testing/random.ts';
-import { timeline } from './testing/timeline.ts';
+import { parseTimeline } from './testing/timeline.ts';
 import type { Value } from './models/value.ts';
 import { caseCount } from './testing/draws.ts';
 
@@ -67,7 +67,7 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
 
 describe('a history with an unknown initial state', () => {
   const anywhere = toModel(startingIn<Value, RegisterInput, RegisterOutput>([null, 1, 2], register()));
-  const verdictOf = (drawing: string): string => checkOperations(anywhere, timeline(drawing)).verdict;
+  const verdictOf = (drawing: string): string => checkOperations(anywhere, parseTimeline(drawing)).verdict;
 
   test('a history with an unknown initial state may begin with any value', () =>
     expect(verdictOf('read → 2 |--|')).toBe('valid'));
@@ -84,7 +84,7 @@ describe('a history with an unknown initial state', () => {
   test("the description of a nondeterministic model's state lists the states that are still possible", () => {
     const { partitions } = checkOperations(
       anywhere,
-      timeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|
+      parseTimeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|
                                                read → 2                 |--|`),
       { counterexample: true },
     );

@@ -8,7 +8,7 @@
  */
 import type { Budget } from './budget.ts';
 import type { Effect, Model, Operation } from './model.ts';
-import { withUnknownOutcome } from './prefix.ts';
+import { makeOutcomeUnknown } from './prefix.ts';
 import { StateTable } from './states.ts';
 
 interface OperationWithEffect<S, I, O> {
@@ -36,7 +36,7 @@ export function reducedHistory<S, I, O>(
   for (const operation of operations) {
     budget.tick();
     const isKept = keptIds.has(operation.id);
-    const [weak] = isKept ? [operation] : withUnknownOutcome(model, operation);
+    const [weak] = isKept ? [operation] : makeOutcomeUnknown(model, operation);
     if (!weak) continue;
     const effect = model.effect?.(weak.input, weak.output);
     if (!effect || effect.kind === 'reject') return undefined;

@@ -27,7 +27,7 @@ export interface FirstViolation<I, O> {
 const LINEAR_SEARCH_STEPS = 8;
 
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
-export function withUnknownOutcome<S, I, O>(
+export function makeOutcomeUnknown<S, I, O>(
   model: Model<S, I, O>,
   operation: Operation<I, O>,
 ): Operation<I, O>[] {
@@ -129,7 +129,7 @@ function historyPrefix<S, I, O>(
   for (const operation of operations) {
     if (operation.call > end) continue;
     if (operation.return <= end || isUnknown(operation)) before.push(operation);
-    else before.push(...withUnknownOutcome(model, operation));
+    else before.push(...makeOutcomeUnknown(model, operation));
   }
   return before;
 }

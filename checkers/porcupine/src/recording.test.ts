@@ -41,7 +41,7 @@ function withoutTimings({ verdict, partitions }: CheckedHistory): unknown {
   return { verdict, partitions: partitions.map(({ elapsed: _, ...rest }) => rest) };
 }
 
-const WEIGHTS = { get: 4, put: 3, append: 1, cas: 2, delete: 1 };
+const OPERATION_WEIGHTS = { get: 4, put: 3, append: 1, cas: 2, delete: 1 };
 
 describe.each<readonly [string, Partial<SimulationSettings>]>([
   ['unique values', {}],
@@ -60,7 +60,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
           operations: 120,
           clients: 5,
           keys: 3,
-          weights: WEIGHTS,
+          weights: OPERATION_WEIGHTS,
           unknownOutcomeShare: 0.05,
           ...overrides,
         });
@@ -88,7 +88,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
         operations: 60,
         clients: 4,
         keys: 2,
-        weights: WEIGHTS,
+        weights: OPERATION_WEIGHTS,
         unknownOutcomeShare: 0.05,
         ...overrides,
       });
@@ -112,7 +112,7 @@ test('operations that are recorded in any order are checked in their real-time o
       operations: 60,
       clients: 4,
       keys: 2,
-      weights: WEIGHTS,
+      weights: OPERATION_WEIGHTS,
       unknownOutcomeShare: 0.05,
     });
     const history =
@@ -268,7 +268,7 @@ test(
         clients: 3,
         keys: 1 + (seed % 11),
         ...values,
-        weights: WEIGHTS,
+        weights: OPERATION_WEIGHTS,
         unknownOutcomeShare: 0.05,
       });
       const history =

@@ -4,11 +4,11 @@
  * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
  * is retained only if the caller does not store it.
  */
-import { withDoubleCapacity } from './grow.ts';
+import { growInt32Array } from './grow.ts';
 import { OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
-import { chunkOf, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './rows.ts';
+import { createChunkViews, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './rows.ts';
 import { splitByIndex, type LazyPartition } from './split.ts';
 import { stateHasher } from './states.ts';
 
@@ -110,8 +110,8 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#validator.validate(operation);
     this.#ownOperations?.push(operation);
     if (this.#length === this.#partitionOf.length) {
-      this.#partitionOf = withDoubleCapacity(this.#partitionOf);
-      this.#previousPositions = withDoubleCapacity(this.#previousPositions);
+      this.#partitionOf = growInt32Array(this.#partitionOf);
+      this.#previousPositions = growInt32Array(this.#previousPositions);
     }
     const position = this.#length++;
     this.#partitionOf[position] = partition;
@@ -183,6 +183,6 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     }
     const begin = this.#slabUsed;
     this.#slabUsed += floats;
-    return chunkOf(this.#slab.subarray(begin, begin + floats));
+    return createChunkViews(this.#slab.subarray(begin, begin + floats));
   };
 }

@@ -29,7 +29,7 @@ import {
 } from './kinds.ts';
 import { ILLEGAL, type Effect, type Model, type Operation } from './model.ts';
 import { stateHasher, StateTable } from './states.ts';
-import type { Scratch } from './scratch.ts';
+import type { ScratchArena } from './scratch.ts';
 
 export const ROW_BYTES = 32;
 const FLOATS_PER_ROW = 4;
@@ -54,7 +54,7 @@ export interface Chunk {
 /** Allocates a chunk for the given number of rows. */
 export type MakeChunk = (rows: number) => Chunk;
 
-export function chunkOf(floats: Float64Array): Chunk {
+export function createChunkViews(floats: Float64Array): Chunk {
   return { floats, ints: new Int32Array(floats.buffer, floats.byteOffset, 2 * floats.length) };
 }
 
@@ -75,25 +75,25 @@ export interface Columns {
 }
 
 /** Creates an empty `Rows` with capacity for `count` rows. */
-export function rowsWithCapacity<S, I, O>(
+export function allocateRows<S, I, O>(
   count: number,
   model: Model<S, I, O>,
-  scratch: Scratch,
+  scratch: ScratchArena,
 ): Rows<S, I, O> {
   return new Rows(model, {
     count,
-    makeChunk: (rows) => chunkOf(scratch.float64(FLOATS_PER_ROW * rows)),
+    makeChunk: (rows) => createChunkViews(scratch.float64(FLOATS_PER_ROW * rows)),
     scratch,
   });
 }
 
 /** Creates the rows of `operations`, in the given order. */
-export function rowsOf<S, I, O>(
+export function encodeOperationRows<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  scratch: Scratch,
+  scratch: ScratchArena,
 ): Rows<S, I, O> {
-  const rows = rowsWithCapacity(operations.length, model, scratch);
+  const rows = allocateRows(operations.length, model, scratch);
   // Stop at the first operation that `zones` cannot handle.
   operations.every((operation) => rows.write(operation));
   return rows;
@@ -104,7 +104,7 @@ export interface RowsOptions<S = unknown> {
   readonly count?: number;
   readonly makeChunk: MakeChunk;
   /** Memory for the state table, if the table need not outlive the rows. */
-  readonly scratch?: Scratch;
+  readonly scratch?: ScratchArena;
   /** A result of `stateHasher`, passed in so that thousands of partitions can share one function. */
   readonly hash?: (state: S) => number;
 }
@@ -197,7 +197,7 @@ export class Rows<S, I, O> {
     return false;
   }
 
-  columns(scratch: Scratch): Columns {
+  columns(scratch: ScratchArena): Columns {
     this.#numberStates();
     const count = this.#length;
     const columns = {

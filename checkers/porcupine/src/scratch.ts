@@ -4,7 +4,7 @@
  *
  * Some arrays live until the check ends. Most live only while one partition is checked.
  */
-export class Scratch {
+export class ScratchArena {
   #buffer: ArrayBuffer;
   #usedBytes = 0;
   /** Bytes below this offset stay allocated until the check ends. */
@@ -99,12 +99,12 @@ export class Scratch {
 }
 
 /** The arena of the previous check, unless it has been garbage collected. */
-let previousScratch: WeakRef<Scratch> | undefined;
+let previousScratch: WeakRef<ScratchArena> | undefined;
 
 /** Runs `work` with an arena. `bytes` is the estimated capacity needed. */
-export function withScratch<T>(bytes: number, work: (scratch: Scratch) => T): T {
+export function runWithScratchArena<T>(bytes: number, work: (scratch: ScratchArena) => T): T {
   const found = previousScratch?.deref();
-  const scratch = found && found.bytes >= bytes ? found : new Scratch(bytes);
+  const scratch = found && found.bytes >= bytes ? found : new ScratchArena(bytes);
   // A nested check gets its own arena.
   previousScratch = undefined;
   try {

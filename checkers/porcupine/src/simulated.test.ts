@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import { kv } from './models/kv.ts';
-import { simulate, withStaleRead, type SimulationSettings } from './testing/simulate.ts';
+import { simulate, injectStaleRead, type SimulationSettings } from './testing/simulate.ts';
 import { measureCheck } from './testing/speed.ts';
 
 const PLAIN_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
@@ -65,7 +65,7 @@ describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN_WEIGHT
     test.each([0.1, 0.5, 0.9])(
       'a stale read at fraction %d of a generated history is found, with a counterexample',
       (part) => {
-        const history = withStaleRead(simulate({ ...options, seed: 4 }), part)!;
+        const history = injectStaleRead(simulate({ ...options, seed: 4 }), part)!;
         const { verdict, partitions } = checkOperations(kv(), history, {
           ...LONG_TIMEOUT,
           counterexample: true,

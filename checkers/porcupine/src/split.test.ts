@@ -3,7 +3,13 @@ import { expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { partitionByKey } from './models/observe.ts';
-import { inMemoryOrder, splitByIndex, split, splitFromPartitions, type Split } from './split.ts';
+import {
+  visitInMemoryOrder,
+  splitByIndex,
+  partitionHistory,
+  splitFromPartitions,
+  type PartitionedHistory,
+} from './split.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
 
@@ -17,13 +23,16 @@ const get = (id: number, key?: string): KvOperation => ({
 });
 
 /**
- * Returns the operations in the order in which `inMemoryOrder` visits them, and checks each one's partition and
+ * Returns the operations in the order in which `visitInMemoryOrder` visits them, and checks each one's partition and
  * position.
  */
-function operationsInVisitOrder({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperation[] {
+function operationsInVisitOrder({
+  partitions,
+  ...history
+}: PartitionedHistory<KvInput, KvOutput>): KvOperation[] {
   const kvOperations: KvOperation[] = [];
   const reached = partitions.map(() => 0);
-  inMemoryOrder({ partitions, ...history }, (operation, partition) => {
+  visitInMemoryOrder({ partitions, ...history }, (operation, partition) => {
     const position = reached[partition]!++;
     if (partitions[partition]!.operations[position]!.id !== operation.id) throw new Error('another one');
     kvOperations.push(operation);
@@ -39,9 +48,9 @@ test('a history of a model with keys is partitioned by key, and its operations a
   fc.assert(
     fc.property(keys, (drawnKeys) => {
       const history = drawnKeys.map((key, id) => get(id, key));
-      const found = split(kv(), history).partitions;
+      const found = partitionHistory(kv(), history).partitions;
       expect(found.map(({ label, operations }) => ({ label, operations }))).toEqual(partitionByKey(history));
-      expect(operationsInVisitOrder(split(kv(), history))).toEqual(history);
+      expect(operationsInVisitOrder(partitionHistory(kv(), history))).toEqual(history);
     }),
   );
 });
@@ -50,11 +59,15 @@ test("a history is split by the model's partition function, or is a single parti
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
   const label = 'all but the first';
   const customModel = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
-  expect(split(customModel, history).partitions).toMatchObject([{ label, operations: history.slice(1) }]);
-  expect(operationsInVisitOrder(split(customModel, history))).toEqual(history.slice(1));
+  expect(partitionHistory(customModel, history).partitions).toMatchObject([
+    { label, operations: history.slice(1) },
+  ]);
+  expect(operationsInVisitOrder(partitionHistory(customModel, history))).toEqual(history.slice(1));
   const { partition: _, ...unpartitionedModel } = kv();
-  expect(split(unpartitionedModel, history).partitions).toMatchObject([{ label: '', operations: history }]);
-  expect(operationsInVisitOrder(split(unpartitionedModel, history))).toEqual(history);
+  expect(partitionHistory(unpartitionedModel, history).partitions).toMatchObject([
+    { label: '', operations: history },
+  ]);
+  expect(operationsInVisitOrder(partitionHistory(unpartitionedModel, history))).toEqual(history);
 });
 
 test('iterating over a history that was partitioned in advance yields each operation once', () => {

@@ -7,7 +7,7 @@ import { validateOperations, OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { partitionByKey, keyOf } from './models/observe.ts';
 
-export interface Split<I, O> {
+export interface PartitionedHistory<I, O> {
   readonly partitions: readonly LazyPartition<I, O>[];
   /** The operations of all partitions in memory order, which preserves the order within each partition. */
   readonly operations: Operations<I, O>;
@@ -66,7 +66,10 @@ class Validators {
 }
 
 /** Partitions a history as the model specifies. Throws `MalformedHistory`. */
-export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>): Split<I, O> {
+export function partitionHistory<S, I, O>(
+  model: Model<S, I, O>,
+  operations: Operations<I, O>,
+): PartitionedHistory<I, O> {
   if ((model.partition as unknown) === partitionByKey)
     return splitByKey(operations as Operations<{ readonly key?: string } & I, O>);
   if (!model.partition) {
@@ -74,17 +77,19 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
     return { ...singleSplit, validators: new Validators([operations]) };
   }
   validateOperations(operations);
-  return interleavedSplit(model.partition(arrayOf(operations)));
+  return interleavedSplit(model.partition(operationsToArray(operations)));
 }
 
 /** Wraps a history that is already partitioned. */
-export function splitFromPartitions<I, O>(partitions: readonly Partition<I, O>[]): Split<I, O> {
+export function splitFromPartitions<I, O>(partitions: readonly Partition<I, O>[]): PartitionedHistory<I, O> {
   const validators = new Validators(partitions.map(({ operations }) => operations));
   return { ...interleavedSplit(partitions), validators };
 }
 
 /** Combines `partitionByKey` and `validateOperations` in one pass. */
-function splitByKey<I extends { readonly key?: string }, O>(operations: Operations<I, O>): Split<I, O> {
+function splitByKey<I extends { readonly key?: string }, O>(
+  operations: Operations<I, O>,
+): PartitionedHistory<I, O> {
   const partitionOf = new Int32Array(operations.length);
   const labels = new Map<string, number>();
   validateOperations(operations, ({ input }, i) => {
@@ -96,24 +101,24 @@ function splitByKey<I extends { readonly key?: string }, O>(operations: Operatio
   return splitByIndex(operations, [...labels.keys()], partitionOf);
 }
 
-/** Builds a `Split`. `partitionOf` maps each operation's position to an index into `labels`. */
+/** Builds a `PartitionedHistory`. `partitionOf` maps each operation's position to an index into `labels`. */
 export function splitByIndex<I, O>(
   operations: Operations<I, O>,
   labels: readonly string[],
   partitionOf: Int32Array,
-): Split<I, O> {
+): PartitionedHistory<I, O> {
   const counts = labels.map(() => 0);
   for (let i = 0; i < partitionOf.length; i++) counts[partitionOf[i]!]!++;
   const first = startOffsets(counts);
   let brought: readonly (readonly Operation<I, O>[])[] | undefined;
   let positions: Int32Array | undefined;
   const bring = (partition: number): readonly Operation<I, O>[] => {
-    if (labels.length === 1) return arrayOf(operations);
+    if (labels.length === 1) return operationsToArray(operations);
     // For an array, collect all partitions in one pass in memory order. If operations are created on access, collect
     // only the requested partition.
     if (Array.isArray(operations))
       return (brought ??= collectAllPartitions(operations, partitionOf, counts))[partition]!;
-    positions ??= positionsOf(partitionOf, first);
+    positions ??= groupPositionsByPartition(partitionOf, first);
     const partitionPositions = positions.subarray(first[partition]!, first[partition]! + counts[partition]!);
     return Array.from(partitionPositions, (position) => operations.at(position)!);
   };
@@ -138,8 +143,8 @@ function collectAllPartitions<I, O>(
 /** Operations per batch, over all partitions: small enough for the cache, large enough for a thousand partitions. */
 const BATCH_SIZE = 32_768;
 
-/** Builds a `Split` if the memory order is unknown, assuming that all partitions grew at a steady rate. */
-function interleavedSplit<I, O>(givenPartitions: readonly Partition<I, O>[]): Split<I, O> {
+/** Builds a `PartitionedHistory` if the memory order is unknown, assuming that all partitions grew at a steady rate. */
+function interleavedSplit<I, O>(givenPartitions: readonly Partition<I, O>[]): PartitionedHistory<I, O> {
   const counts = givenPartitions.map(({ operations }) => operations.length);
   const bring = (partition: number): readonly Operation<I, O>[] => givenPartitions[partition]!.operations;
   const partitions = givenPartitions.map(({ label }, i) => new LazyPartition(label, counts[i]!, i, bring));
@@ -167,7 +172,7 @@ function startOffsets(counts: readonly number[]): Int32Array {
 }
 
 /** Returns the positions of the operations, grouped by partition. */
-function positionsOf(partitionOf: Int32Array, first: Int32Array): Int32Array {
+function groupPositionsByPartition(partitionOf: Int32Array, first: Int32Array): Int32Array {
   const positions = new Int32Array(partitionOf.length);
   const next = first.slice();
   for (let i = 0; i < partitionOf.length; i++) positions[next[partitionOf[i]!]!++] = i;
@@ -175,14 +180,14 @@ function positionsOf(partitionOf: Int32Array, first: Int32Array): Int32Array {
 }
 
 /** Calls `visit` for each operation and its partition index, in memory order. */
-export function inMemoryOrder<I, O>(
-  { operations, partitionOf }: Split<I, O>,
+export function visitInMemoryOrder<I, O>(
+  { operations, partitionOf }: PartitionedHistory<I, O>,
   visit: (operation: Operation<I, O>, partition: number) => void,
 ): void {
   for (let i = 0; i < partitionOf.length; i++) visit(operations.at(i)!, partitionOf[i]!);
 }
 
-function arrayOf<I, O>(operations: Operations<I, O>): readonly Operation<I, O>[] {
+function operationsToArray<I, O>(operations: Operations<I, O>): readonly Operation<I, O>[] {
   return Array.isArray(operations)
     ? (operations as readonly Operation<I, O>[])
     : Array.from({ length: operations.length }, (_, i) => operations.at(i)!);

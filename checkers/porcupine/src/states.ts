@@ -4,7 +4,7 @@
  */
 import type { Model } from './model.ts';
 import { EMPTY_HASH, extendHash, scatterHash } from './models/hash.ts';
-import type { Scratch } from './scratch.ts';
+import type { ScratchArena } from './scratch.ts';
 
 /** Returned by `find` if the state is not in the table. */
 export const ABSENT = -1;
@@ -33,7 +33,7 @@ export class StateTable<S> {
     model: Pick<Model<S>, 'equal' | 'hash'>,
     expected = 0,
     hash = stateHasher(model),
-    scratch?: Pick<Scratch, 'int32'>,
+    scratch?: Pick<ScratchArena, 'int32'>,
   ) {
     let slots = INITIAL_SLOTS;
     while (slots < 2 * expected) slots *= 2;

@@ -45,5 +45,5 @@ test('the linearizability check stops at the deadline, after every history parti
     return 'late';
   });
   expect([...turns]).toEqual([0, 1, 2]);
-  expect(budget.isOver).toBe(true);
+  expect(budget.isPastDeadline).toBe(true);
 });

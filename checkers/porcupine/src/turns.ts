@@ -35,7 +35,7 @@ export function decideInTimeSlices<Part>(
     if (turn === 'enough') return;
     if (turn === 'late') lateParts.push(part);
   }
-  while (lateParts.length > 0 && !budget.isOver) {
+  while (lateParts.length > 0 && !budget.isPastDeadline) {
     const open = lateParts;
     lateParts = [];
     for (const [i, part] of open.entries()) {

@@ -1,21 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { register } from './models/register.ts';
-import { chunkOf, Rows, type Columns } from './rows.ts';
-import { Scratch } from './scratch.ts';
-import { timeline } from './testing/timeline.ts';
+import { createChunkViews, Rows, type Columns } from './rows.ts';
+import { ScratchArena } from './scratch.ts';
+import { parseTimeline } from './testing/timeline.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
 import { verifyWitness } from './verify.ts';
 
 function columnsOf(operations: readonly Operation[]): { columns: Columns; initialState: number } {
-  const makeChunk = (count: number): ReturnType<typeof chunkOf> => chunkOf(new Float64Array(4 * count));
+  const makeChunk = (count: number): ReturnType<typeof createChunkViews> =>
+    createChunkViews(new Float64Array(4 * count));
   const rows = new Rows(register(), { makeChunk });
   for (const operation of operations) if (!rows.write(operation as never)) throw new Error('is unfit');
-  return { columns: rows.columns(new Scratch(0)), initialState: rows.initial };
+  return { columns: rows.columns(new ScratchArena(0)), initialState: rows.initial };
 }
 
 function verifyOrder(drawing: string, order: readonly number[]): unknown {
-  const { columns, initialState } = columnsOf(timeline(drawing));
+  const { columns, initialState } = columnsOf(parseTimeline(drawing));
   return verifyRowLinearization(columns, initialState, Int32Array.from(order));
 }
 
@@ -73,7 +74,7 @@ test('the fast verifier of linearization orders agrees with stepping through the
   const drawings = [WRITES_AND_A_READ, CAS_TIMELINE];
   let right = 0;
   for (const drawing of drawings) {
-    const operations = timeline(drawing);
+    const operations = parseTimeline(drawing);
     const { columns, initialState } = columnsOf(operations);
     for (const order of subsetPermutations(operations.length)) {
       const expected = verifyWitness(register(), operations as never, order) === undefined;

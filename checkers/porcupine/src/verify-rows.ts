@@ -7,7 +7,7 @@ import type { Columns } from './rows.ts';
 import type { verificationErrors } from './verify.ts';
 
 /** A verification error. `operation` is the position of the offending operation. */
-export interface Fault {
+export interface VerificationFailure {
   readonly operation: number;
   readonly kind: keyof typeof verificationErrors;
 }
@@ -22,7 +22,7 @@ export function verifyRowLinearization(
   columns: Columns,
   initial: number,
   order: Int32Array,
-): Fault | undefined {
+): VerificationFailure | undefined {
   const { call, return: end } = columns;
   const isPlaced = new Uint8Array(call.length);
   let state = initial;

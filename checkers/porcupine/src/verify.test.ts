@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Model } from './model.ts';
 import { register } from './models/register.ts';
-import { timeline } from './testing/timeline.ts';
+import { parseTimeline } from './testing/timeline.ts';
 import { verifyWitness } from './verify.ts';
 
 const REGISTER_TIMELINE = `write 1      |--|
@@ -26,7 +26,7 @@ describe('a linearization', () => {
     'the witness verifier accepts only a complete, legal order that respects real time: an order %s',
     (_, order, problem) => {
       const model = register() as Model;
-      const found = verifyWitness(model, timeline(REGISTER_TIMELINE), order);
+      const found = verifyWitness(model, parseTimeline(REGISTER_TIMELINE), order);
       expect(found).toBe(problem);
     },
   );

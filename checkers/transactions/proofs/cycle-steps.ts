@@ -1,7 +1,14 @@
 /** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
 import type { Dependencies } from '../dependencies.ts';
 import type { VersionOrder } from '../edges.ts';
-import { AUXILIARY_EDGE, READ_WRITE, SESSION_EDGE, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import {
+  AUXILIARY_EDGE,
+  READ_WRITE,
+  SESSION_EDGE,
+  findEdgeSource,
+  WRITE_READ,
+  WRITE_WRITE,
+} from '../graph.ts';
 import type { Recording } from '../recording.ts';
 
 export interface CycleStep {
@@ -20,14 +27,14 @@ export function isAntiDependency({ kind }: Pick<CycleStep, 'kind'>): boolean {
 }
 
 /** A path through auxiliary nodes (gates and points in time) becomes a single step. */
-export function stepsOf(
+export function edgesToCycleSteps(
   recording: Recording,
   { graph }: Dependencies,
   edges: readonly number[],
 ): CycleStep[] {
   const { length, elementKeys } = recording;
   const rows = graph.edgeOffsets();
-  const sources = edges.map((place) => sourceOf(rows, place));
+  const sources = edges.map((place) => findEdgeSource(rows, place));
   // Start at a transaction, so that no step is split.
   const start = Math.max(
     0,
@@ -38,10 +45,14 @@ export function stepsOf(
   for (let at = 0; at < edges.length; at++) {
     const place = edges[(start + at) % edges.length]!;
     const from = sources[(start + at) % edges.length]!;
-    const element = graph.element(place);
-    openStep ??= { from, to: from, kind: graph.kind(place), element, key: -1 };
-    if (graph.to(place) >= length) continue;
-    steps.push({ ...openStep, to: graph.to(place), key: element < 0 ? -1 : elementKeys.at(element) });
+    const element = graph.edgeElementAt(place);
+    openStep ??= { from, to: from, kind: graph.edgeKindAt(place), element, key: -1 };
+    if (graph.edgeTargetAt(place) >= length) continue;
+    steps.push({
+      ...openStep,
+      to: graph.edgeTargetAt(place),
+      key: element < 0 ? -1 : elementKeys.at(element),
+    });
     openStep = undefined;
   }
   return steps;

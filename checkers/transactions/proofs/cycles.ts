@@ -7,7 +7,7 @@ import { CYCLE_SENTENCE } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
-import { isAntiDependency, mergeSteps, stepsOf, type CycleStep } from './cycle-steps.ts';
+import { isAntiDependency, mergeSteps, edgesToCycleSteps, type CycleStep } from './cycle-steps.ts';
 import { findLostElements, lossSentences, type LostElements } from './lost.ts';
 
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
@@ -16,7 +16,7 @@ type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
 export function cycleSteps(labels: ProofLabels, proof: CycleProof): readonly CycleStep[] {
   const { recording } = labels;
   const { dependencies } = proof;
-  const path = stepsOf(
+  const path = edgesToCycleSteps(
     recording,
     dependencies,
     proof.kind === 'cycle' ? proof.edges : proof.missedAppend.path,
@@ -26,7 +26,7 @@ export function cycleSteps(labels: ProofLabels, proof: CycleProof): readonly Cyc
     path.push({ from: reader, to: path[0]!.from, kind: READ_WRITE, element, key });
   }
   const steps = mergeSteps(recording, dependencies, path).map((step) =>
-    isAntiDependency(step) ? withMissedElement(labels, dependencies, step) : step,
+    isAntiDependency(step) ? fillInMissedElement(labels, dependencies, step) : step,
   );
   // Label the cycle first, so that the reads which show the order of appends come last in the table.
   for (const { from } of steps) labels.label(from);
@@ -36,7 +36,7 @@ export function cycleSteps(labels: ProofLabels, proof: CycleProof): readonly Cyc
 export function describeCycle(labels: ProofLabels, proof: CycleProof): AnomalyText {
   const steps = cycleSteps(labels, proof);
   const described = steps.map((step) => describeStep(labels, proof.dependencies, step));
-  const lost = underlyingLoss(labels, steps);
+  const lost = findUnderlyingLostAppend(labels, steps);
   return {
     ...cycleName(steps),
     ...(lost && { title: LOST_APPEND }),
@@ -45,12 +45,15 @@ export function describeCycle(labels: ProofLabels, proof: CycleProof): AnomalyTe
       CYCLE_SENTENCE,
       ...(lost ? lossSentences(labels, lost.loss, lost.element) : []),
     ],
-    circle: steps.map(({ from }, at) => ({ transaction: labels.row(from), before: described[at]!.caption })),
+    circle: steps.map(({ from }, at) => ({
+      transaction: labels.tableRowIndex(from),
+      before: described[at]!.caption,
+    })),
   };
 }
 
 /** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
-function withMissedElement(
+function fillInMissedElement(
   labels: ProofLabels,
   { versionOrders, externalReads }: Dependencies,
   step: CycleStep,
@@ -63,7 +66,7 @@ function withMissedElement(
           (read) => read.reader === from && versionOrders[read.key]!.unreadWriters.includes(to),
         )!.key;
   const reads = labels.reads(from, key);
-  const candidates = [...(step.element < 0 ? [] : [step.element]), ...labels.writes(to, key)];
+  const candidates = [...(step.element < 0 ? [] : [step.element]), ...labels.writtenElements(to, key)];
   const element = candidates.find((one) => reads.some(({ elements }) => !elements.includes(one)));
   return { ...step, key, element: element ?? candidates[0]! };
 }
@@ -85,13 +88,13 @@ export function describeStep(
   switch (kind) {
     case WRITE_WRITE:
       return {
-        sentence: appendOrder(labels, dependencies, step),
-        caption: `appended to ${labels.key(key)} before`,
+        sentence: describeAppendOrder(labels, dependencies, step),
+        caption: `appended to ${labels.keyName(key)} before`,
       };
     case WRITE_READ:
       return {
-        sentence: `${other} read ${labels.value(element)} from ${labels.key(key)}, which ${one} appended, so ${other} came after ${one}.`,
-        caption: `its ${labels.value(element)} in ${labels.key(key)} was read by`,
+        sentence: `${other} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, which ${one} appended, so ${other} came after ${one}.`,
+        caption: `its ${labels.mentionElement(element)} in ${labels.keyName(key)} was read by`,
       };
     case SESSION_EDGE:
       return {
@@ -105,36 +108,36 @@ export function describeStep(
       };
     default:
       return {
-        sentence: `${one} read ${labels.key(key)} without ${labels.value(element)}, which ${other} appended, so ${one} came before ${other}.`,
-        caption: `read ${labels.key(key)} without ${labels.value(element)} of`,
+        sentence: `${one} read ${labels.keyName(key)} without ${labels.mentionElement(element)}, which ${other} appended, so ${one} came before ${other}.`,
+        caption: `read ${labels.keyName(key)} without ${labels.mentionElement(element)} of`,
       };
   }
 }
 
 /** Cites the read that shows the order of two appends. */
-function appendOrder(
+function describeAppendOrder(
   labels: ProofLabels,
   { appendPositions }: Dependencies,
   { from, to, key }: CycleStep,
 ): string {
   const position = (element: number): number =>
     appendPositions[element]! < 0 ? Infinity : appendPositions[element]!;
-  const earlier = labels.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
-  const later = labels.writes(to, key).find((element) => position(element) > position(earlier))!;
+  const earlier = labels.writtenElements(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
+  const later = labels.writtenElements(to, key).find((element) => position(element) > position(earlier))!;
   const isRead = position(later) < Infinity;
   const { reader } = labels.findRead(key, ({ elements }) => {
     const [first, second] = [elements.indexOf(earlier), elements.lastIndexOf(later)];
     return first >= 0 && (isRead ? second > first : second < 0);
   })!;
-  const [one, other, at] = [labels.label(from), labels.label(to), labels.key(key)];
-  return `${labels.label(reader)} read ${at} with ${one}'s ${labels.value(earlier)} ${isRead ? 'before' : 'and without'} ${other}'s ${labels.value(later)}, so ${one} appended to ${at} before ${other}.`;
+  const [one, other, at] = [labels.label(from), labels.label(to), labels.keyName(key)];
+  return `${labels.label(reader)} read ${at} with ${one}'s ${labels.mentionElement(earlier)} ${isRead ? 'before' : 'and without'} ${other}'s ${labels.mentionElement(later)}, so ${one} appended to ${at} before ${other}.`;
 }
 
 /**
  * Distinguishes a lost append from a stale read. Returns the loss if the key's last read also lacks the append, and that
  * read is a final read or follows a crash of the acknowledging node.
  */
-function underlyingLoss(
+function findUnderlyingLostAppend(
   labels: ProofLabels,
   steps: readonly CycleStep[],
 ): { loss: LostElements; element: number } | undefined {

@@ -39,7 +39,7 @@ export interface ListRead {
 }
 
 /** A long list is shown by its last elements, plus those that a sentence mentions. */
-const SHOWN_LIST_TAIL = 8;
+const SHOWN_TAIL_LENGTH = 8;
 
 export class ProofLabels {
   readonly evidence: ProofEvidence;
@@ -54,21 +54,21 @@ export class ProofLabels {
 
   label(transaction: number): string {
     if (!this.#labelledTransactions.includes(transaction)) this.#labelledTransactions.push(transaction);
-    return `T${this.row(transaction) + 1}`;
+    return `T${this.tableRowIndex(transaction) + 1}`;
   }
 
   /** Returns the transaction's position in the table, or -1. */
-  row(transaction: number): number {
+  tableRowIndex(transaction: number): number {
     return this.#labelledTransactions.indexOf(transaction);
   }
 
   /** Formats an element, and keeps it visible in the table. */
-  value(element: number): string {
+  mentionElement(element: number): string {
     this.#mentionedElements.add(element);
     return this.#formatElement(element);
   }
 
-  key(key: number): string {
+  keyName(key: number): string {
     return this.recording.keys[key]!.name;
   }
 
@@ -93,7 +93,7 @@ export class ProofLabels {
   }
 
   /** Returns the elements that a transaction wrote to a key, in order. */
-  writes(transaction: number, key: number): readonly number[] {
+  writtenElements(transaction: number, key: number): readonly number[] {
     return this.accesses(transaction, key).flatMap((access) => (access.isRead ? [] : [access.element]));
   }
 
@@ -115,13 +115,13 @@ export class ProofLabels {
     return undefined;
   }
 
-  table(): readonly ProofTransaction[] {
-    const { begins, ends, processes, outcomes, isOfRegisters } = this.recording;
+  buildTransactionTable(): readonly ProofTransaction[] {
+    const { begins, ends, processes, outcomes, isRegisterHistory } = this.recording;
     return this.#labelledTransactions.map((transaction) => {
       const steps = this.accesses(transaction).map((access) =>
         access.isRead
-          ? `read ${this.key(access.key)} → ${this.#formatList(access.elements)}`
-          : `${isOfRegisters ? 'write' : 'append'} ${this.#formatElement(access.element)} to ${this.key(access.key)}`,
+          ? `read ${this.keyName(access.key)} → ${this.#formatList(access.elements)}`
+          : `${isRegisterHistory ? 'write' : 'append'} ${this.#formatElement(access.element)} to ${this.keyName(access.key)}`,
       );
       const end = ends.at(transaction) < 0 ? null : ends.at(transaction);
       const outcome =
@@ -137,20 +137,20 @@ export class ProofLabels {
   }
 
   #readResult(key: number, read: number): readonly number[] {
-    const { reads, irregularLists, keys, isOfRegisters } = this.recording;
+    const { reads, irregularLists, keys, isRegisterHistory } = this.recording;
     const length = reads.at(read);
-    if (isOfRegisters) return length === 0 ? [] : [length - 1];
+    if (isRegisterHistory) return length === 0 ? [] : [length - 1];
     return length < 0 ? irregularLists[-1 - length]! : keys[key]!.longestElements.slice(0, length);
   }
 
   /** `[1 2 3]`, or with omitted runs: `[12 more, 13 14]`. */
   #formatList(elements: readonly number[]): string {
-    if (this.recording.isOfRegisters)
+    if (this.recording.isRegisterHistory)
       return elements.length === 0 ? 'null' : this.#formatElement(elements[0]!);
     let text = '';
     let omitted = 0;
     for (const [at, element] of elements.entries()) {
-      if (at < elements.length - SHOWN_LIST_TAIL && !this.#mentionedElements.has(element)) {
+      if (at < elements.length - SHOWN_TAIL_LENGTH && !this.#mentionedElements.has(element)) {
         omitted++;
         continue;
       }

@@ -1,6 +1,6 @@
 /** Describes acknowledged appends that disappeared from a list. */
 import { formatCount } from '../../listed.ts';
-import { joinWithAnd, seconds } from '../../wording.ts';
+import { joinWithAnd, formatNsAsSeconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
 import type { ProofLabels, ListRead } from './labels.ts';
 
@@ -43,7 +43,7 @@ export function lossSentences(
   const listed = [first, ...elements.filter((element) => element !== first)].slice(0, MAX_LISTED_WRITERS);
   const values = (listedElements: readonly number[], total = listedElements.length): string =>
     joinWithAnd(
-      listedElements.map((element) => labels.value(element)),
+      listedElements.map((element) => labels.mentionElement(element)),
       MAX_LISTED_WRITERS,
       total,
     );
@@ -54,17 +54,17 @@ export function lossSentences(
   const acknowledgements = listed.map((element) => {
     const writer = labels.recording.writers.at(element);
     const { node, completed } = labels.timing(writer);
-    const nodeAndTime = `${node === null ? '' : ` by ${node}`}${completed ? ` at ${seconds(completed)}` : ''}`;
-    return `${labels.label(writer)}'s append of ${labels.value(element)} was acknowledged${nodeAndTime}.`;
+    const nodeAndTime = `${node === null ? '' : ` by ${node}`}${completed ? ` at ${formatNsAsSeconds(completed)}` : ''}`;
+    return `${labels.label(writer)}'s append of ${labels.mentionElement(element)} was acknowledged${nodeAndTime}.`;
   });
   const seen = listed.filter((element) => earlier?.elements.includes(element));
   const isOne = elements.length === 1;
   return [
-    `${formatCount(elements.length, 'acknowledged append')} to ${labels.key(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
+    `${formatCount(elements.length, 'acknowledged append')} to ${labels.keyName(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
     ...acknowledgements,
     ...(earlier === undefined || seen.length === 0
       ? []
       : [`${labels.label(earlier.reader)} read ${values(seen)}${from(earlier.reader)}.`]),
-    `${labels.label(lastRead.reader)}, the last read of ${labels.key(key)}${from(lastRead.reader) && `, answered by ${labels.timing(lastRead.reader).node}`}, began after ${isOne ? `that acknowledgement and lacks ${labels.value(first)}` : 'every acknowledgement and lacks all of these elements'}.`,
+    `${labels.label(lastRead.reader)}, the last read of ${labels.keyName(key)}${from(lastRead.reader) && `, answered by ${labels.timing(lastRead.reader).node}`}, began after ${isOne ? `that acknowledgement and lacks ${labels.mentionElement(first)}` : 'every acknowledgement and lacks all of these elements'}.`,
   ];
 }

@@ -1,7 +1,7 @@
 /** Describes anomalies that need no cycle: a single read, or a pair of reads, is already impossible. */
 import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { formatTimes } from '../../wording.ts';
+import { formatOccurrenceCount } from '../../wording.ts';
 import type { ReadAnomaly } from '../read-anomaly.ts';
 import { FAILED } from '../recording.ts';
 import { displayValue } from '../words.ts';
@@ -24,54 +24,54 @@ const DESCRIBE_BY_ANOMALY: {
   'garbage read'(labels, { reader, key, element }) {
     const found =
       reader >= 0 ? reader : labels.findRead(key, ({ elements }) => elements.includes(element))!.reader;
-    const sentence = `${labels.label(found)} read ${labels.value(element)} from ${labels.key(key)}, and no transaction ${writeVerb(labels)} that value to ${labels.key(key)}.`;
+    const sentence = `${labels.label(found)} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, and no transaction ${chooseVerbForWrite(labels)} that value to ${labels.keyName(key)}.`;
     // A zero or empty value may come from the client: a lookup in a Go map or a default dictionary returns one for a
     // missing key.
     const isDefault =
-      labels.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(labels.value(element));
+      labels.recording.isRegisterHistory && ['0', '-1', '""', '[]'].includes(labels.mentionElement(element));
     const hint = isDefault ? ['A key that was never written reads `null`.'] : [];
     return { sentences: [sentence, ...hint, ...typeHint(labels, key, element)] };
   },
 
   'initial value lost': (labels, { reader, key }) => ({
     sentences: [
-      `${labels.label(reader)} read a list from ${labels.key(key)} that does not start with the initial value ${displayValue(labels.recording.keys[key]!.initialValue)}.`,
+      `${labels.label(reader)} read a list from ${labels.keyName(key)} that does not start with the initial value ${displayValue(labels.recording.keys[key]!.initialValue)}.`,
     ],
   }),
 
   'duplicate element'(labels, { key, element }) {
     const countIn = ({ elements }: ListRead): number => elements.filter((other) => other === element).length;
     const read = labels.findRead(key, (one) => countIn(one) > 1)!;
-    const seen = `${labels.label(read.reader)} read ${labels.value(element)} from ${labels.key(key)} ${formatTimes(countIn(read))}`;
+    const seen = `${labels.label(read.reader)} read ${labels.mentionElement(element)} from ${labels.keyName(key)} ${formatOccurrenceCount(countIn(read))}`;
     const writer = labels.recording.writers.at(element);
     const appended = writer < 0 ? 'no transaction appended it' : `${labels.label(writer)} appended it once`;
     return { sentences: [`${seen}, and ${appended}.`] };
   },
 
   'incompatible order': (labels, misread) =>
-    misread.other < 0 ? reorderedAppends(labels, misread) : divergentReads(labels, misread),
+    misread.other < 0 ? describeReorderedAppends(labels, misread) : describeDivergentReads(labels, misread),
 
   'aborted read': (labels, { reader, key, element, other }) => ({
     adya: 'G1a',
     sentences: [
-      `${labels.label(reader)} read ${labels.value(element)} from ${labels.key(key)}, which ${labels.label(other)} ${writeVerb(labels)}, and ${labels.label(other)} failed.`,
+      `${labels.label(reader)} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, which ${labels.label(other)} ${chooseVerbForWrite(labels)}, and ${labels.label(other)} failed.`,
       TIMEOUT_HINT,
     ],
   }),
 
   'intermediate read'(labels, { reader, key, element, other }) {
-    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.key(key)];
-    const writes = labels.writes(other, key);
-    const next = labels.value(writes[writes.indexOf(element) + 1]!);
-    const sentence = labels.recording.isOfRegisters
-      ? `${readerLabel} read ${labels.value(element)} from ${at}, which ${writer} wrote and then replaced with ${next} before it committed.`
-      : `${readerLabel} read ${labels.value(element)} from ${at} without ${next} next to it, although ${writer} appended both.`;
+    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.keyName(key)];
+    const writes = labels.writtenElements(other, key);
+    const next = labels.mentionElement(writes[writes.indexOf(element) + 1]!);
+    const sentence = labels.recording.isRegisterHistory
+      ? `${readerLabel} read ${labels.mentionElement(element)} from ${at}, which ${writer} wrote and then replaced with ${next} before it committed.`
+      : `${readerLabel} read ${labels.mentionElement(element)} from ${at} without ${next} next to it, although ${writer} appended both.`;
     return { adya: 'G1b', sentences: [sentence] };
   },
 
   'future read': (labels, { reader, key, element }) => ({
     sentences: [
-      `${labels.label(reader)} read ${labels.value(element)} from ${labels.key(key)} before it ${writeVerb(labels)} that value itself.`,
+      `${labels.label(reader)} read ${labels.mentionElement(element)} from ${labels.keyName(key)} before it ${chooseVerbForWrite(labels)} that value itself.`,
     ],
   }),
 
@@ -87,23 +87,23 @@ const DESCRIBE_BY_ANOMALY: {
     return {
       adya: 'G-single',
       sentences: [
-        `${readerLabel} read ${labels.value(seen)} from ${labels.key(elementKeys.at(seen))}, which ${writer} appended.`,
-        `${readerLabel} read ${labels.key(key)} without ${labels.value(element)}, which ${writer} appended too.`,
+        `${readerLabel} read ${labels.mentionElement(seen)} from ${labels.keyName(elementKeys.at(seen))}, which ${writer} appended.`,
+        `${readerLabel} read ${labels.keyName(key)} without ${labels.mentionElement(element)}, which ${writer} appended too.`,
       ],
     };
   },
 
   'non-monotonic view'(labels, { reader, key, element, other, seen = element }) {
-    const { elementKeys, isOfRegisters } = labels.recording;
-    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.key(key)];
-    const source = `${writer} ${writeVerb(labels)}${seen === element ? '' : ' too'}`;
+    const { elementKeys, isRegisterHistory } = labels.recording;
+    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.keyName(key)];
+    const source = `${writer} ${chooseVerbForWrite(labels)}${seen === element ? '' : ' too'}`;
     return {
       adya: 'OTV',
       sentences: [
-        `${readerLabel} read ${labels.value(seen)} from ${labels.key(elementKeys.at(seen))}, which ${writer} ${writeVerb(labels)}.`,
-        isOfRegisters
-          ? `Later, ${readerLabel} read a value of ${at} from before ${labels.value(element)}, which ${source}.`
-          : `Later, ${readerLabel} read ${at} without ${labels.value(element)}, which ${source}.`,
+        `${readerLabel} read ${labels.mentionElement(seen)} from ${labels.keyName(elementKeys.at(seen))}, which ${writer} ${chooseVerbForWrite(labels)}.`,
+        isRegisterHistory
+          ? `Later, ${readerLabel} read a value of ${at} from before ${labels.mentionElement(element)}, which ${source}.`
+          : `Later, ${readerLabel} read ${at} without ${labels.mentionElement(element)}, which ${source}.`,
       ],
     };
   },
@@ -111,38 +111,38 @@ const DESCRIBE_BY_ANOMALY: {
   'lost update'(labels, { reader, key, element, other }) {
     const [bothReadText, at] = [
       `${labels.label(other)} and ${labels.label(reader)} both read`,
-      labels.key(key),
+      labels.keyName(key),
     ];
-    const sentence = labels.recording.isOfRegisters
-      ? `${bothReadText} ${element < 0 ? 'null' : labels.value(element)} from ${at}, and both wrote to it.`
+    const sentence = labels.recording.isRegisterHistory
+      ? `${bothReadText} ${element < 0 ? 'null' : labels.mentionElement(element)} from ${at}, and both wrote to it.`
       : `${bothReadText} the same ${at}, and both appended to it.`;
     return { adya: 'P4', sentences: [sentence] };
   },
 };
 
-function writeVerb({ recording }: ProofLabels): string {
-  return recording.isOfRegisters ? 'wrote' : 'appended';
+function chooseVerbForWrite({ recording }: ProofLabels): string {
+  return recording.isRegisterHistory ? 'wrote' : 'appended';
 }
 
 /** One transaction's appends to a key were read in another order, or the later one without the earlier one. */
-function reorderedAppends(
+function describeReorderedAppends(
   labels: ProofLabels,
   { reader: writer, key, element }: ReadAnomaly,
 ): UnnamedAnomalyText {
-  const writes = labels.writes(writer, key);
+  const writes = labels.writtenElements(writer, key);
   const earlier = writes[writes.indexOf(element) - 1]!;
-  const appended = `${labels.label(writer)} appended ${labels.value(earlier)} and then ${labels.value(element)} to ${labels.key(key)}.`;
+  const appended = `${labels.label(writer)} appended ${labels.mentionElement(earlier)} and then ${labels.mentionElement(element)} to ${labels.keyName(key)}.`;
   const { reader, elements } = labels.findRead(key, (read) => {
     const [first, second] = [read.elements.lastIndexOf(earlier), read.elements.indexOf(element)];
     return second >= 0 && (first < 0 || first > second);
   })!;
   const preposition = elements.includes(earlier) ? 'before' : 'without';
-  const seen = `${labels.label(reader)} read ${labels.key(key)} with ${labels.value(element)} ${preposition} ${labels.value(earlier)}.`;
+  const seen = `${labels.label(reader)} read ${labels.keyName(key)} with ${labels.mentionElement(element)} ${preposition} ${labels.mentionElement(earlier)}.`;
   return { sentences: [appended, seen] };
 }
 
 /** Two reads of a list, neither of which is a prefix of the other. */
-function divergentReads(labels: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
+function describeDivergentReads(labels: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
   const { writers, outcomes } = labels.recording;
   // Elements of failed transactions are a separate anomaly, and do not count towards the order.
   const ordered = ({ elements }: ListRead): readonly number[] =>
@@ -154,7 +154,7 @@ function divergentReads(labels: ProofLabels, { reader, key }: ReadAnomaly): Unna
   };
   const fork = (one: ListRead, other: ListRead): string => {
     const [a, b] = forkOf(one, other)!;
-    return `${labels.label(one.reader)} read ${labels.value(a)} at the position in ${labels.key(key)} where ${labels.label(other.reader)} read ${labels.value(b)}. Appends never change earlier elements, so both reads cannot be right.`;
+    return `${labels.label(one.reader)} read ${labels.mentionElement(a)} at the position in ${labels.keyName(key)} where ${labels.label(other.reader)} read ${labels.mentionElement(b)}. Appends never change earlier elements, so both reads cannot be right.`;
   };
   const loss = findLostElements(labels, key);
   if (loss !== undefined) {
@@ -173,7 +173,7 @@ function divergentReads(labels: ProofLabels, { reader, key }: ReadAnomaly): Unna
     const other = labels.findRead(key, (candidate) => forkOf(read, candidate) !== undefined);
     if (other !== undefined) return { sentences: [fork(read, other)] };
   }
-  throw new Error(`no read of ${labels.key(key)} contradicts the read that was reported as incompatible`);
+  throw new Error(`no read of ${labels.keyName(key)} contradicts the read that was reported as incompatible`);
 }
 
 /** Points out a written value that differs from the one read only in type, such as `1` and `"1"`. */
@@ -186,7 +186,7 @@ function typeHint(labels: ProofLabels, key: number, element: number): readonly s
   );
   if (twin < 0) return [];
   return [
-    `${labels.label(writers.at(twin))} ${writeVerb(labels)} ${labels.value(twin)}, which is ${typeOf(values[twin]!)} and not ${typeOf(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${labels.label(writers.at(twin))} ${chooseVerbForWrite(labels)} ${labels.mentionElement(twin)}, which is ${describeValueType(values[twin]!)} and not ${describeValueType(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }
 
@@ -195,7 +195,7 @@ function untaggedText(value: Json): string {
   return typeof word === 'object' ? JSON.stringify(word) : String(word).trim();
 }
 
-function typeOf(value: Json): string {
+function describeValueType(value: Json): string {
   if (unwrapTag(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
   return `a ${typeof value}`;

@@ -12,14 +12,14 @@ export function describeInternalAnomaly(
   labels: ProofLabels,
   { reader, key, isOwnWrite = false }: ReadAnomaly,
 ): UnnamedAnomalyText {
-  const words = (labels.recording.isOfRegisters ? describeRegisterAnomaly : describeListAnomaly)(
+  const words = (labels.recording.isRegisterHistory ? describeRegisterAnomaly : describeListAnomaly)(
     labels,
     reader,
     key,
     isOwnWrite,
   );
   if (words === undefined)
-    throw new Error(`the reads of ${labels.key(key)} agree with their own transaction`);
+    throw new Error(`the reads of ${labels.keyName(key)} agree with their own transaction`);
   return words;
 }
 
@@ -29,9 +29,9 @@ function describeRegisterAnomaly(
   key: number,
   isOwnWrite: boolean,
 ): UnnamedAnomalyText | undefined {
-  const [readerLabel, at] = [labels.label(reader), labels.key(key)];
+  const [readerLabel, at] = [labels.label(reader), labels.keyName(key)];
   const text = (element: number | undefined): string =>
-    element === undefined ? 'null' : labels.value(element);
+    element === undefined ? 'null' : labels.mentionElement(element);
   let lastAccess: { readonly isRead: boolean; readonly element: number | undefined } | undefined;
   for (const access of labels.accesses(reader, key)) {
     const element = access.isRead ? access.elements[0] : labels.recording.canonicalElement(access.element);
@@ -54,7 +54,7 @@ function describeListAnomaly(
   key: number,
   isOwnWrite: boolean,
 ): UnnamedAnomalyText | undefined {
-  const [readerLabel, at] = [labels.label(reader), labels.key(key)];
+  const [readerLabel, at] = [labels.label(reader), labels.keyName(key)];
   const ownElements: number[] = [];
   /** The previous read, plus the transaction's appends since then. */
   let expected: number[] | undefined;
@@ -67,7 +67,7 @@ function describeListAnomaly(
     const list = access.elements;
     const missing = ownElements.find((element) => !list.includes(element));
     if (missing !== undefined) {
-      const sentence = `${readerLabel} appended ${labels.value(missing)} to ${at} and then read ${at} without it.`;
+      const sentence = `${readerLabel} appended ${labels.mentionElement(missing)} to ${at} and then read ${at} without it.`;
       return { title: OWN_WRITE_NOT_SEEN, sentences: [sentence] };
     }
     const changed = isOwnWrite
@@ -76,7 +76,7 @@ function describeListAnomaly(
     if (changed !== undefined) return { title: NON_REPEATABLE_READ_TITLE, sentences: changed };
     const tail = list.slice(-ownElements.length || list.length);
     if (ownElements.some((element, place) => tail[place] !== element)) {
-      const sentence = `${readerLabel} appended ${ownElements.map((element) => labels.value(element)).join(' and then ')} to ${at}, and then read a list that does not end that way.`;
+      const sentence = `${readerLabel} appended ${ownElements.map((element) => labels.mentionElement(element)).join(' and then ')} to ${at}, and then read a list that does not end that way.`;
       return { title: 'own write out of order', sentences: [sentence] };
     }
     expected = [...list];
@@ -93,7 +93,7 @@ function describeChangeBetweenReads(
 ): readonly string[] | undefined {
   if (expected.length === list.length && expected.every((element, at) => element === list[at]))
     return undefined;
-  const readTwiceText = `${labels.label(reader)} read ${labels.key(key)} twice, and`;
+  const readTwiceText = `${labels.label(reader)} read ${labels.keyName(key)} twice, and`;
   const [before, after] = [new Set(expected), new Set(list)];
   const appeared = list.find((element) => !before.has(element));
   const element = appeared ?? expected.find((one) => !after.has(one));
@@ -101,18 +101,18 @@ function describeChangeBetweenReads(
     return [`${readTwiceText} the second read has the elements in a different order.`];
   const verb = appeared === undefined ? 'disappeared' : 'appeared';
   return [
-    `${readTwiceText} ${labels.value(element)} ${verb} between the two reads.`,
+    `${readTwiceText} ${labels.mentionElement(element)} ${verb} between the two reads.`,
     ...writerSentence(labels, reader, element),
   ];
 }
 
 function writerSentence(labels: ProofLabels, reader: number, element: number): readonly string[] {
-  const { writers, elementKeys, isOfRegisters, repeatedWrites, keys } = labels.recording;
+  const { writers, elementKeys, isRegisterHistory, repeatedWrites, keys } = labels.recording;
   const writer = writers.at(element);
   const isAmbiguous = repeatedWrites.has(element) || keys[elementKeys.at(element)]!.initial === element;
   if (writer < 0 || writer === reader || isAmbiguous) return [];
-  const verb = isOfRegisters ? 'wrote' : 'appended';
+  const verb = isRegisterHistory ? 'wrote' : 'appended';
   return [
-    `${labels.label(writer)} ${verb} ${labels.value(element)} to ${labels.key(elementKeys.at(element))}.`,
+    `${labels.label(writer)} ${verb} ${labels.mentionElement(element)} to ${labels.keyName(elementKeys.at(element))}.`,
   ];
 }

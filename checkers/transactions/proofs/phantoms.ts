@@ -8,7 +8,7 @@ import type { AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describeStep } from './cycles.ts';
-import { formatTimes } from '../../wording.ts';
+import { formatOccurrenceCount } from '../../wording.ts';
 
 export function describePredicateProof(labels: ProofLabels, proof: Proof): AnomalyText {
   if (proof.kind === 'misread')
@@ -20,7 +20,7 @@ export function describePredicateProof(labels: ProofLabels, proof: Proof): Anoma
     if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
       return describeStep(labels, proof.dependencies, step);
     const [one, other] = [labels.label(step.from), labels.label(step.to)];
-    const [group, row] = parseRowKey(labels.key(step.key));
+    const [group, row] = parseRowKey(labels.keyName(step.key));
     return step.kind === WRITE_READ
       ? {
           sentence: `${describeSelect(labels, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
@@ -36,7 +36,10 @@ export function describePredicateProof(labels: ProofLabels, proof: Proof): Anoma
     name,
     adya: adya!.replace('G2-item', 'G2'),
     sentences: [...described.map(({ sentence }) => sentence), CYCLE_SENTENCE],
-    circle: steps.map(({ from }, at) => ({ transaction: labels.row(from), before: described[at]!.caption })),
+    circle: steps.map(({ from }, at) => ({
+      transaction: labels.tableRowIndex(from),
+      before: described[at]!.caption,
+    })),
   };
 }
 
@@ -47,7 +50,7 @@ function describeSelect(
   key: number,
   preposition: 'with' | 'without',
 ): string {
-  const [group, row] = parseRowKey(labels.key(key));
+  const [group, row] = parseRowKey(labels.keyName(key));
   return `${labels.label(reader)} selected ${group} ${preposition} row ${row}`;
 }
 
@@ -102,7 +105,7 @@ function describePredicateMisread(
     case 'duplicate element':
       return { title: 'duplicate row', sentences: [describeDuplicateRow(labels, key)] };
     default: {
-      const [, , isOutside] = parseRowKey(labels.key(key));
+      const [, , isOutside] = parseRowKey(labels.keyName(key));
       return {
         sentences: [
           `${withRow}, which ${isOutside ? 'is outside the selected range' : 'no transaction inserted'}.`,
@@ -115,5 +118,5 @@ function describePredicateMisread(
 function describeDuplicateRow(labels: ProofLabels, key: number): string {
   const { reader, elements } =
     labels.findRead(key, (read) => read.elements.length > 1) ?? labels.findRead(key, () => true)!;
-  return `${describeSelect(labels, reader, key, 'with')} ${formatTimes(elements.length)}.`;
+  return `${describeSelect(labels, reader, key, 'with')} ${formatOccurrenceCount(elements.length)}.`;
 }

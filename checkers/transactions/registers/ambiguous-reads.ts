@@ -7,7 +7,7 @@ import type { Budget } from '../../budget.ts';
 import { combinations } from '../combinations.ts';
 import { OK } from '../recording.ts';
 import type { Isolation, OrderConstraint } from './constraints.ts';
-import { decide, type LevelDecision } from './decide.ts';
+import { decideIsolationLevel, type LevelDecision } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 import { countBelow } from './visibility.ts';
 
@@ -15,13 +15,13 @@ import { countBelow } from './visibility.ts';
 const MAX_COMBINATIONS = 1024;
 
 /** Returns undefined if the level cannot be decided. Throws `OutOfBudget`. */
-export function decideBySources(
+export function decideByEnumeratingWriters(
   history: RegisterHistory,
   isolation: Isolation,
   order: OrderConstraint,
   budget: Budget,
 ): LevelDecision | undefined {
-  const relaxed = decide(history, isolation, order, budget);
+  const relaxed = decideIsolationLevel(history, isolation, order, budget);
   if (relaxed !== 'holds') return relaxed;
   const { recording, writers } = history;
   const { ambiguousReads } = history.versions;
@@ -36,7 +36,7 @@ export function decideBySources(
     budget.spend(10_000 + 50 * recording.stepKeys.length);
     const chosenHistory = new RegisterHistory(recording, sources);
     if (isolation === 'parallel' && chosenHistory.versions.misreads.length > 0) continue;
-    if (decide(chosenHistory, isolation, order, budget) === 'holds') return 'holds';
+    if (decideIsolationLevel(chosenHistory, isolation, order, budget) === 'holds') return 'holds';
   }
   if (!isExhaustive) return undefined;
   return {

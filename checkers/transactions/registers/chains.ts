@@ -18,7 +18,7 @@ export interface Chains {
   readonly headsByKey: readonly (readonly number[])[];
 }
 
-export function chainsOf({ allVersions, byKey, read, writtenVersions }: Versions): Chains {
+export function buildVersionChains({ allVersions, byKey, read, writtenVersions }: Versions): Chains {
   const next = new Int32Array(allVersions.length).fill(-1);
   const previous = new Int32Array(allVersions.length).fill(-1);
   const own = new Int32Array(byKey.length);

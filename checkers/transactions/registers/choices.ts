@@ -59,7 +59,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
       this.#budget.spend(10 + 20 * heads.length);
       for (let at = 1; at < heads.length; at++) {
         if (chainsConflict(this.#constraints, positions, heads[at - 1]!, heads[at]!))
-          registerChoices.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
+          registerChoices.push(this.#createWriteOrderChoice(key, heads[at - 1]!, heads[at]!));
       }
       if (this.#ambiguousReads.has(key)) this.#findWrongReads(key, positions, registerChoices);
       if (registerChoices.length === before) this.#changedKeys.delete(key);
@@ -67,14 +67,14 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     return registerChoices;
   }
 
-  #orderOf(key: number, one: number, other: number): RegisterChoice {
+  #createWriteOrderChoice(key: number, one: number, other: number): RegisterChoice {
     const constraints = this.#constraints;
     const { chains, writers, readerCounts } = constraints.history;
     const edgesOf = (earlier: number, later: number): number[] => {
       const tail = chains.tail[earlier]!;
-      const edges = [constraints.commitOf(tail), constraints.beginOf(later)];
+      const edges = [constraints.writerCommitNode(tail), constraints.writerBeginNode(later)];
       if (readerCounts[tail]! > 0)
-        edges.push(constraints.nodeAfterReaders(tail), constraints.commitOf(later));
+        edges.push(constraints.nodeAfterReaders(tail), constraints.writerCommitNode(later));
       return edges;
     };
     return {
@@ -90,16 +90,17 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     const constraints = this.#constraints;
     const { allVersions, byKey } = constraints.versions;
     const { recording } = constraints.history;
-    const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+    const positionOf = (version: number): number => positions[constraints.writerCommitNode(version)]!;
     const valueOf = (version: number): number => recording.canonicalElement(allVersions[version]!.element);
     const versions = byKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
     const places = versions.map(positionOf);
     const reads = this.#ambiguousReads.get(key)!;
     this.#budget.spend(20 * (versions.length + reads.length));
     for (const read of reads) {
-      const current = versions[countBelow(places, positions[constraints.begin(read.reader)]!) - 1] ?? key;
+      const current =
+        versions[countBelow(places, positions[constraints.transactionBeginNode(read.reader)]!) - 1] ?? key;
       if (valueOf(current) !== valueOf(read.candidates[0]!))
-        registerChoices.push(this.#sourceOf(read, current));
+        registerChoices.push(this.#createReadSourceChoice(read, current));
     }
   }
 
@@ -107,19 +108,20 @@ export class Choices implements ChoiceSource<RegisterChoice> {
    * Returns the choice for a read that currently follows the version `wrong`, which has another value. Either the read
    * precedes that version, or a version with the right value lies between the two.
    */
-  #sourceOf({ reader, key, candidates }: AmbiguousRead, wrong: number): RegisterChoice {
+  #createReadSourceChoice({ reader, key, candidates }: AmbiguousRead, wrong: number): RegisterChoice {
     const constraints = this.#constraints;
     const { writers } = constraints.history;
-    const begin = constraints.begin(reader);
+    const begin = constraints.transactionBeginNode(reader);
     const isInitial = wrong === key;
-    const options = isInitial ? [] : [[begin, constraints.commitOf(wrong)]];
+    const options = isInitial ? [] : [[begin, constraints.writerCommitNode(wrong)]];
     this.#budget.spend(4 * candidates.length);
     for (const version of candidates) {
       const writer = writers[version]!;
       if (writer < 0 || writer === reader || this.#endsBefore(reader, writer)) continue;
       if (!isInitial && this.#endsBefore(writer, writers[wrong]!)) continue;
-      const edges = [constraints.commit(writer), begin];
-      if (!isInitial) edges.push(constraints.commitOf(wrong), constraints.begin(writer));
+      const edges = [constraints.transactionCommitNode(writer), begin];
+      if (!isInitial)
+        edges.push(constraints.writerCommitNode(wrong), constraints.transactionBeginNode(writer));
       options.push(edges);
     }
     this.#budget.spend(20 * options.length);

@@ -5,7 +5,7 @@
  * Under snapshot isolation a transaction has two nodes, its begin and its commit; at other levels it has one. Each
  * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
-import { addSessions, addRealTimeEdges } from '../edges.ts';
+import { addSessionEdges, addRealTimeEdges } from '../edges.ts';
 import { AUXILIARY_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Int32List } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';
@@ -77,10 +77,13 @@ export class Constraints {
       2 * recording.reads.length + versions.allVersions.length + 4 * recording.length,
     );
     this.#addReads();
-    const ends = { from: (one: number) => this.commit(one), to: (one: number) => this.begin(one) };
-    if (order === 'session') addSessions(recording, versions.tookEffect, this.graph, ends);
+    const ends = {
+      from: (one: number) => this.transactionCommitNode(one),
+      to: (one: number) => this.transactionBeginNode(one),
+    };
+    if (order === 'session') addSessionEdges(recording, versions.tookEffect, this.graph, ends);
     if (order === 'time') addRealTimeEdges(recording, versions.tookEffect, this.graph, ends);
-    this.givenEdgeCount = this.graph.edges;
+    this.givenEdgeCount = this.graph.edgeCount;
   }
 
   /** Whether a reader must precede the writers of later versions. */
@@ -90,7 +93,7 @@ export class Constraints {
 
   /** The work of one pass over the graph. */
   get size(): number {
-    return this.graph.nodes + this.graph.edges;
+    return this.graph.nodes + this.graph.edgeCount;
   }
 
   /** The approximate memory that the graph and a pass over it need. */
@@ -98,11 +101,11 @@ export class Constraints {
     return 48 * this.size + 32 * this.#orderedPairs.size;
   }
 
-  begin(transaction: number): number {
+  transactionBeginNode(transaction: number): number {
     return transaction * this.nodesPerTransaction;
   }
 
-  commit(transaction: number): number {
+  transactionCommitNode(transaction: number): number {
     return transaction * this.nodesPerTransaction + this.nodesPerTransaction - 1;
   }
 
@@ -117,12 +120,12 @@ export class Constraints {
   }
 
   /** The begin and the commit of a version's writer. */
-  beginOf(version: number): number {
-    return this.begin(this.history.writers[version]!);
+  writerBeginNode(version: number): number {
+    return this.transactionBeginNode(this.history.writers[version]!);
   }
 
-  commitOf(version: number): number {
-    return this.commit(this.history.writers[version]!);
+  writerCommitNode(version: number): number {
+    return this.transactionCommitNode(this.history.writers[version]!);
   }
 
   ruleOf(edge: number): EdgeRule {
@@ -146,7 +149,7 @@ export class Constraints {
 
   /** Records that the version `one` was written before the version `other`. */
   orderVersions(one: number, other: number, rule: EdgeRule): void {
-    this.#addDeducedEdge(this.commitOf(one), this.beginOf(other), WRITE_WRITE, other, rule);
+    this.#addDeducedEdge(this.writerCommitNode(one), this.writerBeginNode(other), WRITE_WRITE, other, rule);
   }
 
   /**
@@ -178,7 +181,7 @@ export class Constraints {
     if (this.hasAntiDependencies && this.history.readerCounts[tail[one]!]! > 0)
       this.#addDeducedEdge(
         this.nodeAfterReaders(tail[one]!),
-        this.commitOf(other),
+        this.writerCommitNode(other),
         AUXILIARY_EDGE,
         other,
         RULE_DIRECT_SUCCESSOR,
@@ -189,7 +192,7 @@ export class Constraints {
   orderInitialRead(reader: number, version: number): void {
     const { key } = this.versions.allVersions[version]!;
     this.#addDeducedEdge(
-      this.begin(reader),
+      this.transactionBeginNode(reader),
       this.nodeAfterReaders(key),
       READ_WRITE,
       key,
@@ -197,7 +200,7 @@ export class Constraints {
     );
     this.#addDeducedEdge(
       this.nodeAfterReaders(key),
-      this.commitOf(version),
+      this.writerCommitNode(version),
       AUXILIARY_EDGE,
       version,
       RULE_DIRECT_SUCCESSOR,
@@ -206,29 +209,32 @@ export class Constraints {
 
   #addDeducedEdge(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
     this.graph.add(from, to, kind, version);
-    if (this.givenEdgeCount + this.#rules.length < this.graph.edges) this.#rules.push(rule);
+    if (this.givenEdgeCount + this.#rules.length < this.graph.edgeCount) this.#rules.push(rule);
   }
 
   #addReads(): void {
     const { allVersions, tookEffect } = this.versions;
     const { graph } = this;
     for (let one = 0; this.nodesPerTransaction === 2 && one < this.transactions; one++) {
-      if (tookEffect[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
+      if (tookEffect[one] === 1)
+        graph.add(this.transactionBeginNode(one), this.transactionCommitNode(one), BEGIN_COMMIT_EDGE);
     }
     const next = this.hasAntiDependencies ? this.history.chains.next : undefined;
     for (let version = 0; version < allVersions.length; version++) {
       const { writer, readers, updaters } = allVersions[version]!;
       if (writer >= 0) {
-        const commit = this.commit(writer);
-        for (const reader of readers) graph.add(commit, this.begin(reader), WRITE_READ, version);
-        for (const reader of updaters) graph.add(commit, this.begin(reader), WRITE_READ, version);
+        const commit = this.transactionCommitNode(writer);
+        for (const reader of readers)
+          graph.add(commit, this.transactionBeginNode(reader), WRITE_READ, version);
+        for (const reader of updaters)
+          graph.add(commit, this.transactionBeginNode(reader), WRITE_READ, version);
       }
       for (const reader of readers)
-        graph.add(this.begin(reader), this.nodeAfterReaders(version), READ_WRITE, version);
+        graph.add(this.transactionBeginNode(reader), this.nodeAfterReaders(version), READ_WRITE, version);
       if (next !== undefined && next[version]! >= 0 && readers.length > 0)
         graph.add(
           this.nodeAfterReaders(version),
-          this.commitOf(next[version]!),
+          this.writerCommitNode(next[version]!),
           AUXILIARY_EDGE,
           next[version],
         );

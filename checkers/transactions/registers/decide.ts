@@ -1,6 +1,6 @@
 /** Decides one isolation level for a register history. Every answer of a search is verified before it is returned. */
-import { type Budget, OutOfBudget, withinBudget } from '../../budget.ts';
-import { stronglyConnectedComponents, shortCycle } from '../graph.ts';
+import { type Budget, OutOfBudget, catchOutOfBudget } from '../../budget.ts';
+import { stronglyConnectedComponents, findShortCycle } from '../graph.ts';
 import { Int32List } from '../integers.ts';
 import type { Proof } from '../judge.ts';
 import { Choices, type RegisterChoice } from './choices.ts';
@@ -10,12 +10,12 @@ import { likelyOrder, type NodeOrder } from './order.ts';
 import { suspectPairs } from './parallel.ts';
 import { verifyCycle, verifyPaths } from './proof-check.ts';
 import { COMPARED_SUCCESSOR_COUNT, orderInitialChains, pruneRound } from './pruning.ts';
-import { pathTo } from './reasons.ts';
+import { findPathToTargets } from './reasons.ts';
 import { verifyRefutation } from './solver/refutation.ts';
 import { solve } from './solver/solver.ts';
 import type { VersionPair } from './versions.ts';
 import { deduceFromVisibility, type MissedWrite } from './visibility.ts';
-import { isExecution } from './witness.ts';
+import { isValidExecution } from './witness.ts';
 
 /** `holds`, or the proof that the level is broken. */
 export type LevelDecision = 'holds' | Proof;
@@ -29,7 +29,7 @@ const MAX_CASES = 6;
  * Below snapshot isolation, ambiguous reads are ignored. The history must have no misread that breaks the level. Throws
  * `OutOfBudget`.
  */
-export function decide(
+export function decideIsolationLevel(
   history: RegisterHistory,
   isolation: Isolation,
   order: OrderConstraint,
@@ -59,7 +59,9 @@ function decideSnapshotOrSerializable(constraints: Constraints, budget: Budget):
   // is cheaper than deducing write orders first.
   if (constraints.history.isTimed) {
     const part = budget.subBudget(FIRST_ATTEMPT_WORK * constraints.size, constraints.bytes);
-    const attempt = withinBudget(() => solve(constraints.graph, first, new Choices(constraints, part), part));
+    const attempt = catchOutOfBudget(() =>
+      solve(constraints.graph, first, new Choices(constraints, part), part),
+    );
     if ('ordering' in attempt) return verifyWitness(constraints, attempt.ordering);
   }
   const pruned = pruneFully(constraints, first, budget);
@@ -86,7 +88,7 @@ function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' 
     if (nodesPerTransaction === 1) events.push(2 * one);
     events.push(nodesPerTransaction === 1 ? 2 * one + 1 : node);
   }
-  if (isExecution(history.recording, events.toArray(), order)) return 'holds';
+  if (isValidExecution(history.recording, events.toArray(), order)) return 'holds';
   throw new Error('the order found for a level failed verification');
 }
 
@@ -182,7 +184,7 @@ function explainRefutation(
     return pair === undefined ? 'holds' : splitOnChainOrder(assumedConstraints, pair, part, byCases);
   };
   if (pairs.length === choices.length && pairs.length <= MAX_CASES) {
-    const proof = withinBudget(() => byCases(constraints, budget));
+    const proof = catchOutOfBudget(() => byCases(constraints, budget));
     if (proof === 'holds') throw new Error('the cases of a refutation failed verification');
     if (!(proof instanceof OutOfBudget)) return proof;
   }
@@ -198,7 +200,7 @@ function findCycleProof(constraints: Constraints, budget: Budget): Proof {
   const { graph, transactions, nodesPerTransaction } = constraints;
   budget.spend(10 * constraints.size);
   const rule = { kinds: -1 };
-  const edges = shortCycle(
+  const edges = findShortCycle(
     graph,
     rule,
     stronglyConnectedComponents(graph, rule),
@@ -214,13 +216,13 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   const { key, writer } = versions.allVersions[version]!;
   const { readers, updaters } = versions.allVersions[key]!;
   const targets = [...readers, ...updaters].filter((reader) => reader !== writer);
-  const limit = graph.edges;
-  const reader = graph.to(pathTo(constraints, writer, targets, limit, budget)!.at(-1)!);
+  const limit = graph.edgeCount;
+  const reader = graph.edgeTargetAt(findPathToTargets(constraints, writer, targets, limit, budget)!.at(-1)!);
   constraints.orderInitialRead(reader, version);
   // Adding edges moved all entries of the adjacency arrays, so look the new edges up again: each is the last edge of
   // its source node.
   const rows = graph.edgeOffsets();
-  const path = pathTo(constraints, writer, [reader], limit, budget)!;
+  const path = findPathToTargets(constraints, writer, [reader], limit, budget)!;
   const edges = [...path, rows[reader + 1]! - 1, rows[constraints.nodeAfterReaders(key) + 1]! - 1];
   verifyCycle(constraints, edges, budget);
   return { kind: 'forced', constraints, edges };

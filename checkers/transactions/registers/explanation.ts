@@ -8,7 +8,7 @@ import {
   AUXILIARY_EDGE,
   READ_WRITE,
   SESSION_EDGE,
-  sourceOf,
+  findEdgeSource,
   TIME_EDGE,
   WRITE_READ,
   WRITE_WRITE,
@@ -18,7 +18,7 @@ import type { AnomalyText } from '../proofs/anomaly-text.ts';
 import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
 import { type Constraints, type Isolation, BEGIN_COMMIT_EDGE } from './constraints.ts';
-import { pathTo, reasonOf } from './reasons.ts';
+import { findPathToTargets, findOrderingReason } from './reasons.ts';
 
 type TransactionNamer = (transaction: number) => string;
 
@@ -31,10 +31,10 @@ export function explainRegisterProof(
   transactionNamer: TransactionNamer,
 ): AnomalyText {
   if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, transactionNamer);
-  const sentences = sentencesOf(recording, proof, transactionNamer);
+  const sentences = buildProofSentences(recording, proof, transactionNamer);
   const left = sentences.length - MAX_DEDUCTIONS;
   return {
-    ...nameOf(proof),
+    ...getAnomalyName(proof),
     sentences: left > 1 ? [...sentences.slice(0, MAX_DEDUCTIONS), `… and ${left} more steps.`] : sentences,
   };
 }
@@ -75,11 +75,14 @@ const CYCLE_NAME_BY_LEVEL: { readonly [isolation in Isolation]: Pick<AnomalyText
   serial: { name: 'write skew', adya: 'G2-item' },
 };
 
-function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<AnomalyText, 'name' | 'adya'> {
-  if (proof.kind === 'cases') return nameOf(proof.proofs[0]!, mayBreakWeaker);
+function getAnomalyName(
+  proof: Proof,
+  mayBreakWeaker = proof.mayBreakWeaker,
+): Pick<AnomalyText, 'name' | 'adya'> {
+  if (proof.kind === 'cases') return getAnomalyName(proof.proofs[0]!, mayBreakWeaker);
   if (proof.kind !== 'forced') return { name: '' };
   const { constraints, edges } = proof;
-  const kinds = edges.map((place) => constraints.graph.kind(place));
+  const kinds = edges.map((place) => constraints.graph.edgeKindAt(place));
   // A cycle without anti-dependencies or deduced write orders shows a read of a future value, so do not call it a stale
   // read.
   if (kinds.includes(WRITE_READ) && kinds.every((kind) => (kind & (READ_WRITE | WRITE_WRITE)) === 0))
@@ -97,7 +100,7 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Anoma
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
-function sentencesOf(
+function buildProofSentences(
   recording: Recording,
   proof: Proof,
   transactionNamer: TransactionNamer,
@@ -111,16 +114,16 @@ function sentencesOf(
   const key = recording.keys[first.key]!.name;
   return [
     `Suppose ${b} wrote to ${key} before ${a}.`,
-    ...sentencesOf(recording, proofs[0]!, transactionNamer),
+    ...buildProofSentences(recording, proofs[0]!, transactionNamer),
     `Suppose ${a} wrote to ${key} before ${b}.`,
-    ...sentencesOf(recording, proofs[1]!, transactionNamer),
+    ...buildProofSentences(recording, proofs[1]!, transactionNamer),
   ];
 }
 
 class CycleExplainer {
   readonly #recording: Recording;
   readonly #constraints: Constraints;
-  readonly #name: TransactionNamer;
+  readonly #transactionNamer: TransactionNamer;
   readonly #printedDeductions = new Set<string>();
   /** Steps already explained. A proof can use one deduction many times. */
   readonly #explainedSteps = new Set<string>();
@@ -128,7 +131,7 @@ class CycleExplainer {
   constructor(recording: Recording, constraints: Constraints, naming: TransactionNamer) {
     this.#recording = recording;
     this.#constraints = constraints;
-    this.#name = naming;
+    this.#transactionNamer = naming;
   }
 
   explain(edges: readonly number[]): readonly string[] {
@@ -136,7 +139,7 @@ class CycleExplainer {
     // Start at a transaction, so that no step is split.
     const start = Math.max(
       0,
-      edges.findIndex((place) => this.#constraints.transactionOf(sourceOf(rows, place)) >= 0),
+      edges.findIndex((place) => this.#constraints.transactionOf(findEdgeSource(rows, place)) >= 0),
     );
     this.#explainPath([...edges.slice(start), ...edges.slice(0, start)]);
     return [...this.#printedDeductions, CYCLE_SENTENCE];
@@ -151,11 +154,11 @@ class CycleExplainer {
     let read = -1;
     for (const place of edges) {
       if (from < 0) {
-        from = this.#constraints.transactionOf(sourceOf(rows, place));
-        kind = graph.kind(place);
-        read = kind === READ_WRITE ? graph.element(place) : -1;
+        from = this.#constraints.transactionOf(findEdgeSource(rows, place));
+        kind = graph.edgeKindAt(place);
+        read = kind === READ_WRITE ? graph.edgeElementAt(place) : -1;
       }
-      const to = this.#constraints.transactionOf(graph.to(place));
+      const to = this.#constraints.transactionOf(graph.edgeTargetAt(place));
       if (to < 0) continue;
       const step = `${from} ${place}`;
       if (from !== to && !this.#explainedSteps.has(step)) {
@@ -169,8 +172,8 @@ class CycleExplainer {
   #explainStep(from: number, to: number, kind: number, place: number, read: number): void {
     const { begins, ends } = this.#recording;
     const { graph, versions } = this.#constraints;
-    const version = graph.element(place);
-    const [one, other] = [this.#name(from), this.#name(to)];
+    const version = graph.edgeElementAt(place);
+    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(to)];
     if (kind === WRITE_READ)
       this.#addSentence(
         `${other} read ${this.#describeVersion(version)}, which ${one} wrote, so ${other} came after ${one}.`,
@@ -194,12 +197,12 @@ class CycleExplainer {
     const { allVersions, writtenVersions } = this.#constraints.versions;
     const { key, writer } = allVersions[later]!;
     const earlier = writtenVersions[from]!.find((version) => allVersions[version]!.key === key)!;
-    const reason = reasonOf(this.#constraints, place, earlier, later);
+    const reason = findOrderingReason(this.#constraints, place, earlier, later);
     if (reason.kind !== 'assumed') this.#explainPath(reason.path);
-    const [one, other] = [this.#name(from), this.#name(writer)];
+    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(writer)];
     const orderText = `${one} wrote to ${this.#keyNameOf(later)} before ${other}`;
     if (reason.kind === 'seen') {
-      const readerLabel = this.#name(reason.reader);
+      const readerLabel = this.#transactionNamer(reason.reader);
       this.#addSentence(
         `${readerLabel} came after ${one} and read ${this.#describeVersion(later)}, which ${other} wrote, so ${orderText}.`,
       );
@@ -217,18 +220,18 @@ class CycleExplainer {
   #explainMissedWrite(from: number, to: number, read: number, later: number, place: number): void {
     const { allVersions } = this.#constraints.versions;
     const { writer } = allVersions[read]!;
-    const [one, other] = [this.#name(from), this.#name(to)];
+    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(to)];
     if (writer < 0) {
       this.#addSentence(
         `${one} read ${this.#describeVersion(read)}, to which ${other} wrote, so ${one} came before ${other}.`,
       );
       return;
     }
-    const path = pathTo(
+    const path = findPathToTargets(
       this.#constraints,
-      this.#constraints.commit(writer),
-      [this.#constraints.begin(to)],
-      this.#constraints.graph.edge(place),
+      this.#constraints.transactionCommitNode(writer),
+      [this.#constraints.transactionBeginNode(to)],
+      this.#constraints.graph.edgeInsertionIndexAt(place),
     );
     this.#explainPath(path ?? []);
     this.#addSentence(

@@ -1,7 +1,7 @@
 /** A register history with the indexes that the checks of all levels share. */
 import type { Recording } from '../recording.ts';
-import { type Chains, chainsOf } from './chains.ts';
-import { type Versions, versionsOf } from './versions.ts';
+import { type Chains, buildVersionChains } from './chains.ts';
+import { type Versions, indexVersions } from './versions.ts';
 
 export class RegisterHistory {
   readonly recording: Recording;
@@ -21,7 +21,7 @@ export class RegisterHistory {
   /** For `sources`, see `versionsOf`. */
   constructor(recording: Recording, sources?: readonly number[]) {
     this.recording = recording;
-    this.versions = versionsOf(recording, sources);
+    this.versions = indexVersions(recording, sources);
     const { allVersions, read } = this.versions;
     const { begins, ends, committedTransactions, length } = recording;
     this.writers = new Int32Array(allVersions.length);
@@ -46,6 +46,6 @@ export class RegisterHistory {
   }
 
   get chains(): Chains {
-    return (this.#chains ??= chainsOf(this.versions));
+    return (this.#chains ??= buildVersionChains(this.versions));
   }
 }

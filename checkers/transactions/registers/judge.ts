@@ -3,7 +3,13 @@
  * separately (`decide.ts`), which can take exponential time from parallel snapshot isolation up. This file divides the budget:
  * the requested level comes first, and the other levels get what is left.
  */
-import { type Budget, OutOfBudget, type LimitedResource, WORK_PER_MS, withinBudget } from '../../budget.ts';
+import {
+  type Budget,
+  OutOfBudget,
+  type LimitedResource,
+  WORK_PER_MS,
+  catchOutOfBudget,
+} from '../../budget.ts';
 import {
   type JudgedTransactions,
   countSimilarMisreads,
@@ -12,9 +18,9 @@ import {
 } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
-import { decideBySources } from './ambiguous-reads.ts';
+import { decideByEnumeratingWriters } from './ambiguous-reads.ts';
 import type { Isolation, OrderConstraint } from './constraints.ts';
-import { decide } from './decide.ts';
+import { decideIsolationLevel } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 
 export interface JudgeLimits {
@@ -171,8 +177,13 @@ class RegisterJudge {
     const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources =
       this.#history.versions.ambiguousReads.length > 0 && !implies(level, 'snapshot-isolation');
-    const decision = withinBudget(() =>
-      (isBySources ? decideBySources : decide)(this.#history, isolation, order, budget),
+    const decision = catchOutOfBudget(() =>
+      (isBySources ? decideByEnumeratingWriters : decideIsolationLevel)(
+        this.#history,
+        isolation,
+        order,
+        budget,
+      ),
     );
     if (decision === 'holds') this.#satisfiedLevels.add(level);
     else if (decision === undefined) this.#abandonedLevels.set(level, undefined);

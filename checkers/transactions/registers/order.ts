@@ -34,7 +34,7 @@ export function likelyOrder(constraints: Constraints, budget: Budget): NodeOrder
 function inDegreesOf({ graph }: Constraints): Int32Array {
   graph.edgeOffsets();
   const degrees = new Int32Array(graph.nodes);
-  for (let place = 0; place < graph.edges; place++) degrees[graph.to(place)]!++;
+  for (let place = 0; place < graph.edgeCount; place++) degrees[graph.edgeTargetAt(place)]!++;
   return degrees;
 }
 
@@ -54,7 +54,7 @@ function depthsOf(constraints: Constraints): Int32Array | undefined {
   for (let at = 0; at < count; at++) {
     const node = queue[at]!;
     for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-      const target = graph.to(place);
+      const target = graph.edgeTargetAt(place);
       depths[target] = Math.max(depths[target]!, depths[node]! + 1);
       if (--degrees[target]! === 0) queue[count++] = target;
     }
@@ -63,11 +63,12 @@ function depthsOf(constraints: Constraints): Int32Array | undefined {
   for (let at = count - 1; at >= 0; at--) {
     const node = queue[at]!;
     for (let place = rows[node]!; place < rows[node + 1]!; place++)
-      heights[node] = Math.max(heights[node]!, heights[graph.to(place)]! + 1);
+      heights[node] = Math.max(heights[node]!, heights[graph.edgeTargetAt(place)]! + 1);
   }
   const ranks = new Int32Array(transactions);
   for (let one = 0; one < transactions; one++)
-    ranks[one] = depths[constraints.commit(one)]! - heights[constraints.commit(one)]!;
+    ranks[one] =
+      depths[constraints.transactionCommitNode(one)]! - heights[constraints.transactionCommitNode(one)]!;
   return ranks;
 }
 
@@ -128,7 +129,7 @@ class Scheduler {
       degrees[node] = -1;
       nodes[count++] = node;
       for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-        if (--degrees[graph.to(place)]! === 0) this.#markReady(graph.to(place));
+        if (--degrees[graph.edgeTargetAt(place)]! === 0) this.#markReady(graph.edgeTargetAt(place));
       }
     }
   }

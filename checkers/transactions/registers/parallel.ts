@@ -21,7 +21,7 @@ export function suspectPairs(
   const { allVersions, byKey, read } = versions;
   // The check makes one pass per 32 readers.
   budget.spend(size * (30 + transactions / 128));
-  const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+  const positionOf = (version: number): number => positions[constraints.writerCommitNode(version)]!;
   const writes = byKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
   const lists = toListHistory(constraints, writes);
   const missedAppend = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
@@ -29,10 +29,10 @@ export function suspectPairs(
   const versionOf = (element: number, offset = 0): number =>
     writes[history.recording.elementKeys.at(element)]![lists.appendPositions[element]! + offset]!;
   const overwrites = missedAppend.path
-    .filter((place) => lists.graph.kind(place) === WRITE_WRITE)
+    .filter((place) => lists.graph.edgeKindAt(place) === WRITE_WRITE)
     .map((place): VersionPair => [
-      versionOf(lists.graph.element(place), -1),
-      versionOf(lists.graph.element(place)),
+      versionOf(lists.graph.edgeElementAt(place), -1),
+      versionOf(lists.graph.edgeElementAt(place)),
     ]);
   const stale = read[missedAppend.reader]!.find((version) => allVersions[version]!.key === missedAppend.key)!;
   return [[stale, versionOf(missedAppend.element)], ...overwrites];

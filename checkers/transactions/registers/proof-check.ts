@@ -10,21 +10,23 @@ import {
   AUXILIARY_EDGE,
   READ_WRITE,
   SESSION_EDGE,
-  sourceOf,
+  findEdgeSource,
   TIME_EDGE,
   WRITE_READ,
   WRITE_WRITE,
 } from '../graph.ts';
 import { OK } from '../recording.ts';
 import { type Constraints, BEGIN_COMMIT_EDGE } from './constraints.ts';
-import { pathTo, reasonOf } from './reasons.ts';
+import { findPathToTargets, findOrderingReason } from './reasons.ts';
 
 /** Throws unless the edges form a cycle and each edge is justified. */
 export function verifyCycle(constraints: Constraints, edges: readonly number[], budget: Budget): void {
   const rows = constraints.graph.edgeOffsets();
-  const start = edges.findIndex((place) => constraints.transactionOf(sourceOf(rows, place)) >= 0);
+  const start = edges.findIndex((place) => constraints.transactionOf(findEdgeSource(rows, place)) >= 0);
   const cycle = [...edges.slice(start), ...edges.slice(0, start)];
-  assertProofStep(start >= 0 && sourceOf(rows, cycle[0]!) === constraints.graph.to(cycle.at(-1)!));
+  assertProofStep(
+    start >= 0 && findEdgeSource(rows, cycle[0]!) === constraints.graph.edgeTargetAt(cycle.at(-1)!),
+  );
   verifyPaths(constraints, [cycle], budget);
 }
 
@@ -71,11 +73,11 @@ class ProofVerifier {
     for (const [at, place] of path.entries()) {
       this.#budget.spend(100);
       this.#usedEdges.add(place);
-      const [from, to] = [sourceOf(graph.edgeOffsets(), place), graph.to(place)];
-      assertProofStep(at === 0 || graph.to(path[at - 1]!) === from);
+      const [from, to] = [findEdgeSource(graph.edgeOffsets(), place), graph.edgeTargetAt(place)];
+      assertProofStep(at === 0 || graph.edgeTargetAt(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
       const entered = constraints.transactionOf(to);
-      if (graph.kind(place) === TIME_EDGE && entered >= 0)
+      if (graph.edgeKindAt(place) === TIME_EDGE && entered >= 0)
         assertProofStep(outcomes.at(left) === OK && ends.at(left) < begins.at(entered));
     }
   }
@@ -84,12 +86,13 @@ class ProofVerifier {
     const constraints = this.#constraints;
     const { graph, versions, order, history } = constraints;
     const { outcomes, processes } = history.recording;
-    const [from, to] = [sourceOf(graph.edgeOffsets(), place), graph.to(place)];
+    const [from, to] = [findEdgeSource(graph.edgeOffsets(), place), graph.edgeTargetAt(place)];
     const [one, other] = [constraints.transactionOf(from), constraints.transactionOf(to)];
-    const version = graph.element(place);
+    const version = graph.edgeElementAt(place);
     const isCommitToBegin =
-      (one < 0 || from === constraints.commit(one)) && (other < 0 || to === constraints.begin(other));
-    switch (graph.kind(place)) {
+      (one < 0 || from === constraints.transactionCommitNode(one)) &&
+      (other < 0 || to === constraints.transactionBeginNode(other));
+    switch (graph.edgeKindAt(place)) {
       case BEGIN_COMMIT_EDGE:
         return one === other && from < to;
       case TIME_EDGE:
@@ -102,13 +105,13 @@ class ProofVerifier {
         return isCommitToBegin && this.#wroteVersion(one, version) && this.#read(other, version);
       case READ_WRITE:
         return (
-          from === constraints.begin(one) &&
+          from === constraints.transactionBeginNode(one) &&
           to === constraints.nodeAfterReaders(version) &&
           this.#read(one, version)
         );
       case AUXILIARY_EDGE:
         return (
-          to === constraints.commit(other) &&
+          to === constraints.transactionCommitNode(other) &&
           this.#isOverwrite(place, from - constraints.nodeAfterReaders(0), version)
         );
       case WRITE_WRITE: {
@@ -133,19 +136,25 @@ class ProofVerifier {
     const { key, writer } = versions.allVersions[read]!;
     if (
       key !== versions.allVersions[later]!.key ||
-      !this.#wroteVersion(constraints.transactionOf(graph.to(place)), later)
+      !this.#wroteVersion(constraints.transactionOf(graph.edgeTargetAt(place)), later)
     )
       return false;
     if (writer < 0) return true;
-    const targets = [constraints.beginOf(later)];
-    const path = pathTo(constraints, constraints.commit(writer), targets, graph.edge(place), this.#budget);
+    const targets = [constraints.writerBeginNode(later)];
+    const path = findPathToTargets(
+      constraints,
+      constraints.transactionCommitNode(writer),
+      targets,
+      graph.edgeInsertionIndexAt(place),
+      this.#budget,
+    );
     this.#verifyPath(path ?? []);
     return constraints.hasAntiDependencies && path !== undefined && path.length > 0;
   }
 
   #isOrdered(place: number, earlier: number, later: number): boolean {
     const { isolation, versions } = this.#constraints;
-    const reason = reasonOf(this.#constraints, place, earlier, later, this.#budget);
+    const reason = findOrderingReason(this.#constraints, place, earlier, later, this.#budget);
     if (reason.kind === 'assumed') return true;
     this.#verifyPath(reason.path);
     if (reason.kind === 'seen')

@@ -20,9 +20,9 @@ const MAX_PAIR_DISTANCE = 50_000;
 export function orderInitialChains(constraints: Constraints, budget: Budget): void {
   for (const [key, heads] of constraints.history.chains.headsByKey.entries()) {
     for (const head of heads) {
-      const edges = constraints.graph.edges;
+      const edges = constraints.graph.edgeCount;
       constraints.orderRestOfChain(key, head);
-      budget.spend(4 * (constraints.graph.edges - edges));
+      budget.spend(4 * (constraints.graph.edgeCount - edges));
       budget.checkMemory(constraints.bytes);
     }
   }
@@ -36,7 +36,9 @@ export function sortedChains(
 ): readonly number[] {
   const heads = constraints.history.chains.headsByKey[key]!;
   if (heads.length < 2) return heads;
-  return heads.toSorted((a, b) => positions[constraints.commitOf(a)]! - positions[constraints.commitOf(b)]!);
+  return heads.toSorted(
+    (a, b) => positions[constraints.writerCommitNode(a)]! - positions[constraints.writerCommitNode(b)]!,
+  );
 }
 
 /** Whether the chain `later` starts before the chain `earlier` has been written and read. */
@@ -48,10 +50,11 @@ export function chainsConflict(
 ): boolean {
   const { chains, readerCounts } = constraints.history;
   const tail = chains.tail[earlier]!;
-  if (positions[constraints.commitOf(tail)]! > positions[constraints.beginOf(later)]!) return true;
+  if (positions[constraints.writerCommitNode(tail)]! > positions[constraints.writerBeginNode(later)]!)
+    return true;
   return (
     readerCounts[tail]! > 0 &&
-    positions[constraints.nodeAfterReaders(tail)]! > positions[constraints.commitOf(later)]!
+    positions[constraints.nodeAfterReaders(tail)]! > positions[constraints.writerCommitNode(later)]!
   );
 }
 
@@ -72,11 +75,11 @@ export function pruneRound(
   const ask = (one: number, other: number): number => {
     const tail = chains.tail[other]!;
     const query = paths.addQuery(
-      positions[constraints.beginOf(one)]!,
-      positions[constraints.commitOf(tail)]!,
+      positions[constraints.writerBeginNode(one)]!,
+      positions[constraints.writerCommitNode(tail)]!,
     );
     paths.addQuery(
-      positions[constraints.commitOf(one)]!,
+      positions[constraints.writerCommitNode(one)]!,
       readerCounts[tail]! > 0 ? positions[constraints.nodeAfterReaders(tail)]! : 0,
     );
     return query;
@@ -94,11 +97,14 @@ export function pruneRound(
     budget.spend(60 * heads.length);
     for (let at = heads.length - 2; at >= 0; at--) {
       const one = heads[at]!;
-      const horizon = positions[constraints.commitOf(one)]! + MAX_PAIR_DISTANCE;
+      const horizon = positions[constraints.writerCommitNode(one)]! + MAX_PAIR_DISTANCE;
       for (let distance = 1; distance <= MAX_CONFLICTING_CHAINS && at + distance < heads.length; distance++) {
         const other = heads[at + distance]!;
         const isViolated = chainsConflict(constraints, positions, one, other);
-        if (!isViolated && (distance > neighbours || positions[constraints.commitOf(other)]! > horizon))
+        if (
+          !isViolated &&
+          (distance > neighbours || positions[constraints.writerCommitNode(other)]! > horizon)
+        )
           break;
         add(one, other, distance);
         if (isViolated) add(other, one, -distance);
@@ -129,12 +135,12 @@ function orderPairs(constraints: Constraints, pairs: Int32List, answers: Uint8Ar
     const isImplied = distance > 0 && ((successors[one]! >> distance) & 1) === 1;
     if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;
     if (query === ALREADY_ORDERED || isImplied) continue;
-    const edges = constraints.graph.edges;
+    const edges = constraints.graph.edgeCount;
     // If both rules apply and a transaction is a single graph node, prefer `RULE_NO_CONCURRENT_WRITERS`, which gives the shorter proof.
     const isSeen =
       answers[query + 1] === 1 && (constraints.nodesPerTransaction === 2 || answers[query] === 0);
     constraints.orderChains(one, other, isSeen ? RULE_READER_SAW_WRITER : RULE_NO_CONCURRENT_WRITERS);
-    budget.spend(20 + 4 * (constraints.graph.edges - edges));
+    budget.spend(20 + 4 * (constraints.graph.edgeCount - edges));
     budget.checkMemory(constraints.bytes);
     ordered++;
   }

@@ -12,7 +12,7 @@ export class Reachability {
   readonly #ordering: NodeOrder;
   readonly #budget: Budget;
   /** By position: where its edges start in `#targets`. */
-  readonly #rows: Int32Array;
+  readonly #edgeOffsets: Int32Array;
   readonly #targets: Int32Array;
   readonly #labels: Int32Array;
   readonly #sources = new Int32List();
@@ -26,17 +26,18 @@ export class Reachability {
     this.#constraints = constraints;
     this.#ordering = ordering;
     this.#budget = budget;
-    this.#rows = new Int32Array(nodes.length + 1);
-    this.#targets = new Int32Array(graph.edges);
+    this.#edgeOffsets = new Int32Array(nodes.length + 1);
+    this.#targets = new Int32Array(graph.edgeCount);
     this.#labels = new Int32Array(nodes.length);
     const rows = graph.edgeOffsets();
     let count = 0;
     for (let position = 0; position < nodes.length; position++) {
       const node = nodes[position]!;
       for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-        if ((graph.kind(place) & kinds) !== 0) this.#targets[count++] = positions[graph.to(place)]!;
+        if ((graph.edgeKindAt(place) & kinds) !== 0)
+          this.#targets[count++] = positions[graph.edgeTargetAt(place)]!;
       }
-      this.#rows[position + 1] = count;
+      this.#edgeOffsets[position + 1] = count;
     }
   }
 
@@ -67,14 +68,14 @@ export class Reachability {
    * Computes one component of the vector clocks: by position, one more than the last position of the session that reaches
    * it, or 0. The result is valid until the next call.
    */
-  clockOf(session: readonly number[]): Int32Array {
-    const [rows, targets, labels] = [this.#rows, this.#targets, this.#labels];
+  computeSessionClock(session: readonly number[]): Int32Array {
+    const [rows, targets, labels] = [this.#edgeOffsets, this.#targets, this.#labels];
     const { positions } = this.#ordering;
     this.#budget.spend(labels.length + targets.length);
     labels.fill(0);
     for (const one of session) {
-      const begin = positions[this.#constraints.begin(one)]!;
-      const commit = positions[this.#constraints.commit(one)]!;
+      const begin = positions[this.#constraints.transactionBeginNode(one)]!;
+      const commit = positions[this.#constraints.transactionCommitNode(one)]!;
       labels[begin] = begin + 1;
       labels[commit] = commit + 1;
     }
@@ -99,7 +100,7 @@ export class Reachability {
     );
     for (const [number, session] of sessions.entries()) {
       if (first[number]! < 0) continue;
-      const clock = this.clockOf(session);
+      const clock = this.computeSessionClock(session);
       for (let query = first[number]!; query >= 0; query = next[query]!)
         if (clock[this.#queryTargets.at(query)]! > this.#sources.at(query)) answers[query] = 1;
     }
@@ -111,7 +112,7 @@ export class Reachability {
     { first, next }: QueryGroups,
     answers: Uint8Array,
   ): void {
-    const [rows, targets, labels] = [this.#rows, this.#targets, this.#labels];
+    const [rows, targets, labels] = [this.#edgeOffsets, this.#targets, this.#labels];
     this.#budget.spend(end - start + rows[end]! - rows[start]!);
     labels.fill(0, start, end + 1);
     for (const [bit, source] of sources.entries()) labels[source] = 1 << bit;

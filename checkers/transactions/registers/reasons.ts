@@ -6,7 +6,7 @@ import {
   RULE_DIRECT_SUCCESSOR,
   RULE_NO_CONCURRENT_WRITERS,
 } from './constraints.ts';
-import { visibleKinds } from './visibility.ts';
+import { visibilityEdgeKinds } from './visibility.ts';
 
 export type OrderingReason =
   /** `reader` read the later version, and `path` leads to it from the earlier writer. */
@@ -18,7 +18,7 @@ export type OrderingReason =
   | { readonly kind: 'assumed' };
 
 /** Returns the reason for the edge at `place`, which leads from the writer of `earlier` to the writer of `later`. */
-export function reasonOf(
+export function findOrderingReason(
   constraints: Constraints,
   place: number,
   earlier: number,
@@ -26,35 +26,42 @@ export function reasonOf(
   budget?: Budget,
 ): OrderingReason {
   const { graph, versions, history } = constraints;
-  const limit = graph.edge(place);
+  const limit = graph.edgeInsertionIndexAt(place);
   const path = (start: number, targets: readonly number[]): readonly number[] => {
-    const found = pathTo(constraints, start, targets, limit, budget);
+    const found = findPathToTargets(constraints, start, targets, limit, budget);
     if (found === undefined) throw new Error('a deduced order of writes has no justification');
     return found;
   };
   const rule = constraints.ruleOf(limit);
   if (rule === RULE_ASSUMED) return { kind: 'assumed' };
   if (rule === RULE_NO_CONCURRENT_WRITERS)
-    return { kind: 'overlap', path: path(constraints.beginOf(earlier), [constraints.commitOf(later)]) };
+    return {
+      kind: 'overlap',
+      path: path(constraints.writerBeginNode(earlier), [constraints.writerCommitNode(later)]),
+    };
   if (rule === RULE_DIRECT_SUCCESSOR) {
     const version = history.chains.previous[earlier]!;
     if (history.writers[version]! < 0) return { kind: 'next', version, path: [] };
-    return { kind: 'next', version, path: path(constraints.commitOf(version), [constraints.beginOf(later)]) };
+    return {
+      kind: 'next',
+      version,
+      path: path(constraints.writerCommitNode(version), [constraints.writerBeginNode(later)]),
+    };
   }
   const { readers, updaters } = versions.allVersions[later]!;
   const others = [...readers, ...updaters].filter((reader) => reader !== history.writers[earlier]);
   const seen = path(
-    constraints.commitOf(earlier),
-    others.map((reader) => constraints.begin(reader)),
+    constraints.writerCommitNode(earlier),
+    others.map((reader) => constraints.transactionBeginNode(reader)),
   );
-  return { kind: 'seen', reader: constraints.transactionOf(graph.to(seen.at(-1)!)), path: seen };
+  return { kind: 'seen', reader: constraints.transactionOf(graph.edgeTargetAt(seen.at(-1)!)), path: seen };
 }
 
 /**
  * Returns a short path to one of `targets`, as indexes into the adjacency arrays, using only edges added before the
  * edge `limit`. Prefers a path without deduced edges, because each of those needs a proof of its own.
  */
-export function pathTo(
+export function findPathToTargets(
   constraints: Constraints,
   start: number,
   targets: readonly number[],
@@ -82,7 +89,7 @@ function shortestPath(
 ): readonly number[] | undefined {
   const { graph, positions } = constraints;
   const rows = graph.edgeOffsets();
-  const kinds = visibleKinds(constraints);
+  const kinds = visibilityEdgeKinds(constraints);
   let end = 0;
   for (const target of targetSet) end = Math.max(end, positions?.[target] ?? 0);
   // Iterating over a map also visits the entries added meanwhile, so the map is the queue.
@@ -90,9 +97,9 @@ function shortestPath(
   for (const node of reached.keys()) {
     budget?.spend(20 + 3 * (rows[node + 1]! - rows[node]!));
     for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-      const target = graph.to(place);
-      if ((positions?.[target] ?? 0) > end || (graph.kind(place) & kinds) === 0) continue;
-      if (graph.edge(place) >= limit || reached.has(target)) continue;
+      const target = graph.edgeTargetAt(place);
+      if ((positions?.[target] ?? 0) > end || (graph.edgeKindAt(place) & kinds) === 0) continue;
+      if (graph.edgeInsertionIndexAt(place) >= limit || reached.has(target)) continue;
       reached.set(target, { from: node, place });
       if (!targetSet.has(target)) continue;
       const path: number[] = [];

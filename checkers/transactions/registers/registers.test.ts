@@ -4,10 +4,10 @@ import { caseCount } from '../../../testing/same-draws.ts';
 import { type Level, LEVELS } from '../levels.ts';
 import { compareWithBruteForce, describeFirstDifference } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';
-import { Transactions, type TransactionsDetails } from '../transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../transactions.ts';
 
 function checkHistory(ops: readonly Op[], level?: Level) {
-  const checker = new Transactions(level);
+  const checker = new TransactionsChecker(level);
   for (const op of ops) checker.push(op);
   const result = checker.finish();
   return { ...result, details: result.details as TransactionsDetails | null };

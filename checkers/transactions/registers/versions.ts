@@ -54,7 +54,7 @@ interface MutableVersion extends Version {
 const EMPTY_LIST: number[] = [];
 
 /** `sources` assigns a version to each ambiguous read, in the order of `ambiguousReads`. */
-export function versionsOf(recording: Recording, sources?: readonly number[]): Versions {
+export function indexVersions(recording: Recording, sources?: readonly number[]): Versions {
   return new VersionIndexer(recording, sources).index();
 }
 
@@ -162,8 +162,8 @@ class VersionIndexer {
         if (source < 0) continue;
         readVersions[count++] = source;
         const version = this.#allVersions[source]!;
-        if (writtenBy[key] !== reader) version.readers = withItem(version.readers, reader);
-        else if (version.updaters.at(-1) !== reader) version.updaters = withItem(version.updaters, reader);
+        if (writtenBy[key] !== reader) version.readers = appendItem(version.readers, reader);
+        else if (version.updaters.at(-1) !== reader) version.updaters = appendItem(version.updaters, reader);
       }
       read.push(count === 0 ? EMPTY_LIST : readVersions.slice(0, count));
     }
@@ -228,7 +228,7 @@ class VersionIndexer {
   }
 }
 
-function withItem(list: number[], item: number): number[] {
+function appendItem(list: number[], item: number): number[] {
   if (list === EMPTY_LIST) return [item];
   list.push(item);
   return list;

@@ -22,7 +22,7 @@ export type DeductionStatus = 'complete' | 'partial' | 'unchanged' | MissedWrite
 const MAX_CLOCK_SESSIONS = 64;
 
 /** The kinds of edges along which a transaction sees another. */
-export function visibleKinds({ isolation }: Constraints): number {
+export function visibilityEdgeKinds({ isolation }: Constraints): number {
   if (isolation === 'atomic' || isolation === 'causal') return WRITE_READ | SESSION_EDGE;
   return isolation === 'parallel' ? WRITE_READ | WRITE_WRITE : -1;
 }
@@ -33,8 +33,13 @@ export function deduceFromVisibility(
   budget: Budget,
 ): DeductionStatus {
   if (constraints.isolation === 'atomic') return deduceFromReads(constraints, budget);
-  const paths = new Reachability(constraints, ordering, visibleKinds(constraints) | READ_WRITE, budget);
-  const observations = observationsOf(constraints, ordering, budget);
+  const paths = new Reachability(
+    constraints,
+    ordering,
+    visibilityEdgeKinds(constraints) | READ_WRITE,
+    budget,
+  );
+  const observations = indexReadsByKey(constraints, ordering, budget);
   const sessions = constraints.order === 'session' ? sessionsOf(constraints) : undefined;
   return sessions !== undefined && sessions.length <= MAX_CLOCK_SESSIONS
     ? deduceFromVectorClocks(constraints, ordering, paths, observations, sessions, budget)
@@ -92,7 +97,7 @@ interface ReadsByKey {
   readonly readAt: Int32List;
 }
 
-function observationsOf(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
+function indexReadsByKey(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
   const { allVersions, byKey } = constraints.versions;
   budget.spend(10 * allVersions.length);
   const rows = new Int32Array(byKey.length + 1);
@@ -137,7 +142,7 @@ function deduceFromVectorClocks(
       }
     }
     if (byKey.size === 0) continue;
-    const clock = paths.clockOf(session);
+    const clock = paths.computeSessionClock(session);
     for (const [key, writes] of byKey) {
       budget.spend(6 * (rows[key + 1]! - rows[key]!));
       for (let at = rows[key]!; at < rows[key + 1]!; at++) {
@@ -164,7 +169,7 @@ function deduceFromViolations(
   budget: Budget,
 ): DeductionStatus {
   const { allVersions, byKey } = constraints.versions;
-  const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
+  const positionOf = (version: number): number => positions[constraints.writerCommitNode(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
   const [observed, seen] = [new Int32List(), new Int32List()];
   for (const [key, unsorted] of byKey.entries()) {

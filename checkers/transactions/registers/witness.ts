@@ -9,7 +9,11 @@ import type { OrderConstraint } from './constraints.ts';
  * `events` has `2 * transaction` for a begin and `2 * transaction + 1` for a commit. Returns whether each transaction reads
  * its snapshot, no two writers of a key overlap, and `order` is respected.
  */
-export function isExecution(recording: Recording, events: Iterable<number>, order: OrderConstraint): boolean {
+export function isValidExecution(
+  recording: Recording,
+  events: Iterable<number>,
+  order: OrderConstraint,
+): boolean {
   const {
     length,
     keys,

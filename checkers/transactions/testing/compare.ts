@@ -1,7 +1,7 @@
 /** Compares the checker's verdicts on a small history with the brute-force definitions. */
 import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level } from '../levels.ts';
-import { Transactions, type TransactionsDetails } from '../transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../transactions.ts';
 import { holdsByDefinition } from './definition.ts';
 import { holdsInSomeOrder } from './some-order.ts';
 
@@ -21,7 +21,7 @@ export function compareWithBruteForce(
   on: 'lists' | 'registers',
   initial: Json = null,
 ): readonly Comparison[] {
-  const checker = new Transactions(undefined, { initial });
+  const checker = new TransactionsChecker(undefined, { initial });
   for (const op of ops) checker.push(op);
   // The checker documents this shape for its details.
   const details = checker.finish().details as unknown as TransactionsDetails | null;

@@ -2,7 +2,7 @@
  * Tests the checker on stores of known isolation: the guaranteed level must hold, and a missing level must be caught.
  */
 import { implies, type Level } from '../levels.ts';
-import { Transactions, type TransactionsDetails } from '../transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../transactions.ts';
 import { simulate, type TrafficSettings } from './store.ts';
 
 /** By store: a level that the store does not satisfy, if any. */
@@ -22,7 +22,7 @@ export function findWrongVerdict(seed: number): string | undefined {
       TrafficSettings['isolation'],
       Level | undefined,
     ][]) {
-      const checker = new Transactions(isolation);
+      const checker = new TransactionsChecker(isolation);
       for (const op of simulate({ ...HISTORY_SIZE, objectType: on, isolation, seed })) checker.push(op);
       const { summary, details } = checker.finish();
       // The checker documents this shape for its details.

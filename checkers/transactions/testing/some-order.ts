@@ -4,7 +4,7 @@
  */
 import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level, LEVELS } from '../levels.ts';
-import { Transactions, type TransactionsDetails } from '../transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../transactions.ts';
 
 type MicroOp = readonly [f: string, key: string, value: Json];
 
@@ -31,7 +31,7 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
   const holds = new Set<Level>();
   const open = new Set<Level>();
   for (const order of orders) {
-    const checker = new Transactions();
+    const checker = new TransactionsChecker();
     for (const op of ops) {
       const isAsked = op.type === 'invoke';
       const end = isAsked ? ops.find((other) => other.index > op.index && other.process === op.process) : op;

@@ -11,7 +11,7 @@ export interface TrafficSettings {
   readonly seed?: number;
 }
 
-interface Store {
+interface IsolationBehavior {
   /** Returns the state that a read sees. `began` and `now` count commits. */
   readonly reads: (
     at: { readonly began: number; readonly now: number; readonly isUpdate: boolean },
@@ -44,7 +44,7 @@ const STORES_BY_LEVEL = {
     readsOneSnapshot: false,
     abortsWriteConflicts: false,
   },
-} as const satisfies { readonly [level in Level]?: Store };
+} as const satisfies { readonly [level in Level]?: IsolationBehavior };
 
 const CLIENTS = 20;
 const WRITES_PER_KEY = 32;
@@ -52,7 +52,7 @@ const MAX_STEPS = 4;
 /** The percentage of transactions that are aborted at random. */
 const ABORT_PERCENT = 10;
 
-interface Key {
+interface KeyState {
   readonly name: string;
   readonly values: number[];
   /** The commit time of each value. */
@@ -62,7 +62,7 @@ interface Key {
 
 interface OpenTransaction {
   readonly steps: readonly Json[];
-  readonly keys: readonly Key[];
+  readonly keys: readonly KeyState[];
   readonly began: number;
 }
 
@@ -74,19 +74,19 @@ export function simulate({
   seed = 1,
 }: TrafficSettings): readonly Op[] {
   const draw = seededRandom(seed);
-  const store: Store = STORES_BY_LEVEL[isolation];
+  const store: IsolationBehavior = STORES_BY_LEVEL[isolation];
   const ops: Op[] = [];
   const open: (OpenTransaction | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
   let keyCount = 0;
-  const fresh = (): Key => ({ name: `k${++keyCount}`, values: [], commits: [], writeCount: 0 });
-  const all: Key[] = [];
+  const fresh = (): KeyState => ({ name: `k${++keyCount}`, values: [], commits: [], writeCount: 0 });
+  const all: KeyState[] = [];
   const hot = Array.from({ length: hotKeys }, fresh);
   let clock = 0;
   const record = (process: number, type: Op['type'], value: Json): void => {
     ops.push({ index: ops.length, time: ops.length, process, type, f: 'txn', value });
   };
   const begin = (): OpenTransaction => {
-    const keys: Key[] = [];
+    const keys: KeyState[] = [];
     const steps = Array.from({ length: 1 + draw(MAX_STEPS) }, (): Json => {
       const at = draw(hotKeys);
       const key = hot[at]!;

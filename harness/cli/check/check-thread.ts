@@ -4,6 +4,10 @@ import type * as Precompiled from '../../precompiled.ts';
 import type * as Serve from './serve.ts';
 
 // A static import would split the loader into two files of the bundle, and every check would load both.
-const loader = (await import(builtModule(import.meta.url, '../../precompiled').href)) as typeof Precompiled;
-const { serve } = (await loader.runPrecompiled(builtModule(import.meta.url, 'serve'))) as typeof Serve;
+const precompiledModuleLoader = (await import(
+  builtModule(import.meta.url, '../../precompiled').href
+)) as typeof Precompiled;
+const { serve } = (await precompiledModuleLoader.runPrecompiled(
+  builtModule(import.meta.url, 'serve'),
+)) as typeof Serve;
 serve();

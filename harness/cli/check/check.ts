@@ -7,10 +7,10 @@ import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
-import { largerHeap } from './heap.ts';
+import { chooseLargerHeapMb } from './heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from './local.ts';
 import type { PartialReport } from './protocol.ts';
-import { keysOf, reportAsJson, reportLines, type Report } from './report.ts';
+import { getPerKeyResults, reportAsJson, reportLines, type Report } from './report.ts';
 import { SupervisedChecks } from './supervised.ts';
 
 export interface CheckCliOptions extends CheckRequest {
@@ -25,7 +25,7 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   const reports: Report[] = [];
   const progress = createProgress(stderr);
   let notice: NodeJS.Timeout | undefined;
-  const checks = checksFor(paths, options, progress, (history, partial) => {
+  const checks = createHistoryChecks(paths, options, progress, (history, partial) => {
     const text = earlyVerdict(partial, options);
     clearTimeout(notice);
     if (text === undefined) return;
@@ -52,8 +52,8 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   }
   if (options.json) stdout.json(reports.length === 1 ? reportAsJson(reports[0]!) : reports.map(reportAsJson));
   else if (reports.length > 1) stdout.line(verdictCountsText(reports));
-  if (options.witness !== undefined) writeKeys(options.witness, reports, 'valid');
-  if (options.counterexample !== undefined) writeKeys(options.counterexample, reports, 'invalid');
+  if (options.witness !== undefined) saveKeysWithVerdict(options.witness, reports, 'valid');
+  if (options.counterexample !== undefined) saveKeysWithVerdict(options.counterexample, reports, 'invalid');
   return worstExit(
     reports.map(({ judged }) =>
       exitCodeForVerdict({ ...judged, checks: judged.checks as readonly CheckResult[] }),
@@ -65,13 +65,13 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
  * Returns the checker to use. Uses a worker thread only if there is a limit or a larger heap is needed, because a
  * thread doubles the time of a small check.
  */
-function checksFor(
+function createHistoryChecks(
   paths: readonly string[],
   options: CheckCliOptions,
   progress: Progress,
   onPartial: (history: string, partial: PartialReport) => void,
 ): HistoryChecks {
-  const heap = largerHeap(paths);
+  const heap = chooseLargerHeapMb(paths);
   if (options.isTimeoutDefault && options.isMemoryDefault && heap === undefined)
     return new LocalChecks(options, progress);
   const needsAllKeys = options.json === true || options.witness !== undefined;
@@ -87,9 +87,9 @@ function earlyVerdict({ prepared, judged }: PartialReport, options: CheckRequest
   return `${level.value} ${verdict === 'valid' ? 'holds' : 'is broken'}; checking the other levels${until}`;
 }
 
-function writeKeys(file: string, reports: readonly Report[], verdict: Verdict): void {
+function saveKeysWithVerdict(file: string, reports: readonly Report[], verdict: Verdict): void {
   const lines = reports.flatMap(({ history, judged }) =>
-    keysOf(judged)
+    getPerKeyResults(judged)
       .filter((key) => key.verdict === verdict)
       .map((key) => `${JSON.stringify({ history, ...key })}\n`),
   );

@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { formatDuration, parseDuration } from '../../fields/units.ts';
-import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
+import { addInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { CheckCliOptions } from './check.ts';
 
 const MEMORY_UNITS: { readonly [unit: string]: number } = { KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30 };
@@ -16,13 +16,13 @@ export function checkCommand(names: InterpretationNames): Command {
       '<history...>',
       'run folders or history files: JSON lines, EDN (Jepsen, Knossos, Porcupine) or Jepsen logs, optionally gzipped; the format is detected',
     );
-  return withInterpretationOptions(command, names)
+  return addInterpretationOptions(command, names)
     .addOption(
       new Option(
         '--timeout <duration>',
         'time limit for reading, checking and explaining each history; an unfinished check is unknown. Without this option, only the search for a valid order of operations is limited',
       )
-        .argParser(toDuration)
+        .argParser(parseDurationOption)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
     )
     .addOption(
@@ -30,7 +30,7 @@ export function checkCommand(names: InterpretationNames): Command {
         '--memory <bytes>',
         'memory limit of the process, such as 512MB; a check that exceeds it is unknown. Without this option, only each search for a valid order of operations is limited',
       )
-        .argParser(toBytes)
+        .argParser(parseByteSize)
         .default(CHECK_MEMORY_BYTES, '1GB'),
     )
     .addOption(
@@ -80,13 +80,13 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable h
     });
 }
 
-function toDuration(text: string): number {
+function parseDurationOption(text: string): number {
   const parsed = parseDuration(text);
   if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
   return parsed.value;
 }
 
-function toBytes(text: string): number {
+function parseByteSize(text: string): number {
   const [, digits, unit] = /^(\d+(?:\.\d+)?)\s*([KMG]B)$/i.exec(text.trim()) ?? [];
   if (digits === undefined || Number(digits) === 0)
     throw new InvalidArgumentError('expected an amount such as 512MB or 1GB');

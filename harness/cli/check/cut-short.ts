@@ -2,7 +2,7 @@
 import { composeVerdicts } from '../../../checkers/types.ts';
 import { formatDuration } from '../../fields/units.ts';
 import type { CheckRequest } from '../../judge/prepare.ts';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
 
@@ -14,7 +14,7 @@ export interface InterruptedCheck {
   readonly bytes: number;
 }
 
-export function reportAtLimit(
+export function buildInterruptedReport(
   history: string,
   { limit, partialReport, bytes }: InterruptedCheck,
   checkRequest: CheckRequest,
@@ -52,5 +52,7 @@ export function reportAtLimit(
 }
 
 function formatMegabytes(bytes: number): string {
-  return bytes < 2 ** 20 ? `${Math.round(bytes / 2 ** 10)} KB` : `${count(Math.round(bytes / 2 ** 20))} MB`;
+  return bytes < 2 ** 20
+    ? `${Math.round(bytes / 2 ** 10)} KB`
+    : `${formatWithCommas(Math.round(bytes / 2 ** 20))} MB`;
 }

@@ -23,23 +23,24 @@ export function requiredHeapMb(bytes: number, limit: number, memory: number): nu
 }
 
 /** Returns the heap size in MB that `files` need, or undefined if the current limit suffices or the user has set it. */
-export function largerHeap(files: readonly string[]): number | undefined {
+export function chooseLargerHeapMb(files: readonly string[]): number | undefined {
   const isSet = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
     /max[-_]old[-_]space[-_]size/.test(text),
   );
   if (isSet) return undefined;
-  const bytes = files.reduce((max, file) => Math.max(max, sizeOf(file)), 0);
+  const bytes = files.reduce((max, file) => Math.max(max, estimateHistoryBytes(file)), 0);
   // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
   return requiredHeapMb(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
 }
 
-function sizeOf(path: string): number {
+function estimateHistoryBytes(path: string): number {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isDirectory()) {
     const history = findHistoryInFolder(path);
-    if (history === path) return clientReports(path).reduce((sum, part) => sum + sizeOf(part), 0);
-    return history === undefined ? 0 : sizeOf(history);
+    if (history === path)
+      return clientReports(path).reduce((sum, part) => sum + estimateHistoryBytes(part), 0);
+    return history === undefined ? 0 : estimateHistoryBytes(history);
   }
   return (found?.size ?? 0) * (/\.(?:gz|zst)$/.test(path) ? COMPRESSION_RATIO : 1);
 }

@@ -2,7 +2,7 @@
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepare, type PreparedHistory, type CheckRequest } from '../../judge/prepare.ts';
+import { prepareHistory, type PreparedHistory, type CheckRequest } from '../../judge/prepare.ts';
 import { judgePreparedHistory, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
@@ -25,7 +25,7 @@ export class LocalChecks implements HistoryChecks {
   }
 
   async validate(path: string): Promise<void> {
-    this.#validatedHistories.set(path, await prepare(path, this.#checkRequest, true, this.#progress));
+    this.#validatedHistories.set(path, await prepareHistory(path, this.#checkRequest, true, this.#progress));
   }
 
   /** Calls `onPrepared` once the history is interpreted. */
@@ -35,7 +35,8 @@ export class LocalChecks implements HistoryChecks {
     onPrepared?: (preparedHistory: PreparedHistory) => void,
   ): Promise<Report> {
     const first =
-      this.#validatedHistories.get(path) ?? (await prepare(path, this.#checkRequest, false, this.#progress));
+      this.#validatedHistories.get(path) ??
+      (await prepareHistory(path, this.#checkRequest, false, this.#progress));
     onPrepared?.(first);
     const { preparedHistory, ...result } = await judgePreparedHistory(
       first,
@@ -43,7 +44,7 @@ export class LocalChecks implements HistoryChecks {
       this.#progress,
       supervisor,
     );
-    return { history: preparedHistory.history, prepared: interpretationOf(preparedHistory), ...result };
+    return { history: preparedHistory.history, prepared: pickHistoryMetadata(preparedHistory), ...result };
   }
 
   close(): Promise<void> {
@@ -51,7 +52,7 @@ export class LocalChecks implements HistoryChecks {
   }
 }
 
-export function interpretationOf({ about, meaning, model, initial }: PreparedHistory): Report['prepared'] {
+export function pickHistoryMetadata({ about, meaning, model, initial }: PreparedHistory): Report['prepared'] {
   return { about, meaning, model, initial };
 }
 

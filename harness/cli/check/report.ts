@@ -8,7 +8,7 @@ import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, describeSources } from '../../judge/interpretation-text.ts';
 import type { RecheckSuggestion } from '../../judge/recheck.ts';
-import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
+import { formatCheckResults, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
 
 export interface Report {
@@ -23,7 +23,7 @@ export interface Report {
   readonly omitted?: string;
 }
 
-export function keysOf({ checks }: Pick<JudgeResult, 'checks'>): readonly KeyDetails[] {
+export function getPerKeyResults({ checks }: Pick<JudgeResult, 'checks'>): readonly KeyDetails[] {
   const found = checks.find(({ checker }) => checker === 'linearizable')?.details;
   // The `linearizable` checker always returns `LinearizableDetails`.
   return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
@@ -64,7 +64,7 @@ export function reportLines(report: Report): readonly string[] {
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
     ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
     ...warningLines(checks),
-    ...checkLines(verdict, checks, explanation),
+    ...formatCheckResults(verdict, checks, explanation),
     ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
     '',
   ];

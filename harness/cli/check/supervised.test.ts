@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { reportAtLimit } from './cut-short.ts';
+import { buildInterruptedReport } from './cut-short.ts';
 import type { PartialReport } from './protocol.ts';
 import { reportLines } from './report.ts';
 
@@ -77,7 +77,7 @@ test.each([
       judged: judgeResult,
       pending,
     };
-    const report = reportAtLimit(
+    const report = buildInterruptedReport(
       'h',
       { limit: 'timeout', partialReport, bytes: 0 },
       { timeout: 5000, memory: 1 },

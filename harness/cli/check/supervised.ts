@@ -7,11 +7,11 @@ import { statSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { resolveHistoryPath } from '../../../history/find.ts';
-import { isReadOnce, openKeptCopy } from '../../../history/read-once.ts';
+import { isReadOnce, openInputCopy } from '../../../history/read-once.ts';
 import { builtModule } from '../../built.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { reportAtLimit, type InterruptedCheck } from './cut-short.ts';
+import { buildInterruptedReport, type InterruptedCheck } from './cut-short.ts';
 import type { HistoryChecks } from './local.ts';
 import type { PartialReport, CheckTask, WorkerMessage, WorkerSetup } from './protocol.ts';
 import type { Report } from './report.ts';
@@ -75,7 +75,7 @@ export class SupervisedChecks implements HistoryChecks {
     const checkProgress: CheckProgress = { partialReport: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
-      const copy = isStream ? { path: history, fd: await openKeptCopy(history, abort.signal) } : undefined;
+      const copy = isStream ? { path: history, fd: await openInputCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
       worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memoryLimit } satisfies CheckTask);
       return this.#awaitResult(worker, history, checkProgress);
@@ -87,7 +87,7 @@ export class SupervisedChecks implements HistoryChecks {
       ]);
       if (typeof outcome !== 'string') return outcome;
       await this.close();
-      return reportAtLimit(history, { limit: outcome, ...checkProgress }, checkRequest);
+      return buildInterruptedReport(history, { limit: outcome, ...checkProgress }, checkRequest);
     } finally {
       abort.abort();
       worker.removeAllListeners('message').removeAllListeners('error');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { HOSTS } from '../../hosts/registry.ts';
+import { HOST_NAMES } from '../../hosts/registry.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
@@ -65,7 +65,7 @@ describe('completions', () => {
 
   test('shell completion offers the names of models, hosts and plan fields as arguments', async () => {
     expect(await completionsOf('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
-    expect(await completionsOf('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
+    expect(await completionsOf('run', 'plan.yaml', '--host', '')).toEqual(HOST_NAMES);
     expect(await completionsOf('run', 'plan.yaml', '--set', 'system.bugs')).toContain(
       'system.bugs=[stale-read]',
     );

@@ -6,7 +6,7 @@ import type { Argument, Command, Option } from 'commander';
 import { isRunHistory } from '../../../history/long.ts';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HOSTS } from '../../hosts/registry.ts';
+import { HOST_NAMES } from '../../hosts/registry.ts';
 import { planNames } from '../../plan/plan-names.ts';
 
 /** Search limits that keep completion fast in large directories. */
@@ -18,8 +18,8 @@ const MAX_RUNS = 50;
 const SAFE_NAME = /^[\p{L}\p{N}._@%+,=:-]+$/u;
 
 /** The last output line tells the script whether to fall back to the shell's own file name completion. */
-const COMPLETE_FILES = [':0'];
-const NO_FILES = [':4'];
+const FILE_FALLBACK_DIRECTIVE = [':0'];
+const NO_FILE_FALLBACK_DIRECTIVE = [':4'];
 
 /** One output line: a completion and its description, or only the final directive. */
 type CompletionLine = readonly string[];
@@ -35,10 +35,10 @@ export async function completeWords(
   commands: (name: string | undefined) => Promise<readonly Command[]>,
   words: readonly string[],
 ): Promise<readonly CompletionLine[]> {
-  const [name = '', ...after] = withoutRedirections(words);
+  const [name = '', ...after] = stripRedirections(words);
   if (after.length === 0) return matchingLines((await commands(undefined)).map(toSuggestion), name);
   const [command] = await commands(name);
-  if (command === undefined) return [NO_FILES];
+  if (command === undefined) return [NO_FILE_FALLBACK_DIRECTIVE];
   const options = command.createHelp().visibleOptions(command);
   const optionOf = (word: string | undefined): Option | undefined =>
     options.find(({ long, short }) => word !== undefined && (word === long || word === short));
@@ -50,7 +50,7 @@ export async function completeWords(
   const [, flag, value] = /^(--[a-z-]+)=(.*)$/s.exec(typed) ?? [];
   const option = optionOf(flag ?? after.at(-2));
   if (takesValue(option)) {
-    if (/<(dir|file)>/.test(option.flags)) return [COMPLETE_FILES];
+    if (/<(dir|file)>/.test(option.flags)) return [FILE_FALLBACK_DIRECTIVE];
     return matchingLines(await suggestionsForOption(option)(), value ?? typed);
   }
   if (typed.startsWith('-')) {
@@ -63,19 +63,23 @@ export async function completeWords(
     .slice(0, -1)
     .filter((word, i) => !word.startsWith('-') && !takesValue(optionOf(after[i - 1])));
   const argument = command.registeredArguments[positionals.length] ?? command.registeredArguments.at(-1);
-  if (argument === undefined || (positionals.length > 0 && !argument.variadic)) return [NO_FILES];
+  if (argument === undefined || (positionals.length > 0 && !argument.variadic))
+    return [NO_FILE_FALLBACK_DIRECTIVE];
   return matchingLines(await suggestionsForArgument(command.name(), argument, typed)(), typed);
 }
 
 /** Removes shell redirections such as `> notes.md`, which are not arguments. */
-function withoutRedirections(words: readonly string[]): readonly string[] {
+function stripRedirections(words: readonly string[]): readonly string[] {
   const isOperator = (word: string | undefined): boolean => /^\d*[<>]+[&|]?$/.test(word ?? '');
   return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
 }
 
 function matchingLines(suggestions: readonly Suggestion[], typed: string): readonly CompletionLine[] {
   const fitting = suggestions.filter(({ value }) => value.startsWith(typed));
-  return [...fitting.map(({ value, description }) => [value, description.split('\n')[0]!]), NO_FILES];
+  return [
+    ...fitting.map(({ value, description }) => [value, description.split('\n')[0]!]),
+    NO_FILE_FALLBACK_DIRECTIVE,
+  ];
 }
 
 function toSuggestion(command: Command): Suggestion {
@@ -100,17 +104,17 @@ function suggestionsForArgument(
     case 'validate':
     case 'explore':
     case 'repeat':
-      return () => planFiles(typed);
+      return () => suggestPlanFiles(typed);
     case 'replay':
     case 'report':
     case 'inspect':
-      return runFolders;
+      return suggestRunFolders;
     case 'trace':
     case 'debug':
     case 'shrink':
-      return () => [...runFolders(), ...planFiles(typed)];
+      return () => [...suggestRunFolders(), ...suggestPlanFiles(typed)];
     case 'check':
-      return () => (variadic ? [...runFolders(), ...historyFiles(typed)] : runFolders());
+      return () => (variadic ? [...suggestRunFolders(), ...suggestHistoryFiles(typed)] : suggestRunFolders());
     default:
       return suggestWords([]);
   }
@@ -125,7 +129,7 @@ function suggestionsForOption({ long, argChoices = [] }: Option): SuggestionSour
     case '--level':
       return () => optionChoices(long);
     case '--host':
-      return suggestWords(HOSTS);
+      return suggestWords(HOST_NAMES);
     case '--set':
       return settingSuggestions;
     case '--reporter':
@@ -182,17 +186,17 @@ async function settingSuggestions(): Promise<readonly Suggestion[]> {
 }
 
 /** Suggests YAML files under the directory being typed, or built-in plan names if no file matches. */
-function planFiles(typed: string): readonly Suggestion[] {
-  const files = filesBelow(folderOf(typed), /\.ya?ml$/i);
+function suggestPlanFiles(typed: string): readonly Suggestion[] {
+  const files = filesBelow(getFolderPrefix(typed), /\.ya?ml$/i);
   if (files.some(({ value }) => value.startsWith(typed))) return files;
   return planNames().map(({ name, about }) => ({ value: name, description: about }));
 }
 
-function historyFiles(typed: string): readonly Suggestion[] {
-  return filesBelow(folderOf(typed), /\.(jsonl|edn|log|txt)(\.gz)?$/i);
+function suggestHistoryFiles(typed: string): readonly Suggestion[] {
+  return filesBelow(getFolderPrefix(typed), /\.(jsonl|edn|log|txt)(\.gz)?$/i);
 }
 
-function folderOf(typed: string): string {
+function getFolderPrefix(typed: string): string {
   return typed.endsWith('/') ? typed : typed.includes('/') ? `${dirname(typed)}/` : '';
 }
 
@@ -202,7 +206,7 @@ function folderOf(typed: string): string {
  */
 function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggestion[] {
   const suggestions: Suggestion[] = [];
-  for (const entry of entriesOf(prefix === '' ? '.' : prefix)) {
+  for (const entry of readFolderEntries(prefix === '' ? '.' : prefix)) {
     if (suggestions.length >= MAX_FILES) break;
     const path = `${prefix}${entry.name}`;
     if (entry.isFile() && names.test(entry.name)) suggestions.push({ value: path, description: '' });
@@ -213,11 +217,13 @@ function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggesti
 }
 
 /** Suggests the run folders in `results`, newest first. */
-function runFolders(): readonly Suggestion[] {
-  const isRun = (path: string): boolean => entriesOf(path).some(({ name }) => isRunHistory(name));
-  const runs = entriesOf('results')
+function suggestRunFolders(): readonly Suggestion[] {
+  const isRun = (path: string): boolean => readFolderEntries(path).some(({ name }) => isRunHistory(name));
+  const runs = readFolderEntries('results')
     .filter((plan) => plan.isDirectory())
-    .flatMap(({ name }) => entriesOf(join('results', name)).map((run) => ({ plan: name, run: run.name })))
+    .flatMap(({ name }) =>
+      readFolderEntries(join('results', name)).map((run) => ({ plan: name, run: run.name })),
+    )
     .sort((a, b) => (a.run < b.run ? 1 : a.run > b.run ? -1 : 0))
     .slice(0, MAX_RUNS)
     .map(({ plan, run }) => `results/${plan}/${run}`)
@@ -226,7 +232,7 @@ function runFolders(): readonly Suggestion[] {
   return [...latest, ...runs.map((value) => ({ value, description: '' }))];
 }
 
-function entriesOf(folder: string) {
+function readFolderEntries(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true })
       .filter(({ name }) => SAFE_NAME.test(name))

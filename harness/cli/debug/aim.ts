@@ -12,7 +12,7 @@ import { SetupError } from '../../hosts/prepare.ts';
 import { evidenceOf } from '../../report/evidence.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { count, formatRunTime as timeText } from '../../words/text.ts';
+import { formatWithCommas, formatRunTime as timeText } from '../../words/text.ts';
 
 export interface StopPointOptions {
   readonly node?: string;
@@ -52,7 +52,7 @@ export function resolveStopPoint(recording: Recording, options: StopPointOptions
   }
   const location = requestedLocation(recording, options);
   const failure = (): StopLocation | undefined =>
-    dump === undefined ? failingOperation(folder) : dumpLocation(dump);
+    dump === undefined ? failingOperation(folder) : getDumpStopLocation(dump);
   const place = location ??
     failure() ?? { moment: { time: 0 }, description: 'the start, since no operation has failed' };
   const knownNode = (name: string | undefined): string | undefined =>
@@ -80,9 +80,10 @@ function requestedLocation(
     return place;
   }
   if (step !== undefined) {
-    if (step > summary.steps + 1) throw new SetupError(`the run has only ${count(summary.steps)} steps`);
+    if (step > summary.steps + 1)
+      throw new SetupError(`the run has only ${formatWithCommas(summary.steps)} steps`);
     const node = storedStep({ file: join(folder, STEPS_FILE), groups: summary.groups }, step)?.group;
-    return { moment: { step }, description: `step ${count(step)}`, node };
+    return { moment: { step }, description: `step ${formatWithCommas(step)}`, node };
   }
   if (typeof at !== 'number')
     return at && { moment: at === 'start' ? START_MOMENT : END_MOMENT, description: `the ${at}` };
@@ -91,7 +92,7 @@ function requestedLocation(
   return { moment: { time: at }, description: timeText(at) };
 }
 
-function dumpLocation({ cause, node, step, signal }: Dump): StopLocation {
+function getDumpStopLocation({ cause, node, step, signal }: Dump): StopLocation {
   return {
     node,
     moment: cause === 'spin' ? END_MOMENT : { step },

@@ -1,7 +1,7 @@
 /** `faultline debug [RUN]`: replays a run to a moment, and opens gdb on one node. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../fields/units.ts';
-import { toCount, toSeed } from '../options/parsers.ts';
+import { parseCountArgument, parseSeedArgument } from '../options/parsers.ts';
 import type { DebugOptions } from './debug.ts';
 
 export function debugCommand(): Command {
@@ -13,16 +13,16 @@ export function debugCommand(): Command {
     .option('--node <name>', 'the node to debug; defaults to that of the failure')
     .addOption(
       new Option('--at <time>', 'stop at a virtual time such as 1.5s, or at "start" or "end"')
-        .argParser(toTime)
+        .argParser(parseTimeOption)
         .conflicts(['step', 'op']),
     )
     .addOption(
       new Option('--step <number>', 'stop at a step, as "trace" and "replay" number them')
-        .argParser((text) => toCount(text.replaceAll(',', '')))
+        .argParser((text) => parseCountArgument(text.replaceAll(',', '')))
         .conflicts('op'),
     )
     .option('--op <index>', 'stop at the start of the operation with this index', (text) =>
-      toSeed(text.replace(/^#/, '')),
+      parseSeedArgument(text.replace(/^#/, '')),
     )
     .option('--program <name>', 'the executable to debug if the node runs several; defaults to the busiest')
     .option('--listen [socket]', "do not start gdb; wait for an editor's debugger on a Unix socket")
@@ -57,7 +57,7 @@ gdb is missing or did not connect, or the run was not recorded under the tracer.
 }
 
 /** Returns ms. A bare number is in seconds, as in `inspect`. */
-function toTime(text: string): number | 'start' | 'end' {
+function parseTimeOption(text: string): number | 'start' | 'end' {
   if (text === 'start' || text === 'end') return text;
   const parsed = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text);
   if ('problem' in parsed)

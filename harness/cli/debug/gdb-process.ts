@@ -23,7 +23,8 @@ const MAX_COPY_BYTES = 256 * 2 ** 20;
 export async function gdbSettings({ replay, stop, recording }: Session): Promise<readonly string[]> {
   const paths = [stop.executable, ...((await replay.query('code', stop.tid)) ?? []).map(({ path }) => path)];
   let areLocal = true;
-  for (const path of paths) areLocal &&= isLocal(path, await replay.query('file', stop.tid, path, 0, 0));
+  for (const path of paths)
+    areLocal &&= isSameFileOnHost(path, await replay.query('file', stop.tid, path, 0, 0));
   const project = readSurroundings(recording.folder)?.project;
   const root = project && locateProject(project, recording.folder);
   return [
@@ -42,14 +43,14 @@ export async function symbolCommands({ replay, stop, folder }: Session): Promise
   const read = (length: number): Promise<ReturnType<DebugQueries['file']>> =>
     replay.query('file', stop.tid, stop.executable, 0, length);
   const file = await read(0);
-  const isOwn = file === null || isLocal(stop.executable, file);
+  const isOwn = file === null || isSameFileOnHost(stop.executable, file);
   if (!isOwn && file.size <= MAX_COPY_BYTES) writeFileSync(copy, (await read(file.size))!.bytes, 'base64');
   return writeGoSymbols(isOwn ? stop.executable : copy, symbols)
     ? [`with confirm off -- symbol-file ${symbols}`]
     : [];
 }
 
-function isLocal(path: string, file: ReturnType<DebugQueries['file']>): boolean {
+function isSameFileOnHost(path: string, file: ReturnType<DebugQueries['file']>): boolean {
   const local = statSync(path, { throwIfNoEntry: false });
   return file?.id === `${local?.dev} ${local?.ino}`;
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runDiagnostic, type Section } from '../../doctor/finding.ts';
-import { HOSTS } from '../../hosts/registry.ts';
+import { HOST_NAMES } from '../../hosts/registry.ts';
 
 const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
@@ -48,7 +48,7 @@ test(
       'terminal',
       'characters',
       'engine',
-      ...HOSTS.map((host) => `host ${host}`),
+      ...HOST_NAMES.map((host) => `host ${host}`),
     ];
     expect(findings.map(({ name }) => name)).toEqual(names);
     for (const { name, state, found, hint } of findings) {

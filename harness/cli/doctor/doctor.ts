@@ -2,9 +2,9 @@
 import chalk from 'chalk';
 import { diagnoseContainers } from '../../doctor/containers.ts';
 import { runDiagnostic, type Diagnostic, type Section } from '../../doctor/finding.ts';
-import { hosts } from '../../doctor/hosts.ts';
-import { machine } from '../../doctor/machine.ts';
-import { network } from '../../doctor/network.ts';
+import { diagnoseHosts } from '../../doctor/hosts.ts';
+import { diagnoseMachine } from '../../doctor/machine.ts';
+import { diagnoseNetwork } from '../../doctor/network.ts';
 import { diagnoseResultsFolder } from '../../doctor/results.ts';
 import { diagnoseTerminal } from '../../doctor/terminal.ts';
 import { packageVersion } from '../../runner/environment.ts';
@@ -26,12 +26,12 @@ export async function doctor({
   readonly json?: boolean;
 }): Promise<ExitCode> {
   const looks = [
-    ['machine', machine, false],
-    ['network', network, true],
+    ['machine', diagnoseMachine, false],
+    ['network', diagnoseNetwork, true],
     ['disk', () => diagnoseResultsFolder(out), true],
     ['terminal', diagnoseTerminal, false],
     ['containers', diagnoseContainers, false],
-    ['hosts', hosts, true],
+    ['hosts', diagnoseHosts, true],
   ] as const;
   const sections: Section[] = [];
   if (!json) stdout.line(`faultline ${packageVersion()} on ${process.platform} ${process.arch}`);

@@ -21,11 +21,11 @@ import { BuildError, needsBuildStep, buildTests } from '../../seeds/test-runners
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET_MS, shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
-import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
+import { formatRerunCommand, type SeedOptions } from '../shared/seed-options.ts';
 import { finishCampaign, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
@@ -49,7 +49,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
     printError(prepared.problem);
     return EXIT.usage;
   }
-  const interrupt = interruption((line) => stderr.line(line));
+  const interrupt = listenForInterruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const output = humanOutput(options.json);
   const parent = commandFolder(argv, options.out);
@@ -57,7 +57,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   try {
     if (needsBuildStep(argv)) output.line('building once, outside the seeds');
     const tracedCommand = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
-    const onOutput = options.seeds === undefined ? output.program : undefined;
+    const onOutput = options.seeds === undefined ? output.printProgramOutput : undefined;
     engine = commandEngine(tracedCommand, options, {
       parent,
       onOutput,
@@ -70,7 +70,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
-    stderr.program(`faultline: ${error.message}`);
+    stderr.printProgramOutput(`faultline: ${error.message}`);
     return EXIT.usage;
   } finally {
     await engine?.close();
@@ -114,7 +114,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
     name: argv.map(shellWord).join(' '),
     notes: [...crashNotes(results), ...skipNotes(results)],
     outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
-    repeatOf: ({ seed }) => repeatCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
+    rerunCommandFor: ({ seed }) => formatRerunCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
   };
   output.lines((isCampaign ? campaignLines : perSeedLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);
@@ -178,7 +178,7 @@ async function explainSeedHolds(
   humanOutput(options.json).lines([
     ...(shrunk === undefined ? unshrunk : shrunkHoldLines(shrunk)),
     `output:        ${run.output}`,
-    `to reproduce:  ${subject.repeatOf(run)}`,
+    `to reproduce:  ${subject.rerunCommandFor(run)}`,
     ...debugLines(folder),
     ...(canShrink ? [`to shrink:     faultline shrink ${shellWord(folder)}`] : []),
   ]);
@@ -199,7 +199,7 @@ function failureJson(run: CommandRun, subject: TestSubject): object {
     earlier: comparisonWithEarlier,
     holds,
     holdsDropped,
-    repeat: subject.repeatOf(run),
+    repeat: subject.rerunCommandFor(run),
   };
 }
 

@@ -6,14 +6,14 @@ import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
-const BUILD_STRESS = 'cc -O2 -g -pthread -o stress stress.c';
+const STRESS_BUILD_COMMAND = 'cc -O2 -g -pthread -o stress stress.c';
 
 const execStress = (cwd: string, name: string, ...options: string[]) =>
   faultlineIn(cwd, 'exec', '--limit', '300ms', '--json', ...options, '--', './stress', name);
 
 describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () => {
   test('exec preempts a loop without system calls, and a seed has the same hash alone as after other seeds', async () => {
-    const cwd = await buildFixtures(BUILD_STRESS);
+    const cwd = await buildFixtures(STRESS_BUILD_COMMAND);
     const all = await execStress(cwd, 'correct', '--seeds', '6');
     expect([all.exitCode, all.stderr]).toEqual([0, expect.stringContaining('was preempted')]);
     const alone = await execStress(cwd, 'correct', '--seed', '6');
@@ -21,7 +21,7 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
   });
 
   test('exec finds a race inside a preempted loop, and the failing seed replays and can be traced', async () => {
-    const cwd = await buildFixtures(BUILD_STRESS);
+    const cwd = await buildFixtures(STRESS_BUILD_COMMAND);
     const found = await execStress(cwd, 'lost-update', '--seeds', '100', '--fail-fast');
     expect(found.stderr).toMatch(/an update was lost[^]*needs 1 hold:\n.* in work \(stress\.c:15\)/);
     const [{ seed, output }] = JSON.parse(found.stdout).failures;
@@ -32,12 +32,12 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
   });
 
   test('a test that fails only because its preempted loop is slow is unknown, not failed', async () => {
-    const { exitCode, stderr } = await execStress(await buildFixtures(BUILD_STRESS), 'throughput');
+    const { exitCode, stderr } = await execStress(await buildFixtures(STRESS_BUILD_COMMAND), 'throughput');
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining('because the loop is then slow')]);
   });
 
   test('a hang in which a thread polls the clock reaches the timeout of an hour in few steps', async () => {
-    const cwd = await buildFixtures(BUILD_STRESS);
+    const cwd = await buildFixtures(STRESS_BUILD_COMMAND);
     const { stdout, stderr } = await execStress(
       cwd,
       'lost-stop',

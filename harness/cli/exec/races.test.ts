@@ -8,11 +8,11 @@ import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 const SEARCH_ARGS = ['--seeds', '300', '--fail-fast'];
-const BUILD_WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
+const WORKERS_BUILD_COMMAND = 'cc -O2 -pthread -o workers workers.c counter.c';
 
 describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['deep'] }, () => {
   test('exec names the source line of a lost update, and the thread delays left after shrinking reproduce it', async () => {
-    const cwd = await buildFixtures(`${BUILD_WORKERS} -g`);
+    const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
       /The failure needs 1 hold:\n {2}thread [23] was held for [\d.]+ ms in increment \(counter\.c:7\), while thread/,
@@ -32,7 +32,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
     expect((await faultlineIn(cwd, ...replayArgs)).stdout).toMatch(
       /FAILED[^]*The run has 1 hold[^]*counter\.c:7/,
     );
-    const rebuilt = await buildFixtures(`${BUILD_WORKERS} -DFIXED`);
+    const rebuilt = await buildFixtures(`${WORKERS_BUILD_COMMAND} -DFIXED`);
     const stale = await faultlineIn(rebuilt, ...replayArgs.with(4, join(cwd, shrunk.file)));
     expect([stale.exitCode, stale.stderr]).toEqual([
       254,
@@ -43,7 +43,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
   });
 
   test('exec locates a race in a stripped program by file and address, and finds none without thread delays (--no-holds)', async () => {
-    const cwd = await buildFixtures(`${BUILD_WORKERS} -s`);
+    const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
     const runWithoutHolds = await faultlineIn(
@@ -60,13 +60,13 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
   });
 
   test('exec passes the program once its race is fixed', async () => {
-    const cwd = await buildFixtures(`${BUILD_WORKERS} -DFIXED`);
+    const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -DFIXED`);
     const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
     expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
   });
 
   test('exec delays threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
-    const cwd = await buildFixtures(BUILD_WORKERS);
+    const cwd = await buildFixtures(WORKERS_BUILD_COMMAND);
     const exec = (name: string) =>
       faultlineIn(
         cwd,

@@ -5,14 +5,14 @@ import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { explainHolds, type HoldExplanation } from '../../seeds/explain-holds.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
-import { tracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';
+import { createTracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { shrunkHoldLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
-import { repeatCommand } from '../shared/seed-options.ts';
+import { formatRerunCommand } from '../shared/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 
 export interface ShrunkSeed extends HoldExplanation {
@@ -58,8 +58,8 @@ export async function shrinkCommandSeed(
     return EXIT.usage;
   }
   const { argv, cwd, seed, settings } = saved;
-  const runs = tracedRuns(settings, { parent: dirname(folder), cwd, recording: folder });
-  const interrupt = interruption((line) => stderr.line(line));
+  const runs = createTracedRuns(settings, { parent: dirname(folder), cwd, recording: folder });
+  const interrupt = listenForInterruption((line) => stderr.line(line));
   stderr.line(`shrinking seed ${seed} of: ${argv.map(shellWord).join(' ')}`);
   const shrunk = await shrinkSeed(runs, { argv, seed, folder }, budget, interrupt.signal).finally(() =>
     runs.close().finally(interrupt.dispose),
@@ -71,7 +71,7 @@ export async function shrinkCommandSeed(
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.unknown;
   }
   const options = { ...settings, holdsFrom: shrunk.file, jobs: 1, out: dirname(dirname(dirname(folder))) };
-  const repeat = repeatCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
+  const repeat = formatRerunCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
   humanOutput(json).lines([
     `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
     ...shrunkHoldLines(shrunk),

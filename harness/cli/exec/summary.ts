@@ -3,14 +3,20 @@ import chalk from 'chalk';
 import { quotedSignature } from '../../findings/finding.ts';
 import type { CommandRun } from '../../seeds/command-engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
-import type { Result } from '../../seeds/seed-loop.ts';
-import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import type { RunCategory } from '../../seeds/seed-loop.ts';
+import {
+  formatWithCommas,
+  elideMiddle,
+  elidedSummary,
+  formatMilliseconds,
+  plural,
+} from '../../words/text.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { Campaign } from '../shared/seed-campaign.ts';
 import { caveatLines, findingText, seedList, type TestSubject } from '../shared/seed-verdict.ts';
 
 export interface SeedResult extends CommandRun {
-  readonly result: Result;
+  readonly result: RunCategory;
 }
 
 export const MAX_LISTED_SEEDS = 30;
@@ -36,7 +42,7 @@ export function perSeedLines(
 ): readonly string[] {
   return results.flatMap((run) => {
     const { seed, reason, virtualMs, steps, comparisonWithEarlier } = run;
-    const facts = `${milliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
+    const facts = `${formatMilliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
     return [
       '',
       `${verdictHeading(campaign)} seed ${seed} · ${reason} · ${facts}`,
@@ -56,12 +62,14 @@ export function campaignLines(
 ): readonly string[] {
   const { runs, virtualMs, elapsedMs } = campaign;
   const untested = campaign.unknown + campaign.skipped;
-  const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
+  const times = `${formatMilliseconds(virtualMs)} of virtual time in ${formatMilliseconds(elapsedMs)}`;
   const shownResults = decisiveSeeds(results, campaign);
   const [first] = shownResults;
   if (first === undefined) {
     const seeds =
-      untested === 0 ? plural(runs, 'seed') : `${count(runs - untested)} of ${plural(runs, 'seed')}`;
+      untested === 0
+        ? plural(runs, 'seed')
+        : `${formatWithCommas(runs - untested)} of ${plural(runs, 'seed')}`;
     return [...caveatLines(campaign, subject), `${verdictHeading(campaign)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
@@ -70,7 +78,7 @@ export function campaignLines(
   );
   return [
     '',
-    `${verdictHeading(campaign)} ${count(shownResults.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
+    `${verdictHeading(campaign)} ${formatWithCommas(shownResults.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
     ...findingLines(campaign),
     ...caveatLines(campaign, subject),
     `seed ${first.seed}: ${first.reason}`,

@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Journal } from '../../explore/journal.ts';
 import { readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
-import type { Space } from '../../explore/space.ts';
-import { swarmOfFile } from '../../explore/swarm-file.ts';
-import { swarmPlanNamed } from '../../plan/find-plans.ts';
+import type { SearchSpace } from '../../explore/space.ts';
+import { loadSwarmSpace } from '../../explore/swarm-file.ts';
+import { findBuiltInSwarmPlan } from '../../plan/find-plans.ts';
 import type { Plan } from '../../plan/index.ts';
-import { trialOf, type Trial } from '../../trial/index.ts';
+import { selectTrialRunner, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { withContinueOnViolation } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
@@ -19,7 +19,7 @@ import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from './trend.ts';
 
 export interface Campaign extends HostedPlan {
-  readonly space: Space;
+  readonly space: SearchSpace;
   readonly trial: Trial;
   /** Maximum number of seeds across all shards. */
   readonly seeds: number;
@@ -40,7 +40,7 @@ export async function loadCampaign(
   const knownSignatures = knownFindings(options);
   if ('problem' in knownSignatures) return void printError(`--known: ${knownSignatures.problem}`);
   const file =
-    (planArgument && swarmPlanNamed(planArgument)) ||
+    (planArgument && findBuiltInSwarmPlan(planArgument)) ||
     fileOfPlan(planArgument, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
   const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
@@ -50,7 +50,7 @@ export async function loadCampaign(
     options.known === undefined ? planOverrides : withContinueOnViolation(planOverrides),
   );
   const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
-    const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
+    const space = loadSwarmSpace(file, plan, catalogue, overrides, options.variant);
     return 'problem' in space ? space.problem : undefined;
   });
   if (hosted === undefined || !checkSharedSeed([hosted], options.shard)) return undefined;
@@ -59,9 +59,9 @@ export async function loadCampaign(
     : { plan: hosted.plan, journal: undefined };
   if ('problem' in resumed) return void printError(`--resume: ${resumed.problem}`);
   const { plan } = resumed;
-  const space = swarmOfFile(file, plan, hosted.catalogue, overrides, options.variant);
+  const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
-  const trial = trialOf(plan);
+  const trial = selectTrialRunner(plan);
   const defaults = DEFAULTS[trial.cost];
   return {
     ...hosted,
@@ -96,7 +96,7 @@ function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<ty
     : readKnownSignatures(known);
 }
 
-function maxRunTime({ time }: Space): number {
+function maxRunTime({ time }: SearchSpace): number {
   return 'max' in time ? time.max : Math.max(...time);
 }
 

@@ -11,7 +11,7 @@ import { reporterOption } from '../options/reporter-option.ts';
 import { queueOption } from '../worker/command.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { verboseOption } from '../options/verbose-option.ts';
-import { toCount, toDuration } from '../options/parsers.ts';
+import { parseCountArgument, parseDurationArgument } from '../options/parsers.ts';
 
 export function exploreCommand(): Command {
   const command = new Command('explore')
@@ -20,17 +20,17 @@ export function exploreCommand(): Command {
     .option(
       '--seeds <count>',
       `maximum number of seeds; without --for, defaults to ${DEFAULTS.thread.seeds} for a simulation and ${DEFAULTS.processes.seeds} for an external program`,
-      toCount,
+      parseCountArgument,
     )
     .option(
       '--for <duration>',
       'stop starting new seeds after this much wall-clock time, such as 10m',
-      toDuration,
+      parseDurationArgument,
     )
     .option(
       '--jobs <count>',
       'number of seeds to run at a time; always 1 with system.at or system.machines',
-      toJobs,
+      parseJobCount,
       Math.min(MAX_SEEDS_IN_FLIGHT, availableParallelism()),
     )
     .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
@@ -39,7 +39,7 @@ export function exploreCommand(): Command {
     .option(
       '--variant <dimension=choice>',
       'use this choice in every seed instead of a random one; the plan field "explore.variants" defines the dimensions and their choices; can be repeated',
-      toVariant,
+      parseVariantOption,
     )
     .option(
       '--known <file>',
@@ -71,7 +71,7 @@ export function exploreCommand(): Command {
     .option(
       '--limit <duration>',
       `wall-clock time limit per seed; defaults to ${formatDuration(DEFAULTS.thread.limit)}, or for a program to the run's duration plus ${formatDuration(DEFAULTS.processes.limit)}`,
-      toDuration,
+      parseDurationArgument,
     )
     .addOption(queueOption())
     .option('--resume', "resume this plan's unfinished campaign on --queue")
@@ -139,14 +139,14 @@ Exit codes:
     });
 }
 
-function toVariant(text: string, previous: object = {}): object {
+function parseVariantOption(text: string, previous: object = {}): object {
   const [, dimension, choice] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (dimension === undefined) throw new InvalidArgumentError('expected dimension=choice');
   return { ...previous, [dimension]: choice };
 }
 
-function toJobs(text: string): number {
-  const jobs = toCount(text);
+function parseJobCount(text: string): number {
+  const jobs = parseCountArgument(text);
   if (jobs > MAX_SEEDS_IN_FLIGHT) throw new InvalidArgumentError(`expected at most ${MAX_SEEDS_IN_FLIGHT}`);
   return jobs;
 }

@@ -5,11 +5,17 @@ import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
 import { campaignResult, coverageWarnings } from '../../explore/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { findHost, isSimulator } from '../../hosts/registry.ts';
-import { codeLines } from './code-lines.ts';
-import { unreachedCoverageLines, markSearchLines } from './unreached.ts';
+import { formatCodeCoverage } from './code-lines.ts';
+import { unreachedCoverageLines, formatMarkSearchResults } from './unreached.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import {
+  formatWithCommas,
+  elideMiddle,
+  elidedSummary,
+  formatMilliseconds,
+  plural,
+} from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
@@ -35,12 +41,14 @@ export function explorationLines(
     ...resultLines(report),
     ...unknownVerdictLines(report),
     ...knownFindingLines(report),
-    ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
+    ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
     ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
-    ...(report.code && (verbose || failures.length === 0) ? codeLines(report.code, verbose) : []),
-    ...(report.reach === undefined ? [] : ['', ...markSearchLines(report.reach)]),
-    ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
+    ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
+    ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
+    ...groups.flatMap((group) =>
+      verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1),
+    ),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
@@ -68,7 +76,7 @@ function resultLines(report: ExplorationReport): readonly string[] {
 }
 
 function mutatorLines({ mutators }: ExplorationReport): readonly string[] {
-  const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${count(seeds)}`);
+  const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${formatWithCommas(seeds)}`);
   return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
 }
 
@@ -83,11 +91,11 @@ function resultHeadline({ tally, expect, interrupted }: ExplorationReport): stri
   const parts = [
     chalk.bold(plural(seeds, 'seed')),
     found(plural(invalid, 'violation')),
-    ...(known > 0 ? [`${count(known)} known`] : []),
-    `${count(valid)} valid`,
-    ...(unknown > 0 ? [chalk.yellow(`${count(unknown)} unknown`)] : []),
-    ...(crashed > 0 ? [chalk.red(`${count(crashed)} crashed`)] : []),
-    ...(hung > 0 ? [chalk.red(`${count(hung)} hung`)] : []),
+    ...(known > 0 ? [`${formatWithCommas(known)} known`] : []),
+    `${formatWithCommas(valid)} valid`,
+    ...(unknown > 0 ? [chalk.yellow(`${formatWithCommas(unknown)} unknown`)] : []),
+    ...(crashed > 0 ? [chalk.red(`${formatWithCommas(crashed)} crashed`)] : []),
+    ...(hung > 0 ? [chalk.red(`${formatWithCommas(hung)} hung`)] : []),
     ...(interrupted ? [chalk.yellow('interrupted')] : []),
   ];
   return parts.join(', ');
@@ -103,7 +111,7 @@ function speedText({
   peakMemory,
 }: ExplorationReport): string {
   return chalk.dim(
-    `${isSimulator(host) ? 'simulated' : 'ran'} ${milliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${milliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${count(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
+    `${isSimulator(host) ? 'simulated' : 'ran'} ${formatMilliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${formatMilliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${formatWithCommas(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
   );
 }
 
@@ -132,12 +140,12 @@ function knownFindingLines({ known = [] }: ExplorationReport): readonly string[]
     );
 }
 
-function markLines({ marks, tally }: ExplorationReport): readonly string[] {
+function formatMarkCoverage({ marks, tally }: ExplorationReport): readonly string[] {
   const unreachedMarks = marks.filter(({ seeds }) => seeds === 0);
   const reached = marks.filter(({ seeds }) => seeds > 0);
   const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
   const rows = reached.map(({ mark, seeds, hits, about }) =>
-    `  ${printableLine(mark).padEnd(width)}  ${count(seeds).padStart(9)}  ${count(hits).padStart(12)}  ${chalk.dim(elideMiddle(printableLine(about ?? 'not declared')))}`.trimEnd(),
+    `  ${printableLine(mark).padEnd(width)}  ${formatWithCommas(seeds).padStart(9)}  ${formatWithCommas(hits).padStart(12)}  ${chalk.dim(elideMiddle(printableLine(about ?? 'not declared')))}`.trimEnd(),
   );
   return [
     chalk.dim(
@@ -151,7 +159,7 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
   ];
 }
 
-function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
+function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly string[] {
   const { checker, summary, count: seeds, failures } = group;
   const shownFailures = failures.slice(0, maxSeeds);
   const milder = failures.find(({ withoutRestart }) => withoutRestart !== undefined);

@@ -8,8 +8,8 @@ import { VariationCoverage } from '../../explore/variation-coverage.ts';
 import { buildSpace } from '../../explore/space.ts';
 import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { TraitCounts } from '../../explore/traits/trait-counts.ts';
-import { exploreProgress } from './explore-progress.ts';
-import { outputTo } from '../output.ts';
+import { createExploreProgress } from './explore-progress.ts';
+import { createStreamOutput } from '../output.ts';
 
 const coverage = new Coverage({ leader: 'was elected', never: 'is not reached' });
 coverage.add({ leader: 3 });
@@ -37,7 +37,11 @@ function createProgressView(
     columns,
     write: (extraText: string) => ((text += extraText), true),
   };
-  const progress = exploreProgress(outputTo(stream), { overwritesLine, earlierElapsedMs, now: () => now });
+  const progress = createExploreProgress(createStreamOutput(stream), {
+    overwritesLine,
+    earlierElapsedMs,
+    now: () => now,
+  });
   return {
     at(ms) {
       now = ms;

@@ -2,7 +2,7 @@
 import type { ExplorationResult } from '../../explore/explore.ts';
 import { computeThroughput } from '../../explore/report.ts';
 import { statusLine, type StatusOptions, type StatusOutput } from '../../words/status-line.ts';
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 
 export interface ExploreProgress {
   /**
@@ -20,7 +20,7 @@ export interface ProgressOptions extends Pick<StatusOptions, 'overwritesLine' | 
   readonly earlierElapsedMs?: number;
 }
 
-export function exploreProgress(
+export function createExploreProgress(
   terminal: StatusOutput,
   { earlierElapsedMs = 0, ...options }: ProgressOptions = {},
 ): ExploreProgress {
@@ -47,12 +47,12 @@ function progressText({ tally, coverage }: ExplorationResult, elapsed: number): 
     seedsPerSecond > 0 && seedsPerSecond < 1
       ? `${(60 * seedsPerSecond).toFixed(1)}/min`
       : `${seedsPerSecond.toFixed(seedsPerSecond < 10 ? 1 : 0)}/s`,
-    `${virtualPerWall < 10 ? virtualPerWall.toFixed(1) : count(Math.round(virtualPerWall))} virtual s/s`,
+    `${virtualPerWall < 10 ? virtualPerWall.toFixed(1) : formatWithCommas(Math.round(virtualPerWall))} virtual s/s`,
     plural(invalid, 'violation'),
-    ...(known > 0 ? [`${count(known)} known`] : []),
-    `${count(unknown)} unknown`,
-    ...(crashed > 0 ? [`${count(crashed)} crashed`] : []),
-    ...(hung > 0 ? [`${count(hung)} hung`] : []),
+    ...(known > 0 ? [`${formatWithCommas(known)} known`] : []),
+    `${formatWithCommas(unknown)} unknown`,
+    ...(crashed > 0 ? [`${formatWithCommas(crashed)} crashed`] : []),
+    ...(hung > 0 ? [`${formatWithCommas(hung)} hung`] : []),
     // Omit the count if no mark was reached, as on real processes, whose nodes do not report marks.
     ...(coverage.reachedCount > 0 ? [`marks ${coverage.reachedCount}/${coverage.size}`] : []),
   ];

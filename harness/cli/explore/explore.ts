@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { saveCode } from '../../coverage/code-files.ts';
+import { saveCodeCoverage } from '../../coverage/code-files.ts';
 import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { explore, type ExplorationResult, type ExploreOptions } from '../../explore/explore.ts';
@@ -11,7 +11,7 @@ import { addKnownFindings } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
 import { relocateReport } from '../../explore/relocate-report.ts';
 import { recordFailures } from '../../explore/record.ts';
-import { reportOf, type ExplorationReport } from '../../explore/report.ts';
+import { buildExplorationReport, type ExplorationReport } from '../../explore/report.ts';
 import { searchForMarks } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { hosts } from '../../hosts/registry.ts';
@@ -22,14 +22,14 @@ import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { exploreExitCode } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
-import { exploreProgress } from './explore-progress.ts';
-import { interruption } from '../interruption.ts';
-import { newKindListener } from './new-kinds.ts';
+import { createExploreProgress } from './explore-progress.ts';
+import { listenForInterruption } from '../interruption.ts';
+import { createFailureKindListener } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
-import { survey, type SurveyResult } from './survey.ts';
+import { discoverFaultMoments, type SurveyResult } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -57,12 +57,12 @@ export async function exploreFile(
   const output = humanOutput(options.json);
   // Include the time from before `--resume`, because the seeds from that time are counted too.
   const earlierElapsedMs = journal?.elapsedMs ?? 0;
-  const progress = exploreProgress(stderr, { earlierElapsedMs });
+  const progress = createExploreProgress(stderr, { earlierElapsedMs });
   const write = (line: string): void => {
     progress.clear();
     output.line(line);
   };
-  const interrupt = interruption(write);
+  const interrupt = listenForInterruption(write);
   const startedAt = new Date();
   const folder =
     journal === undefined
@@ -88,19 +88,21 @@ export async function exploreFile(
     const { workerStatus, failureSignal, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, failureSignal]);
     // Print each new kind of failure immediately, because the report may be hours away.
-    const tellFailures = newKindListener(({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
-      const restartSuffix = withoutRestart === undefined ? '' : ', without a restart';
-      write(
-        `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
-      );
-      if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
-    });
-    const tellKnown = newKindListener(({ checker, summary }, { seed }) =>
+    const tellFailures = createFailureKindListener(
+      ({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
+        const restartSuffix = withoutRestart === undefined ? '' : ', without a restart';
+        write(
+          `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
+        );
+        if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
+      },
+    );
+    const tellKnown = createFailureKindListener(({ checker, summary }, { seed }) =>
       write(chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`))),
     );
     let hasFallenBack = false;
     const surveyResult = options.moments
-      ? await survey(campaign, executor.trial, options, { signal, write })
+      ? await discoverFaultMoments(campaign, executor.trial, options, { signal, write })
       : undefined;
     const {
       exploration: explored,
@@ -160,7 +162,7 @@ export async function exploreFile(
         : undefined;
     const { steer } = options;
     const jobs = executor.threads();
-    const results = reportOf(explored, {
+    const results = buildExplorationReport(explored, {
       plan,
       file,
       host: plan.host,
@@ -172,7 +174,7 @@ export async function exploreFile(
       peakMemory,
       reach,
       recorded,
-      code: saveCode(explored.code, () => folder.ensureCreated()),
+      code: saveCodeCoverage(explored.code, () => folder.ensureCreated()),
     });
     const report = relocateReport(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(notReproducedText(seed)));

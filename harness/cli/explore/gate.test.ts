@@ -7,8 +7,8 @@ import { mergedReport } from '../../explore/merged-report.ts';
 import type { SeedOutcome } from '../../explore/outcome.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
 import { explorationReportSchema } from '../../explore/report-schema.ts';
-import { reportOf } from '../../explore/report.ts';
-import { buildSpace, type Space } from '../../explore/space.ts';
+import { buildExplorationReport } from '../../explore/report.ts';
+import { buildSpace, type SearchSpace } from '../../explore/space.ts';
 import { isFailingStatus } from '../../report/test-case.ts';
 import { exploreExitCode } from './explore-exit.ts';
 
@@ -87,7 +87,7 @@ test(
     });
     await fc.assert(
       fc.asyncProperty(campaigns, async ({ seeds, known, percent, shards, keepGoing }) => {
-        const configure = (seed: number): Space => {
+        const configure = (seed: number): SearchSpace => {
           const { variant } = seeds[seed]!;
           const expectedFindings = variant === 'bare' ? undefined : variant;
           return { ...root, ...(variant && { documentedFindings: { expect: 'invalid', expectedFindings } }) };
@@ -122,7 +122,7 @@ test(
             peakMemory: 1,
             recorded: [],
           };
-          const report = reportOf(explored, {
+          const report = buildExplorationReport(explored, {
             ...run,
             plan: { ...plan, explore: { maxUnknown: percent / 100 } },
           });

@@ -1,6 +1,6 @@
 /** Identifies a campaign in its journal, so that `--resume` continues only the same one. */
 import { shardName, type Shard } from '../../explore/shard.ts';
-import { Journal, type JournalHead } from '../../explore/journal.ts';
+import { Journal, type JournalHeader } from '../../explore/journal.ts';
 import { isSystemPath } from '../../hosts/system.ts';
 import { type Plan } from '../../plan/index.ts';
 import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
@@ -16,7 +16,7 @@ export interface SeedSelectionOptions {
 export function journalHeaderOf(
   plan: Plan,
   { steer, shard, variant }: SeedSelectionOptions,
-): Omit<JournalHead, 'id'> {
+): Omit<JournalHeader, 'id'> {
   const { seed, system, host } = plan;
   return {
     faultline: programVersion(),

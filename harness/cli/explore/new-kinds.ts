@@ -5,7 +5,7 @@ import type { Failure, FailureGroup, Failures } from '../../explore/failures.ts'
  * Returns a function that calls `onKind` for the first seed of each group of the failures that it is given, and again
  * for a seed that is the group's first without a restart.
  */
-export function newKindListener(
+export function createFailureKindListener(
   onKind: (group: FailureGroup, failure: Failure) => void,
 ): (failures: Failures) => void {
   const seen = new Set<Failure>();

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { trySandbox } from '../../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../../hosts/sandbox/support.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const PLAN = fileURLToPath(new URL('fixtures/store.yaml', import.meta.url));
 const DEEP_TEST_OPTIONS = { tags: ['deep'] };
-const { isSupported } = await trySandbox();
+const { isSupported } = await checkSandboxSupport();
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-explore-'))));

@@ -11,7 +11,7 @@ import { QueueClient } from '../../queue/queue-client.ts';
 import { digestOf } from '../../queue/identity.ts';
 import {
   explanationOf,
-  fetchedRun,
+  saveFetchedRun,
   packedVerdict,
   type FetchedRunOptions,
   type FetchedRun,
@@ -80,7 +80,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     throw error;
   }
   const save = (run: PackedRun, reproduce: FetchedRunOptions['reproduce'], isLatest = true): FetchedRun => {
-    const saved = fetchedRun(run, { resultsFolder: out, system: name, reproduce, isLatest });
+    const saved = saveFetchedRun(run, { resultsFolder: out, system: name, reproduce, isLatest });
     const lacking = omittedFilesMessage(run.folder);
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;

@@ -22,7 +22,7 @@ export type SurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' |
  * Runs the plan once and lists the moments that it reached. Throws `UnexplorableError` if the plan cannot have faults at
  * moments.
  */
-export async function survey(
+export async function discoverFaultMoments(
   { plan: written, space }: Campaign,
   runner: SeedRunner,
   { loses = 'unsynced', seeds = Infinity }: ExploreCliOptions,
@@ -39,7 +39,7 @@ export async function survey(
   const problem = space.whyInvalid?.(withPowerLossAt(traced, { when: 'before', operation: 'sync' }, loses));
   if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
-  const { plan, outcome } = await firstRun(traced, (next) => runner.run(next, signal), write);
+  const { plan, outcome } = await runBaselinePlan(traced, (next) => runner.run(next, signal), write);
   const observed = outcome.kind === 'judged' && outcome.verdict !== 'invalid' ? outcome.observed : undefined;
   const moments = observed === undefined ? [] : candidateMoments(observed);
   if (observed !== undefined) write(`the first run showed ${plural(moments.length, 'kind')} of moment:`);
@@ -55,7 +55,7 @@ export async function survey(
 }
 
 /** Runs the plan from a copy of its prepared cluster if that works, and returns the plan that later runs repeat. */
-async function firstRun(
+async function runBaselinePlan(
   plan: Plan,
   run: (plan: Plan) => Promise<SeedOutcome>,
   write: (line: string) => void,

@@ -31,7 +31,7 @@ export function unreachedCoverageLines({ met, reach, marks }: ExplorationReport)
 }
 
 /** Formats the result of `--reach`. */
-export function markSearchLines(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
+export function formatMarkSearchResults(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
   const width = Math.max(0, ...reach.map(({ mark }) => printableLine(mark).length));
   return reach.map(({ mark, by, seeds, tried }) => {
     const name = printableLine(mark).padEnd(width);

@@ -2,7 +2,7 @@ import { execaSync } from 'execa';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { folderWith, needsGo } from '../../go-test/testing/go.ts';
+import { createFixtureFolder, needsGo } from '../../go-test/testing/go.ts';
 import { shellWords } from '../../words/shell-words.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import type { Summary } from './summary.ts';
@@ -23,7 +23,7 @@ function editFile(file: string, change: (text: string) => string): void {
 afterEach(() => void vi.unstubAllEnvs());
 
 test('go-test rejects a directory without tests, and names the packages that have tests', async () => {
-  const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab');
+  const { exitCode, stderr } = await faultlineIn(createFixtureFolder('lab'), 'go-test', 'lab');
   expect([exitCode, stderr]).toEqual([
     254,
     'faultline: lab has no _test.go files; packages with tests: lab/raft',
@@ -32,7 +32,7 @@ test('go-test rejects a directory without tests, and names the packages that hav
 
 test('go-test reports a missing Go installation', async () => {
   vi.stubEnv('PATH', '');
-  const { exitCode, stderr } = await faultlineIn(folderWith('lab'), 'go-test', 'lab/raft');
+  const { exitCode, stderr } = await faultlineIn(createFixtureFolder('lab'), 'go-test', 'lab/raft');
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('go is not on the PATH')]);
 });
 
@@ -40,7 +40,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   beforeEach(needsGo);
 
   test('go-test runs tests with busy loops, signal handlers and files, and does not modify the package', async () => {
-    const folder = folderWith('cases');
+    const folder = createFixtureFolder('cases');
     const summary = await runGoTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
     expect(summary).toMatchObject({ exitCode: 0, runs: 12, failures: [] });
     expect(readdirSync(folder, { recursive: true }).sort()).toEqual([
@@ -52,7 +52,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('the patched encoding/gob gives the same bytes and errors as the original', async () => {
-    const folder = folderWith('cases');
+    const folder = createFixtureFolder('cases');
     const lines = (output: string): string[] => output.match(/^gob: .*/gm) ?? [];
     const native = execaSync('go', ['test', '-vet=off', '-v', '-run', 'TestGob'], {
       cwd: join(folder, 'cases'),
@@ -65,7 +65,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   test('go-test reports each kind of failure with its own message', async () => {
     const pattern = 'Panic|Fatal|Deadlock|Recursion';
     const { exitCode, failures } = await runGoTest(
-      folderWith('cases'),
+      createFixtureFolder('cases'),
       'cases',
       '--run',
       pattern,
@@ -82,7 +82,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('go-test names a goroutine that never blocks, and does not run its test again', async () => {
-    const folder = folderWith('cases');
+    const folder = createFixtureFolder('cases');
     const summary = await runGoTest(folder, 'cases', '--run', 'Hang', '--limit', '1s', '--jobs', '1');
     const lines = readFileSync(join(folder, 'cases/cases_test.go'), 'utf8').split('\n');
     const place = `cases_test.go:${lines.indexOf('\tfor !ready {')}`;
@@ -91,7 +91,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('a failing go-test seed keeps its goroutine schedule after print statements are added', async () => {
-    const folder = folderWith('cases');
+    const folder = createFixtureFolder('cases');
     const args = ['cases', '--run', 'Sometimes', '--seeds', '8'];
     const before = await runGoTest(folder, ...args);
     const [{ seeds, output, repeat }] = before.failures as [Summary['failures'][number]];
@@ -114,7 +114,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('go-test reports compile errors and test patterns that match nothing as usage errors', async () => {
-    const folder = folderWith('cases');
+    const folder = createFixtureFolder('cases');
     const emptyResult = await faultlineIn(folder, 'go-test', 'cases', '--run', 'Nothing');
     expect([emptyResult.exitCode, emptyResult.stderr]).toEqual([
       254,
@@ -128,7 +128,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   test.each(['../helper', 'helper'])(
     'go-test runs a course lab that has no go.mod and imports "%s"',
     async (path) => {
-      const folder = folderWith();
+      const folder = createFixtureFolder();
       for (const name of ['helper', 'raft']) mkdirSync(join(folder, 'src', name), { recursive: true });
       writeFileSync(join(folder, 'src/helper/helper.go'), 'package helper\nfunc Run() {}\n');
       const source = `package raft\nimport "testing"\nimport "${path}"\nfunc TestA(*testing.T) { helper.Run() }\n`;
@@ -138,7 +138,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   );
 
   test('go-test needs a module that go.mod requires only if the tests import it', async () => {
-    const folder = folderWith();
+    const folder = createFixtureFolder();
     const files = {
       'go.mod': 'module lab\ngo 1.21\nrequire (\n\tunused.invalid/x v1.0.0\n)\n',
       'a_test.go': 'package lab\nimport "testing"\nfunc TestA(*testing.T) {}\n',
@@ -157,7 +157,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   test.runIf(process.platform === 'linux' && process.arch === 'x64')(
     'under go-test, a test that starts processes finds its data as regular files',
     async () => {
-      const folder = folderWith();
+      const folder = createFixtureFolder();
       const source = `package lab
         import ("os/exec"; "testing")
         func TestFind(t *testing.T) {
@@ -173,7 +173,7 @@ describe('with Go', { tags: ['deep'] }, () => {
 
   /** Returns a package with the given files, each of which holds only imports and functions. */
   function packageWith(files: Record<string, string>): string {
-    const folder = folderWith();
+    const folder = createFixtureFolder();
     writeFileSync(join(folder, 'go.mod'), 'module lab\n');
     for (const [name, text] of Object.entries(files))
       writeFileSync(
@@ -219,7 +219,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   );
 
   test('go-test passes a correct Raft implementation', async () => {
-    expect(await runGoTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
+    expect(await runGoTest(createFixtureFolder('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,
       failures: [],
     });
@@ -229,7 +229,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     'go-test finds the seeded bug %s, and reproduces it from its seed',
     async (bug) => {
       vi.stubEnv('RAFT_BUG', bug);
-      const folder = folderWith('lab');
+      const folder = createFixtureFolder('lab');
       const { exitCode, failures } = await runGoTest(folder, 'lab/raft', '--fail-fast');
       expect(exitCode).toBe(1);
       const { output, repeat } = failures[0]!;

@@ -9,16 +9,16 @@ import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
 import { openEngine, type OpenedGoEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
-import { withRunnableCommands } from '../../words/own-name.ts';
+import { makeCommandsRunnable } from '../../words/own-name.ts';
 import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import { HoldSettingsError } from '../../seeds/hold-settings.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET_MS, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
-import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
+import { formatRerunCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
 import {
   finishCampaign,
   findingText,
@@ -47,7 +47,7 @@ export async function goTest(
   }
   const output = humanOutput(options.json);
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-go-test-'));
-  const interrupt = interruption((line) => stderr.line(line));
+  const interrupt = listenForInterruption((line) => stderr.line(line));
   let engine: OpenedGoEngine | undefined;
   try {
     const goPackage = await openPackage(path, scratch, interrupt.signal);
@@ -61,7 +61,7 @@ export async function goTest(
     const name = relative(goPackage.root, goPackage.folder) || basename(goPackage.folder);
     const keptFailures = new KeptFailures(join(options.out, 'go-test', name), engine.build);
     const repeat = ({ test, seed }: TestCase): string =>
-      repeatCommand(
+      formatRerunCommand(
         ['go-test', path, '--run', `^${test}$${splitPattern(pattern)[1]}`],
         seed,
         options,
@@ -75,7 +75,7 @@ export async function goTest(
   } catch (error) {
     if (interrupt.signal.aborted) return EXIT.interrupted;
     if (!(error instanceof GoTestError || error instanceof HoldSettingsError)) throw error;
-    stderr.program(withRunnableCommands(`faultline: ${error.message}`));
+    stderr.printProgramOutput(makeCommandsRunnable(`faultline: ${error.message}`));
     return EXIT.usage;
   } finally {
     await engine?.close();
@@ -114,7 +114,7 @@ async function runAll(
       if (status !== 'passed' && status !== 'skipped') keptFailures.save(run);
       for (const skip of run.skips)
         skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
-      if (options.showsOutput) print().program(run.output);
+      if (options.showsOutput) print().printProgramOutput(run.output);
       else
         for (const finding of newFindings)
           print().line(`seed ${seed} fails ${finding.test}: ${findingText(finding)}`);
@@ -126,7 +126,7 @@ async function runAll(
     name: path,
     notes: [...untestedNotes(skippedTests, excludedFiles), ...(engine.holds?.notes.lines ?? [])],
     outputOf: (testCase) => keptFailures.outputFile(testCase),
-    repeatOf: repeat,
+    rerunCommandFor: repeat,
   };
   const { verdict, runs, passed, failed, unknown, omitted, wasInterrupted, virtualMs, elapsedMs, groups } =
     campaign;

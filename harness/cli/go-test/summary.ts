@@ -8,7 +8,7 @@ import type { Recurrence } from '../../go-test/kept-failures.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import type { FindingGroup } from '../../seeds/finding-groups.ts';
-import { count, elideMiddle, plural } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle, plural } from '../../words/text.ts';
 import { shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
 import {
@@ -77,7 +77,7 @@ export function summaryLines(
     '',
     ...groups
       .filter(({ isKnown }) => !isKnown)
-      .flatMap((group, index) => groupLines(group, subject, summary.failures[index]?.shrunk)),
+      .flatMap((group, index) => formatFindingGroup(group, subject, summary.failures[index]?.shrunk)),
     ...recurrenceLines(summary),
     ...(omitted > 0
       ? [`Skipped ${plural(omitted, 'run')} of tests in which a goroutine never blocked.`]
@@ -98,7 +98,7 @@ export function untestedNotes(skips: Summary['skippedTests'], leftOut: readonly 
       .map(
         ({ test, runs, reason }) => `${test} was skipped in ${plural(runs, 'run')}: ${elideMiddle(reason)}`,
       ),
-    ...(omittedCount > 0 ? [`${count(omittedCount)} more were skipped; --json lists all`] : []),
+    ...(omittedCount > 0 ? [`${formatWithCommas(omittedCount)} more were skipped; --json lists all`] : []),
     ...(leftOut.length > 0
       ? [`Build constraints left out the tests in ${leftOut.join(', ')}; GOFLAGS=-tags=TAG sets a build tag`]
       : []),
@@ -117,15 +117,17 @@ function verdictText({
 }: Campaign<TestRun>): string {
   const others = Object.entries({ known, unknown, skipped }).filter(([, number]) => number > 0);
   const rest =
-    others.length === 0 ? '' : ` (${others.map(([name, number]) => `${count(number)} ${name}`).join(', ')})`;
-  const share = (number: number): string => `${count(number)} of ${plural(runs, 'run')}`;
+    others.length === 0
+      ? ''
+      : ` (${others.map(([name, number]) => `${formatWithCommas(number)} ${name}`).join(', ')})`;
+  const share = (number: number): string => `${formatWithCommas(number)} of ${plural(runs, 'run')}`;
   if (verdict === 'invalid') return `${chalk.bold.red('FAILED')}  ${share(failed)}${rest}`;
   if (wasInterrupted) return `${chalk.bold.yellow('INTERRUPTED')}  ${plural(runs, 'run')}${rest}`;
   if (verdict === 'unknown') return `${chalk.bold.yellow('UNKNOWN')}  ${plural(runs, 'run')}${rest}`;
   return `${chalk.bold.green('PASSED')}  ${passed === runs ? plural(runs, 'run') : share(passed)}${rest}`;
 }
 
-function groupLines(
+function formatFindingGroup(
   { finding, firstCase, seeds }: FindingGroup<TestRun>,
   subject: TestSubject,
   shrunk: HoldExplanation | undefined,
@@ -136,7 +138,7 @@ function groupLines(
     `    signature: ${quotedSignature(finding)}`,
     ...(shrunk === undefined ? [] : shrunkHoldLines(shrunk).map((line) => `    ${line}`)),
     `    output: ${subject.outputOf(firstCase)}`,
-    `    repeat: ${subject.repeatOf(firstCase)}`,
+    `    repeat: ${subject.rerunCommandFor(firstCase)}`,
     '',
   ];
 }
@@ -151,6 +153,6 @@ function recurrenceLines({ earlierFailures, seeds }: Summary): readonly string[]
   }
   const stillFailingCount = earlierFailures.filter(({ now }) => now !== 'passes').length;
   return [
-    `Still failing: ${count(stillFailingCount)} of the ${plural(earlierFailures.length, 'run')} that failed before the code changed.`,
+    `Still failing: ${formatWithCommas(stillFailingCount)} of the ${plural(earlierFailures.length, 'run')} that failed before the code changed.`,
   ];
 }

@@ -14,26 +14,26 @@ import { createProject } from './create-project.ts';
 const RENAMED_FILES: { readonly [name: string]: string } = { gitignore: '.gitignore' };
 
 export async function init(path: string, kind: InitKind): Promise<ExitCode> {
-  const { template: from, lines } = KINDS[kind];
+  const { template: from, formatInstructions } = STARTER_PROJECTS[kind];
   const template = templateFolder(from);
   const files = new Map(filesIn(template).map((file) => [RENAMED_FILES[file] ?? file, join(template, file)]));
   if (!(await createProject(path, files))) return EXIT.usage;
-  stdout.lines(lines(shellWord(relative(process.cwd(), resolve(path)))));
+  stdout.lines(formatInstructions(shellWord(relative(process.cwd(), resolve(path)))));
   return EXIT.met;
 }
 
 export type InitKind = 'system' | 'program' | 'go-lab';
 
-interface Kind {
+interface StarterProject {
   /** A directory in `templates/`. */
   readonly template: string;
   /** Returns the instructions to print after the project is created. */
-  readonly lines: (folder: string) => readonly string[];
+  readonly formatInstructions: (folder: string) => readonly string[];
 }
 
-const PROGRAM_PROJECT: Kind = {
+const PROGRAM_PROJECT: StarterProject = {
   template: 'program',
-  lines: (folder) => [
+  formatInstructions: (folder) => [
     `created ${folder}: a replicated key-value server in Python, with test plans`,
     '',
     `  cd ${folder}`,
@@ -45,9 +45,9 @@ const PROGRAM_PROJECT: Kind = {
   ],
 };
 
-const SYSTEM_PROJECT: Kind = {
+const SYSTEM_PROJECT: StarterProject = {
   template: 'primary-kv',
-  lines: (folder) => [
+  formatInstructions: (folder) => [
     `created ${folder}: a replicated key-value store in ${folder}/system, with test plans`,
     '',
     `  faultline run ${folder}/plan.yaml           # tests real processes under faults; should be valid`,
@@ -58,9 +58,9 @@ const SYSTEM_PROJECT: Kind = {
   ],
 };
 
-const GO_LAB: Kind = {
+const GO_LAB_PROJECT: StarterProject = {
   template: 'go-lab',
-  lines: (folder) => [
+  formatInstructions: (folder) => [
     `created ${folder}: Go packages for the labs' RPC and persister, an example server and clerk, and test plans`,
     '',
     `  cd ${folder} && go build -o server .`,
@@ -72,10 +72,10 @@ const GO_LAB: Kind = {
 };
 
 /** The starter projects: a JavaScript system, a Python server, and Go lab code. */
-const KINDS: { readonly [kind in InitKind]: Kind } = {
+const STARTER_PROJECTS: { readonly [kind in InitKind]: StarterProject } = {
   system: SYSTEM_PROJECT,
   program: PROGRAM_PROJECT,
-  'go-lab': GO_LAB,
+  'go-lab': GO_LAB_PROJECT,
 };
 
 /** Returns the relative paths of all files under `folder`. */

@@ -1,7 +1,7 @@
 /** `faultline inspect [RUN|HISTORY]`: browses runs, interactively on a terminal and as text or JSON otherwise. */
 import { Command } from 'commander';
 import { FILTER_OPTIONS } from './inspect-filter.ts';
-import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
+import { addInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { InspectCliOptions } from './inspect.ts';
 
 export function inspectCommand(names: InterpretationNames): Command {
@@ -13,7 +13,7 @@ export function inspectCommand(names: InterpretationNames): Command {
     .option('--ops', 'print the operations that match the filters')
     .option('--filter <text>', 'filter expression, as typed after / in the inspector');
   for (const [flags, description] of FILTER_OPTIONS) command.option(flags, description);
-  return withInterpretationOptions(command, names, '--keys')
+  return addInterpretationOptions(command, names, '--keys')
     .option('--out <dir>', 'directory that contains the run folders', 'results')
     .option('--json', 'print JSON instead of opening the inspector; one line per operation with --ops')
     .addHelpText(

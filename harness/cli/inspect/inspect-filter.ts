@@ -20,7 +20,7 @@ export class BadFilterError extends Error {
 }
 
 /** Returns '' if no filter was given. Throws `BadFilterError` if a filter is invalid. */
-export function filterText(options: FilterOptions): string {
+export function buildFilterExpression(options: FilterOptions): string {
   const parts = FILTER_FIELDS.flatMap((field) => {
     const value = options[field];
     if (value === undefined) return [];

@@ -14,7 +14,7 @@ import { describeRun, listRuns, matchingRows, rowPrinter } from '../../tui/inspe
 import { compareRuns } from '../../tui/inspect/compare.ts';
 import { comparisonLines } from '../../tui/inspect/compare-lines.ts';
 import { parseFilter } from '../../tui/inspect/filter.ts';
-import { unknownFault } from '../../tui/inspect/matcher.ts';
+import { unknownFaultProblem } from '../../tui/inspect/matcher.ts';
 import { NoRunOrHistoryError, type Run } from '../../tui/inspect/run.ts';
 import type { Row } from '../../tui/inspect/rows.ts';
 import { summaryLines } from '../../tui/inspect/summary.ts';
@@ -23,14 +23,14 @@ import { span, type Line } from '../../tui/spans.ts';
 import { toAnsi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
 import { printError, stderr, stdout } from '../output.ts';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import { readStatements, findStatementsFile } from '../../store/statements.ts';
-import { answerText, statementLine } from '../../words/statements.ts';
+import { formatStatementResult, statementLine } from '../../words/statements.ts';
 
 /** The width for side-by-side output, since a pipe has no width. */
-const WIDTH = 120;
+const SIDE_BY_SIDE_WIDTH = 120;
 /** The number of operations written per batch. */
 const BATCH_ROWS = 500;
 
@@ -54,7 +54,7 @@ export function printRuns(root: string, json: boolean): void {
       verdictSpan(verdict),
       span(', '),
       expectationSpan(run),
-      span(`  ${plan} seed ${seed} on ${host}, ${count(ops)} operations`),
+      span(`  ${plan} seed ${seed} on ${host}, ${formatWithCommas(ops)} operations`),
       ...(pattern === null ? [] : [span(`  ${pattern}`)]),
       span(folder, 'dim'),
       ...(run.latest ? [span('  latest', 'dim')] : []),
@@ -71,7 +71,7 @@ export async function printRun(run: Run, json: boolean): Promise<void> {
   if (json) stdout.json(answer);
   else if (run.verdict !== undefined && run.folder !== undefined) {
     stdout.lines(verdictLines(run.verdict, run.folder.path, { verbose: true }));
-  } else for (const one of summaryLines(run, WIDTH)) write(one);
+  } else for (const one of summaryLines(run, SIDE_BY_SIDE_WIDTH)) write(one);
 }
 
 /** Prints the matching operations. The JSON output uses the history format, so other commands can read it. */
@@ -79,12 +79,12 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   await run.history.load(() => undefined);
   const parsed = parseFilter(filter);
   const terms = 'filter' in parsed ? parsed.filter : [];
-  const filterProblem = unknownFault(terms, filter, run.windows);
+  const filterProblem = unknownFaultProblem(terms, filter, run.windows);
   if (filterProblem !== undefined) throw new BadFilterError(filterProblem.problem);
   const lineOf = rowPrinter(run);
   let rows: { readonly row: Row; readonly at: number }[] = [];
   const flush = (): void => {
-    if (json) stdout.jsonLines(rows.map(({ row, at }) => jsonOf(row, at)));
+    if (json) stdout.jsonLines(rows.map(({ row, at }) => rowToJson(row, at)));
     else stdout.lines(rows.map(({ row, at }) => toAnsi(lineOf(row, at)).trimEnd()));
     rows = [];
   };
@@ -99,7 +99,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   flush();
   const { problem, length } = run.history;
   if (problem !== undefined) printError(problem);
-  stderr.line(chalk.dim(`${count(matches)} of ${count(length)} ops`));
+  stderr.line(chalk.dim(`${formatWithCommas(matches)} of ${formatWithCommas(length)} ops`));
 }
 
 /**
@@ -126,7 +126,8 @@ export async function printMessages(run: Run, written: string, json: boolean): P
     return;
   }
   stdout.line(printableLine(titleOf(operation)));
-  for (const { text, kind } of drawTrace(trace, WIDTH)) write([span(text, TRACE_LINE_STYLES[kind])]);
+  for (const { text, kind } of drawTrace(trace, SIDE_BY_SIDE_WIDTH))
+    write([span(text, TRACE_LINE_STYLES[kind])]);
 }
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {
@@ -137,7 +138,9 @@ async function printStatements(run: Run, file: string, index: number, json: bool
   const lines = [
     `-- op ${op} – ${end}, ${node}, ${type}`,
     ...session.map((text) => statementLine(text, 'when connecting', '')),
-    ...statements.map((one) => statementLine(one.text, `${(one.sent / 1000).toFixed(4)} s`, answerText(one))),
+    ...statements.map((one) =>
+      statementLine(one.text, `${(one.sent / 1000).toFixed(4)} s`, formatStatementResult(one)),
+    ),
   ];
   stdout.lines(lines.map((line) => printableLine(line)));
 }
@@ -155,10 +158,10 @@ function whyNoMessages({ folder, verdict }: Run): string {
 export async function printComparison(one: Run, other: Run, json: boolean): Promise<void> {
   const comparison = await compareRuns(one, other);
   if (json) stdout.json(comparison);
-  else for (const line of comparisonLines(comparison, WIDTH)) write(line);
+  else for (const line of comparisonLines(comparison, SIDE_BY_SIDE_WIDTH)) write(line);
 }
 
-function jsonOf(row: Row, at: number): object {
+function rowToJson(row: Row, at: number): object {
   return row.kind === 'op' ? row.op : { line: at, problem: row.problem, text: row.text };
 }
 

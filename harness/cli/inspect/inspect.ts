@@ -12,9 +12,9 @@ import { RunPane } from '../../tui/inspect/run-pane.ts';
 import { findRuns } from '../../tui/inspect/runs.ts';
 import { RunsPane } from '../../tui/inspect/runs-pane.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { BadFilterError, filterText, type FilterOptions } from './inspect-filter.ts';
+import { BadFilterError, buildFilterExpression, type FilterOptions } from './inspect-filter.ts';
 import { printComparison, printMessages, printOps, printRun, printRuns } from './inspect-print.ts';
-import { toCheckArguments } from '../options/interpretation-options.ts';
+import { formatCheckArguments } from '../options/interpretation-options.ts';
 import { stderr, stdout } from '../output.ts';
 
 export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
@@ -28,13 +28,13 @@ export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key
 
 export async function inspect(path: string | undefined, options: InspectCliOptions): Promise<ExitCode> {
   try {
-    const filter = filterText(options);
+    const filter = buildFilterExpression(options);
     const isPrinted = options.json === true || options.ops === true || options.messages !== undefined;
-    if (isPrinted || !hasScreen()) {
+    if (isPrinted || !isInteractiveTerminal()) {
       await printInspection(path, filter, options);
       return EXIT.met;
     }
-    const signal = await openInspector((host) => firstPane(path, filter, options, host));
+    const signal = await openInspector((host) => createInitialPane(path, filter, options, host));
     return signal === undefined ? EXIT.met : EXIT.interrupted;
   } catch (error) {
     if (!isUsageError(error)) throw error;
@@ -63,7 +63,7 @@ async function printInspection(
   return wantsOps ? printOps(run, filter, json) : printRun(run, json);
 }
 
-function firstPane(
+function createInitialPane(
   path: string | undefined,
   filter: string,
   { out, diff, ...options }: InspectCliOptions,
@@ -83,7 +83,7 @@ function firstPane(
 /** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
 function checkArguments({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
   const { key: _, ...userOptions } = options;
-  return toCheckArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
+  return formatCheckArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
 }
 
 /** Defaults to the latest run. */
@@ -95,7 +95,7 @@ function isFolderOfRuns(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory() && findHistoryInFolder(path) === undefined;
 }
 
-function hasScreen(): boolean {
+function isInteractiveTerminal(): boolean {
   const { CI, TERM } = process.env;
   return stdout.isTerminal && process.stdin.isTTY && !CI && TERM !== 'dumb';
 }

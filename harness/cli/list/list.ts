@@ -6,7 +6,7 @@ import { checkersByName } from '../../../checkers/catalogue.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { systemProblemText } from '../../hosts/system-shape.ts';
-import { absoluteSystem, loadSystem } from '../../hosts/system.ts';
+import { resolveSystemPath, loadSystem } from '../../hosts/system.ts';
 import { bugPlan } from '../../plan/bug-plans.ts';
 import { loadCatalogue, planNames } from '../../plan/index.ts';
 import { faults, shapes, targets } from '../../../nemesis/index.ts';
@@ -17,7 +17,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { KINDS, type Kind } from './list-kinds.ts';
 import { printError, stdout } from '../output.ts';
 import { printableLine } from '../../words/printable.ts';
-import { FORM_GROUPS, textOf } from '../../../systems/programs/sql/catalogue.ts';
+import { FORM_GROUPS, statementSql } from '../../../systems/programs/sql/catalogue.ts';
 import { dialects } from '../../programs/sql-client.ts';
 
 export interface ListCliOptions {
@@ -37,7 +37,7 @@ interface ListItem {
 export async function list(what: Kind | undefined, options: ListCliOptions): Promise<ExitCode> {
   const customSystem = options.system === undefined ? undefined : await loadCustomSystem(options.system);
   if (customSystem === 'none') return EXIT.usage;
-  const all = await catalogue(customSystem);
+  const all = await loadItemsByKind(customSystem);
   const kinds = what === undefined ? KINDS.filter((kind) => kind !== 'statements') : [what];
   if (options.json) {
     stdout.json(what === undefined ? all : all[what]);
@@ -57,7 +57,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
 /** Loads a custom system. Prints an error and returns 'none' if it is invalid. */
 async function loadCustomSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
-    const system = await loadSystem(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
+    const system = await loadSystem(resolveSystemPath(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
     const problem = systemProblemText(system);
     if (problem === undefined) return system;
     printError(`--system ${path}: ${problem}`);
@@ -68,7 +68,9 @@ async function loadCustomSystem(path: string): Promise<SystemTraits | 'none'> {
   return 'none';
 }
 
-async function catalogue(customSystem: SystemTraits | undefined): Promise<Record<Kind, readonly ListItem[]>> {
+async function loadItemsByKind(
+  customSystem: SystemTraits | undefined,
+): Promise<Record<Kind, readonly ListItem[]>> {
   const loaded = customSystem
     ? [customSystem]
     : await Promise.all(Object.values(systems).map(async (load) => (await load()).system));
@@ -117,7 +119,7 @@ async function catalogue(customSystem: SystemTraits | undefined): Promise<Record
       FORM_GROUPS.flatMap((group) =>
         forms[group].map(({ name, send }) => ({
           name,
-          about: `${dialect} ${group}: ${send.map(textOf).join('; ')}`,
+          about: `${dialect} ${group}: ${send.map(statementSql).join('; ')}`,
         })),
       ),
     ),

@@ -4,11 +4,11 @@ import { parseDuration } from '../../fields/units.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../hosts/stdio/settings.ts';
 import { TOPOLOGIES } from '../../hosts/stdio/topologies.ts';
 import { CHALLENGES } from './challenges.ts';
-import { ignoredOption } from './maelstrom-options.ts';
+import { describeIgnoredOption } from './maelstrom-options.ts';
 import type { MaelstromCliOptions } from './maelstrom.ts';
 import { reporterOption } from '../options/reporter-option.ts';
 import { portOption } from '../serve/command.ts';
-import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
+import { RUN_VERBOSE_HELP, verboseOption } from '../options/verbose-option.ts';
 
 const WORKLOADS = [
   'echo',
@@ -91,7 +91,7 @@ export function maelstromCommand(): Command {
     .option('--plan', 'print the equivalent plan and exit')
     .addOption(reporterOption('additional reporter: junit=FILE or github'))
     .option('--plain', 'print plain text instead of showing the live dashboard')
-    .addOption(verboseOption(RUN_DETAILS))
+    .addOption(verboseOption(RUN_VERBOSE_HELP))
     .option('--json', 'print the verdict as JSON; progress goes to stderr')
     .addOption(portOption('port for `serve`, on 127.0.0.1'))
     .addHelpText(
@@ -119,7 +119,7 @@ Examples:
       if (!isGiven('bin')) command.error("error: required option '--bin <path>' not specified");
       if (isGiven('port')) command.error('error: --port applies only to `serve`');
       const options = { ...given, ...challengeOptions(given, command) };
-      const ignored = ignoredOption(options, isGiven);
+      const ignored = describeIgnoredOption(options, isGiven);
       if (ignored !== undefined) command.error(`error: ${ignored}`);
       const { maelstrom } = await import('./maelstrom.ts');
       process.exitCode = await maelstrom(words, options);

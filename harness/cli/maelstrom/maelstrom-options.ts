@@ -26,7 +26,7 @@ const RUN_OPTIONS: readonly OptionName[] = [
 ];
 
 /** Returns an error message for the first option without effect. `isGiven` returns whether the user gave an option. */
-export function ignoredOption(
+export function describeIgnoredOption(
   options: MaelstromCliOptions,
   isGiven: (name: OptionName) => boolean,
 ): string | undefined {
@@ -34,7 +34,7 @@ export function ignoredOption(
   const [unused, workloads = []] =
     WORKLOAD_SPECIFIC_OPTIONS.find(([name, users]) => isGiven(name) && !users.includes(workload)) ?? [];
   if (unused !== undefined)
-    return `${flagOf(unused)} has no effect on the workload ${workload}; it applies to ${workloads.join(', ')}`;
+    return `${optionNameToFlag(unused)} has no effect on the workload ${workload}; it applies to ${workloads.join(', ')}`;
   if (isGiven('nodes') && isGiven('nodeCount')) return '--nodes and --node-count cannot be used together';
   if (isGiven('nemesisInterval') && nemesis.trim() === '')
     return '--nemesis-interval has no effect without --nemesis';
@@ -42,9 +42,9 @@ export function ignoredOption(
     return `the first fault would begin after --nemesis-interval ${nemesisInterval}, but --time-limit is ${timeLimit}`;
   if (latencyDist !== 'constant' && latency === 0) return '--latency-dist has no effect without --latency';
   const ofRun = options.plan === true ? RUN_OPTIONS.find(isGiven) : undefined;
-  return ofRun && `${flagOf(ofRun)} has no effect with --plan, which runs nothing`;
+  return ofRun && `${optionNameToFlag(ofRun)} has no effect with --plan, which runs nothing`;
 }
 
-function flagOf(name: OptionName): string {
+function optionNameToFlag(name: OptionName): string {
   return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadCatalogue, resolvePlan } from '../../plan/index.ts';
 import { CHALLENGES } from './challenges.ts';
 import { workloads } from '../../../workloads/index.ts';
-import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
+import { buildMaelstromPlan, type MaelstromOptions } from './maelstrom-plan.ts';
 
 const defaultOptions: MaelstromOptions = {
   workload: 'txn-rw-register',
@@ -18,7 +18,7 @@ const defaultOptions: MaelstromOptions = {
 };
 
 test('the default Maelstrom plan has five nodes and two clients for each node', () => {
-  expect(planOf(defaultOptions, ['--fast'])).toMatchObject({
+  expect(buildMaelstromPlan(defaultOptions, ['--fast'])).toMatchObject({
     system: { names: ['n1', 'n2', 'n3', 'n4', 'n5'], command: [expect.stringMatching(/\/node$/), '--fast'] },
     workload: { clients: 10, rate: '10/s' },
   });
@@ -32,8 +32,10 @@ test.each([
 ])(
   'the workload %s with %s clients uses few keys, so that operations contend',
   (workload, concurrency, keys) => {
-    expect(planOf({ ...defaultOptions, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
-    expect(planOf({ ...defaultOptions, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
+    expect(buildMaelstromPlan({ ...defaultOptions, workload, concurrency }, [])).toMatchObject({
+      workload: { keys },
+    });
+    expect(buildMaelstromPlan({ ...defaultOptions, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
       workload: { keys: 9 },
     });
   },
@@ -49,17 +51,17 @@ test.each([
 ])(
   'Maelstrom\'s consistency models become the plan\'s isolation level, omitting those that another implies: "%s"',
   (consistencyModels, isolation) => {
-    expect(planOf({ ...defaultOptions, consistencyModels }, [])).toMatchObject({ isolation });
+    expect(buildMaelstromPlan({ ...defaultOptions, consistencyModels }, [])).toMatchObject({ isolation });
   },
 );
 
 test('the plan for every Gossip Glomers challenge is valid', async () => {
   const catalogue = await loadCatalogue();
   for (const [number, challenge] of Object.entries(CHALLENGES)) {
-    const text = JSON.stringify(planOf({ ...defaultOptions, ...challenge }, []));
+    const text = JSON.stringify(buildMaelstromPlan({ ...defaultOptions, ...challenge }, []));
     expect(resolvePlan(text, 'plan.yaml', {}, catalogue), number).toHaveProperty('plan');
   }
-  expect(planOf({ ...defaultOptions, ...CHALLENGES['3d'] }, [])).toMatchObject({
+  expect(buildMaelstromPlan({ ...defaultOptions, ...CHALLENGES['3d'] }, [])).toMatchObject({
     system: { nodes: 25 },
     network: { latency: '100ms' },
     require: { messagesPerOp: 30, stable: { p50: '400ms', max: '600ms' } },
@@ -67,7 +69,7 @@ test('the plan for every Gossip Glomers challenge is valid', async () => {
 });
 
 test('--max-txn-length and --max-writes-per-key limit the generated transactions', async () => {
-  const plan = planOf({ ...defaultOptions, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
+  const plan = buildMaelstromPlan({ ...defaultOptions, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
   const resolved = resolvePlan(JSON.stringify(plan), 'plan.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const { name, ...options } = resolved.plan.workload;
@@ -101,11 +103,13 @@ test.each([
   "Maelstrom's nemesis interval (%s) becomes the fault duration, which defaults to 5 s in a run of 20 s",
   (nemesisInterval, length) => {
     const { nemesisInterval: _, ...options } = { ...defaultOptions, nemesis: 'partition' };
-    const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
+    const plan = buildMaelstromPlan({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
     expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
   },
 );
 
 test("--availability becomes the plan's required fraction of successful requests", () => {
-  expect(planOf({ ...defaultOptions, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
+  expect(buildMaelstromPlan({ ...defaultOptions, availability: 1 }, [])).toMatchObject({
+    require: { availability: 1 },
+  });
 });

@@ -40,13 +40,13 @@ const DEFAULT_NODE_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const CLIENT_TIMEOUT_MS = 5000;
 
 /** `args` are the arguments after `--`, which are passed to the node. */
-export function planOf(options: MaelstromOptions, args: readonly string[]): object {
+export function buildMaelstromPlan(options: MaelstromOptions, args: readonly string[]): object {
   const { workload, nodeCount, latency, latencyDist, rate, timeLimit, topology, keyCount } = options;
   const names =
     options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? DEFAULT_NODE_NAMES : undefined);
   const count = names?.length ?? nodeCount!;
   const clients = parseClientCount(options.concurrency, count);
-  const keys = keyCount ?? keysFor(workload, clients / count);
+  const keys = keyCount ?? defaultKeyCount(workload, clients / count);
   const timeout = workload === 'lin-kv' ? Math.max(10 * latency, 1000) : CLIENT_TIMEOUT_MS;
   return {
     name: workload,
@@ -66,7 +66,7 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
       ...(options.maxTxnLength !== undefined && { txnLength: options.maxTxnLength }),
       ...(options.maxWritesPerKey !== undefined && { writesPerKey: options.maxWritesPerKey }),
     },
-    nemesis: (options.nemesis ?? '').split(/[\s,]+/).flatMap((fault) => nemesisOf(fault, options)),
+    nemesis: (options.nemesis ?? '').split(/[\s,]+/).flatMap((fault) => buildNemesisEntries(fault, options)),
     time: `${timeLimit}s`,
     settle: `${options.settle}s`,
     ...(options.consistencyModels !== undefined && {
@@ -84,7 +84,7 @@ export function planOf(options: MaelstromOptions, args: readonly string[]): obje
  * Returns a small key count, as Maelstrom uses, because races show only between operations on the same key. At least
  * two keys are needed to catch a node that confuses them. Returns undefined to use the workload's default.
  */
-function keysFor(workload: string, clientsOfNode: number): number | undefined {
+function defaultKeyCount(workload: string, clientsOfNode: number): number | undefined {
   if (workload.startsWith('txn-')) return 3;
   return ['lin-kv', 'kafka'].includes(workload) ? Math.max(2, Math.floor(clientsOfNode / 2)) : undefined;
 }
@@ -121,7 +121,7 @@ const NEMESIS_INTERVAL_SECONDS = 10;
  * Returns the nemesis entries for a fault, which alternates between one interval on and one off. The default interval
  * is at most a quarter of the run, so that even a short run has a fault.
  */
-function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
+function buildNemesisEntries(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
   const entry = FAULTS_BY_NEMESIS[fault];
   if (entry === undefined) return [];
   const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL_SECONDS, timeLimit / 4)));

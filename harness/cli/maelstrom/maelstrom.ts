@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { formatProblems, loadCatalogue, resolvePlan } from '../../plan/index.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
+import { buildMaelstromPlan, type MaelstromOptions } from './maelstrom-plan.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { runLoadedPlans } from '../run/run.ts';
@@ -32,7 +32,7 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     printError(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
     return EXIT.usage;
   }
-  const plan = planOf(options, words.slice(verb === undefined ? 0 : 1));
+  const plan = buildMaelstromPlan(options, words.slice(verb === undefined ? 0 : 1));
   const text = stringify(plan, { lineWidth: 0 });
   const file = `maelstrom -w ${options.workload}`;
   const overrides = { set: [], ...(options.seed !== undefined && { seed: options.seed }) };
@@ -62,12 +62,12 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     // Neither the dashboard nor the quiet view prints log lines.
     plain: plain || log.length > 0,
     ...(log.length > 0 && { quiet: false }),
-    again: (seed) => `faultline ${withSeed(args, seed).map(shellWord).join(' ')}`,
+    again: (seed) => `faultline ${argumentsForSingleSeed(args, seed).map(shellWord).join(' ')}`,
   });
 }
 
 /** Returns the same arguments, changed to run only this seed. */
-function withSeed(args: readonly string[], seed: number): readonly string[] {
+function argumentsForSingleSeed(args: readonly string[], seed: number): readonly string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   const keptArgs = args.slice(0, end).filter((word, index, words) => {
     const isOption = /^--(seed|test-count)(=|$)/;

@@ -5,12 +5,12 @@ import { join, relative, resolve } from 'node:path';
 import { mergeShards, type MergedCampaign } from '../../campaigns/merge.ts';
 import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
-import { saveMergedCode } from '../../coverage/code-files.ts';
+import { saveMergedCodeCoverage } from '../../coverage/code-files.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
 import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { runCase, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
+import { testCaseForRun, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
 import type { RunStatus, TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
@@ -105,7 +105,9 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     options.reporter,
     wholes.flatMap((campaignResult) => [
       ...campaignResult.cases,
-      ...campaignResult.missing.map((shard) => runCase(missingRun(shard, campaignResult))),
+      ...campaignResult.missing.map((shard) =>
+        testCaseForRun(placeholderForMissingShard(shard, campaignResult)),
+      ),
     ]),
     new Date(started),
     output,
@@ -155,10 +157,10 @@ function mergedRuns(mergedCampaign: MergedCampaign, { out, verbose }: MergeCliOp
   ];
   return {
     runs,
-    cases: runs.map(runCase),
+    cases: runs.map(testCaseForRun),
     exploration: undefined,
     lines,
-    exit: exitWithMissingShards(worstExit(outcomes.map(({ exit }) => exit)), mergedCampaign),
+    exit: downgradeExitIfIncomplete(worstExit(outcomes.map(({ exit }) => exit)), mergedCampaign),
   };
 }
 
@@ -221,7 +223,7 @@ function mergedExploration(
   const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());
   const shards = reports.flatMap(({ code }) => code ?? []);
-  const code = saveMergedCode(shards, () => relative(process.cwd(), folder.ensureCreated()));
+  const code = saveMergedCodeCoverage(shards, () => relative(process.cwd(), folder.ensureCreated()));
   const exploration = { ...mergedReport(reports), code };
   const missingShards = mergedCampaign.missing.map((shard) => `${shard}/${mergedCampaign.campaign.of}`);
   folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });
@@ -233,7 +235,10 @@ function mergedExploration(
       isComplete: isComplete(mergedCampaign),
     }),
   ];
-  const exit = exitWithMissingShards(exploreExitCode({ ...exploration, interrupted: false }), mergedCampaign);
+  const exit = downgradeExitIfIncomplete(
+    exploreExitCode({ ...exploration, interrupted: false }),
+    mergedCampaign,
+  );
   return {
     runs: [],
     cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
@@ -244,7 +249,7 @@ function mergedExploration(
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
-function exitWithMissingShards(exit: ExitCode, mergedCampaign: MergedCampaign): ExitCode {
+function downgradeExitIfIncomplete(exit: ExitCode, mergedCampaign: MergedCampaign): ExitCode {
   if (isComplete(mergedCampaign) || exit === EXIT.harness) return exit;
   const expectsViolation = mergedCampaign.records.some(
     ({ record }) => record.exploration?.expect === 'invalid',
@@ -257,7 +262,7 @@ function isComplete({ missing, records }: MergedCampaign): boolean {
   return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 
-function missingRun(shard: number, { campaign }: MergedCampaign): ReportedRun {
+function placeholderForMissingShard(shard: number, { campaign }: MergedCampaign): ReportedRun {
   const name = `shard ${shard}/${campaign.of}`;
   return {
     file: name,

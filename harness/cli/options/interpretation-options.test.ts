@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { interpretationNames } from './interpretation-names.ts';
-import { toCheckArguments, withInterpretationOptions } from './interpretation-options.ts';
+import { formatCheckArguments, addInterpretationOptions } from './interpretation-options.ts';
 
 test('every option that affects how a history is read is repeated in the suggested command', () => {
   const typed = [
@@ -20,11 +20,11 @@ test('every option that affects how a history is read is repeated in the suggest
     '--level',
     'snapshot-isolation',
   ];
-  const command = withInterpretationOptions(new Command(), interpretationNames).parse(typed, {
+  const command = addInterpretationOptions(new Command(), interpretationNames).parse(typed, {
     from: 'user',
   });
-  const reparsed = withInterpretationOptions(new Command(), interpretationNames).parse(
-    [...toCheckArguments(command.opts())],
+  const reparsed = addInterpretationOptions(new Command(), interpretationNames).parse(
+    [...formatCheckArguments(command.opts())],
     {
       from: 'user',
     },

@@ -17,7 +17,7 @@ export interface InterpretationNames {
 }
 
 /** Converts the options back to command-line arguments for `check`. */
-export function toCheckArguments(userOptions: UserOptions): readonly string[] {
+export function formatCheckArguments(userOptions: UserOptions): readonly string[] {
   const { init, map, ...words } = userOptions;
   const valuesByOption: { readonly [option: string]: string | undefined } = {
     '--checker': words.checker,
@@ -36,7 +36,7 @@ export function toCheckArguments(userOptions: UserOptions): readonly string[] {
 }
 
 /** Adds the options to `command`. `keys` renames `--key` for commands that use that flag for something else. */
-export function withInterpretationOptions(
+export function addInterpretationOptions(
   command: Command,
   names: InterpretationNames,
   keys = '--key',
@@ -66,7 +66,7 @@ export function withInterpretationOptions(
     .option(
       '--init <value>',
       'initial value, as JSON; defaults to null, or "" for Porcupine\'s kv model',
-      toJson,
+      parseJsonOrEdn,
     )
     .addOption(
       new Option(
@@ -77,7 +77,7 @@ export function withInterpretationOptions(
     .option(
       '--map <names>',
       "map the model's operation names to those in the history, such as add=broadcast,read=look",
-      toNames,
+      parseFunctionNameMap,
     )
     .addOption(
       new Option(
@@ -94,14 +94,14 @@ export function withInterpretationOptions(
 }
 
 /** Accepts JSON, and EDN for values that JSON lacks, such as `:empty`. */
-function toJson(text: string): Json {
+function parseJsonOrEdn(text: string): Json {
   const value = parseValue(text);
   if (value !== undefined) return value;
   throw new InvalidArgumentError('expected a JSON or EDN value, such as 0, null, :empty or \'"text"\'');
 }
 
 /** Parses `add=broadcast,read=look` and merges it with earlier uses of the option. */
-function toNames(text: string, before: FunctionNames = new Map()): FunctionNames {
+function parseFunctionNameMap(text: string, before: FunctionNames = new Map()): FunctionNames {
   const names = new Map(before);
   for (const pair of text.split(',')) {
     const [, canonicalName, userName] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];

@@ -2,19 +2,19 @@
 import { InvalidArgumentError } from 'commander';
 import { parseDuration } from '../../fields/units.ts';
 
-export function toCount(text: string): number {
+export function parseCountArgument(text: string): number {
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');
   return Number(text);
 }
 
 /** Parses a duration such as `30s`, and returns it in ms. */
-export function toDuration(text: string): number {
+export function parseDurationArgument(text: string): number {
   const parsed = parseDuration(text, { positive: true });
   if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
   return parsed.value;
 }
 
-export function toSeed(text: string): number {
+export function parseSeedArgument(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer');
   return Number(text);
 }

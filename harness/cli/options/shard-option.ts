@@ -8,11 +8,11 @@ export function addShardOption(command: Command): Command {
   return command.option(
     '--shard <n/m>',
     'run shard n of m, such as 3/8; `auto` reads the job index from GitLab or Slurm, and `auto/8` from Kubernetes. Combine the results with "faultline merge"',
-    toShard,
+    parseShardArgument,
   );
 }
 
-function toShard(text: string): Shard {
+function parseShardArgument(text: string): Shard {
   const read = readShard(text, process.env);
   if ('problem' in read) throw new InvalidArgumentError(read.problem);
   return read;

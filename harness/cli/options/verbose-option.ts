@@ -10,4 +10,4 @@ export function verboseOption(details: string): Option {
   return new Option('--verbose', `also print ${details}`);
 }
 
-export const RUN_DETAILS = 'the plan, progress per second, every fault, latency tables and all checks';
+export const RUN_VERBOSE_HELP = 'the plan, progress per second, every fault, latency tables and all checks';

@@ -10,18 +10,18 @@ import { readRunChunksSync } from '../../../history/chunks.ts';
 import { builtModule } from '../../built.ts';
 import { compareRuns, type Comparison } from '../../hosts/lockstep/index.ts';
 import { isSimulator } from '../../hosts/registry.ts';
-import { trialOf } from '../../trial/index.ts';
+import { selectTrialRunner } from '../../trial/index.ts';
 import { stringifyPlan } from '../../plan/index.ts';
 import { firstDivergence, type Divergence } from '../../runner/divergence.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import { loadOnBestHost, withLockstepMessages } from '../shared/load-on-host.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { fileOfPlan } from '../shared/plans.ts';
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 
 export interface RepeatOptions extends OverrideOptions {
   readonly times: string;
@@ -51,7 +51,7 @@ export async function repeat(planArgument: string | undefined, options: RepeatOp
   const loaded = hosted && (await withLockstepMessages(hosted, overrides));
   if (!loaded) return EXIT.usage;
   const { plan, whyRealTime = `host ${plan.host} runs in real time` } = loaded;
-  if (!trialOf(plan).isDeterministic) {
+  if (!selectTrialRunner(plan).isDeterministic) {
     printError(
       `repeat needs a deterministic host, but ${whyRealTime}; to repeat the operations and faults of a run: faultline replay RUN`,
     );
@@ -60,7 +60,7 @@ export async function repeat(planArgument: string | undefined, options: RepeatOp
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-repeat-'));
   // Make `scratch` traversable, so that a program that runs as another user can reach its data folder.
   chmodSync(scratch, 0o711);
-  const interrupt = interruption(stderr.line);
+  const interrupt = listenForInterruption(stderr.line);
   try {
     // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
@@ -89,7 +89,7 @@ export async function repeat(planArgument: string | undefined, options: RepeatOp
       }
       const sha256 = hash.digest('hex');
       runs.push({ sha256, bytes, trace: folder.trace, history: folder.history, folder: folder.path });
-      stderr.line(`run ${n + 1} of ${times}: ${count(bytes)} bytes, sha256 ${sha256}`);
+      stderr.line(`run ${n + 1} of ${times}: ${formatWithCommas(bytes)} bytes, sha256 ${sha256}`);
     }
     const [first, ...others] = runs as [RepeatedRun, ...RepeatedRun[]];
     const other = others.find(({ sha256 }) => sha256 !== first.sha256);
@@ -133,7 +133,7 @@ function printComparison(
   }
   if (identical) {
     stdout.line(
-      `${chalk.green('✓')} ${plural(times, 'run')}, ${count(first.bytes)} bytes of history: identical, byte for byte`,
+      `${chalk.green('✓')} ${plural(times, 'run')}, ${formatWithCommas(first.bytes)} bytes of history: identical, byte for byte`,
     );
     return;
   }
@@ -143,7 +143,7 @@ function printComparison(
 
 function divergenceLines({ line, first, second, before }: Divergence): readonly string[] {
   return [
-    `${chalk.red('✗')} the runs differ from line ${count(line)} of their traces on:`,
+    `${chalk.red('✗')} the runs differ from line ${formatWithCommas(line)} of their traces on:`,
     ...before.map((commonLine) => chalk.dim(`    ${commonLine}`)),
     `  ${chalk.red('1')} ${first ?? '(had ended)'}`,
     `  ${chalk.red('2')} ${second ?? '(had ended)'}`,

@@ -6,7 +6,7 @@ import { isWithin } from '../../store/project.ts';
 import type { Observation } from '../../why/subject.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 
 const MAX_SHOWN_CHANGES = 8;
 const SUGGESTED_RUNS = 20;
@@ -17,7 +17,7 @@ export interface ReplayComparison {
   readonly finding: { readonly signature: string; readonly outcome: Observation['outcome'] } | null;
 }
 
-export function comparisonOf(
+export function buildReplayComparison(
   changedInputs: readonly ChangedInput[],
   [finding]: readonly Finding[],
   outcomeOf: (finding: Finding) => Observation['outcome'],
@@ -38,7 +38,7 @@ export function changedInputLines(changedInputs: readonly ChangedInput[]): reado
   });
   const omissionLines =
     changedInputs.length > MAX_SHOWN_CHANGES
-      ? [`  and ${count(changedInputs.length - MAX_SHOWN_CHANGES)} more`]
+      ? [`  and ${formatWithCommas(changedInputs.length - MAX_SHOWN_CHANGES)} more`]
       : [];
   return ['These inputs have changed since the recording:', ...lines, ...omissionLines];
 }

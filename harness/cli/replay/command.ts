@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ReplayCliOptions } from './replay.ts';
 import { binOption } from '../options/overrides.ts';
-import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
+import { RUN_VERBOSE_HELP, verboseOption } from '../options/verbose-option.ts';
 
 const MAX_REPETITIONS = 10_000;
 
@@ -41,7 +41,7 @@ export function replayCommand(): Command {
       'do not ask before connecting to the servers or machines that the plan names, and running its commands',
     )
     .option('--out <dir>', 'directory for run folders', 'results')
-    .addOption(verboseOption(RUN_DETAILS))
+    .addOption(verboseOption(RUN_VERBOSE_HELP))
     .option('--json', 'print the result as JSON; progress goes to stderr')
     .addHelpText(
       'after',

@@ -4,9 +4,9 @@ import { basename, join, relative } from 'node:path';
 import { compareRuns, OUTPUT_FILE } from '../../hosts/lockstep/index.ts';
 import { usesPlaceholderValues } from '../../runner/surroundings.ts';
 import { commandFolder } from '../../seeds/command-engine.ts';
-import { outcomeOf } from '../../seeds/command-findings.ts';
+import { determineCommandOutcome } from '../../seeds/command-findings.ts';
 import { saveCommand, type SavedCommand } from '../../seeds/saved-command.ts';
-import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
+import { createTracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
 import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts';
 import { commandOutcome } from '../../why/command-subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { OpenedCommand } from '../shared/recording.ts';
-import { comparisonResultLines, comparisonOf, changedInputLines } from './change-lines.ts';
+import { comparisonResultLines, buildReplayComparison, changedInputLines } from './change-lines.ts';
 import type { ExactReplayOptions } from './replay-exact.ts';
 
 export interface SeedRerun {
@@ -33,7 +33,7 @@ export async function rerunSeed(
 ): Promise<TracedRun> {
   const { argv, cwd, seed, settings } = command;
   const parent = commandFolder(argv, out);
-  const runs = tracedRuns(settings, { parent, cwd, recording, usesOwnVariables, dumps: true });
+  const runs = createTracedRuns(settings, { parent, cwd, recording, usesOwnVariables, dumps: true });
   const name = `seed-${seed}-${suffix}`;
   const folder = join(realpathSync(parent), basename(recording) === name ? `${name}-again` : name);
   return runs
@@ -68,14 +68,14 @@ export async function replaySeed(
   const schedule = compareRuns(recording, run.folder)!;
   const identical = schedule.isExact;
   const changed = inputsChangedBetween(recording, run.folder);
-  const aftermath = comparisonOf(changed, findings, (finding) => commandOutcome(run, finding));
-  const { status, reason } = outcomeOf(
+  const aftermath = buildReplayComparison(changed, findings, (finding) => commandOutcome(run, finding));
+  const { status, reason } = determineCommandOutcome(
     run,
     command.settings.timeout,
     aftermath.finding?.outcome === 'failed',
   );
   const output = existsSync(run.outputFile) ? readFileSync(run.outputFile, 'utf8') : '';
-  if (output !== '') humanOutput(json).program(output);
+  if (output !== '') humanOutput(json).printProgramOutput(output);
   if (json) stdout.json({ folder: run.folder, identical, schedule, status, reason, ...aftermath });
   const lines = [
     `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elideMiddle(reason)} · ${relative(process.cwd(), run.folder)}`,

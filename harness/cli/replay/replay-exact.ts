@@ -14,13 +14,13 @@ import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts
 import { RunFolder } from '../../store/run-folder.ts';
 import { planOutcome } from '../../why/plan-subject.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { withFolderTracking } from '../failure.ts';
+import { addRunFolderTracking } from '../failure.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { OpenedPlan } from '../shared/recording.ts';
 import {
   comparisonResultLines,
-  comparisonOf,
+  buildReplayComparison,
   changedInputLines,
   type ReplayComparison,
 } from './change-lines.ts';
@@ -54,11 +54,11 @@ interface ReplayOutcome extends RunOutcome {
   readonly identical: boolean;
 }
 
-export function planComparison(
+export function comparePlanReplay(
   { run, findings }: OpenedPlan,
   { folder, verdict }: RunOutcome,
 ): ReplayComparison {
-  return comparisonOf(inputsChangedBetween(run.path, folder), findings, (finding) =>
+  return buildReplayComparison(inputsChangedBetween(run.path, folder), findings, (finding) =>
     planOutcome({ ...verdict, history: [...readHistory(new RunFolder(folder).history)] }, finding),
   );
 }
@@ -73,7 +73,7 @@ async function replayAndCompare(
     signal: options.signal,
     recording: run.path,
     usesOwnVariables,
-    onEvent: withFolderTracking(plainPrinter(options.write, options)),
+    onEvent: addRunFolderTracking(plainPrinter(options.write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   const difference = await firstDifference(run.history, new RunFolder(folder).history);
@@ -107,7 +107,7 @@ export async function replayExactly(openedPlan: OpenedPlan, options: ExactReplay
     : replayAndCompare(openedPlan, true, options));
   if (signal.aborted) return EXIT.interrupted;
   const { folder, verdict, difference, schedule, isPartial, identical } = result;
-  const aftermath = planComparison(openedPlan, result);
+  const aftermath = comparePlanReplay(openedPlan, result);
   const [recordedVersion, now] = [openedPlan.verdict?.environment['faultline'], packageVersion()];
   if (json)
     stdout.json({

@@ -1,7 +1,7 @@
 /** Replays Maelstrom nodes in lockstep from a recording made without the tracer, and compares the messages. */
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { bodyText } from '../../messages/diagram.ts';
 import { firstDifferentMessage, type MessageDivergence } from '../../messages/divergence.ts';
 import { findMessageLog, type RecordedMessage } from '../../messages/recorded.ts';
@@ -11,7 +11,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle, formatRunTime, plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { withFolderTracking } from '../failure.ts';
+import { addRunFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { ExactReplayOptions } from './replay-exact.ts';
@@ -30,7 +30,7 @@ export async function replayInLockstep(
     avoidsTracer: isComparable,
     resultsFolder: out,
     signal,
-    onEvent: withFolderTracking(plainPrinter(write, options)),
+    onEvent: addRunFolderTracking(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   const parting = isComparable
@@ -49,7 +49,7 @@ export async function replayInLockstep(
 /** Returns whether the recorded run used lockstep mode. A real-time run has no message order to compare with. */
 async function wasInLockstep({ plan }: RunFolder): Promise<boolean> {
   const loaded = loadPlan(plan, {}, await loadCatalogue([plan]));
-  return 'plan' in loaded && executionOf(loaded.plan).ordersMessages;
+  return 'plan' in loaded && resolveExecutionMode(loaded.plan).ordersMessages;
 }
 
 function firstDifferenceLines({ same, recorded, now }: MessageDivergence): readonly string[] {
@@ -57,12 +57,12 @@ function firstDifferenceLines({ same, recorded, now }: MessageDivergence): reado
     return [`the same ${plural(same, 'message')} in the same order`];
   return [
     `diverged from the recording after ${plural(same, 'message')}: a node uses its own timer, clock or random numbers`,
-    `  recorded:  ${textOf(recorded)}`,
-    `  now:       ${textOf(now)}`,
+    `  recorded:  ${formatRecordedMessage(recorded)}`,
+    `  now:       ${formatRecordedMessage(now)}`,
   ];
 }
 
-function textOf(one: RecordedMessage | undefined): string {
+function formatRecordedMessage(one: RecordedMessage | undefined): string {
   if (one === undefined) return 'no further messages';
   const { src, dest, body } = one.message;
   return elideMiddle(`${formatRunTime(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);

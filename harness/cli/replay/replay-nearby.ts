@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
 import { readHistory } from '../../../history/reader.ts';
-import { withBranch, type Branch } from '../../../nemesis/branching.ts';
+import { addBranch, type Branch } from '../../../nemesis/branching.ts';
 import { signatureOf, type Finding } from '../../findings/finding.ts';
-import { executionOf } from '../../hosts/execution.ts';
-import { keepTracers } from '../../hosts/lockstep/index.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { enableTracerReuse } from '../../hosts/lockstep/index.ts';
 import { runPlan } from '../../runner/run.ts';
 import { inputsChangedOnDisk } from '../../store/inputs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
@@ -41,15 +41,15 @@ export interface NearbyRuns {
 const MAX_KEPT_FOLDERS = 3;
 const LOG_EVERY_MS = 10_000;
 
-export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): NearbyRuns {
+export function nearbyRunsForPlan({ run, plan }: OpenedPlan, finding: Finding): NearbyRuns {
   const ops = [...readHistory(run.history)];
   const last = ops.find(({ f }) => f === 'final-reads') ?? ops.at(-1);
   return {
     recording: run.path,
     finding,
-    end: executionOf(plan).isDeterministic ? (last?.time ?? 0) / 1e6 : 0,
+    end: resolveExecutionMode(plan).isDeterministic ? (last?.time ?? 0) / 1e6 : 0,
     async run(branch, { out, signal }) {
-      const { folder, verdict } = await runPlan(withBranch(plan, branch), {
+      const { folder, verdict } = await runPlan(addBranch(plan, branch), {
         resultsFolder: out,
         signal,
         isLatest: false,
@@ -64,13 +64,13 @@ export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): 
   };
 }
 
-export function seedNeighbourhood({ folder, command, summary }: OpenedCommand, finding: Finding): NearbyRuns {
+export function nearbyRunsForSeed({ folder, command, summary }: OpenedCommand, finding: Finding): NearbyRuns {
   return {
     recording: folder,
     finding,
     end: summary.virtualMs,
     async run(branch, options) {
-      const nearby = { ...command, settings: withBranch(command.settings, branch) };
+      const nearby = { ...command, settings: addBranch(command.settings, branch) };
       const suffix = `nearby-${branch.seed}`;
       const run = await rerunSeed(
         { recording: folder, command: nearby, usesOwnVariables: true, suffix },
@@ -93,7 +93,7 @@ export async function replayNearby(
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const counts = { failed: 0, passed: 0, undecided: 0 };
   const keptRuns: NearbyRun[] = [];
-  const releaseTracers = keepTracers();
+  const releaseTracers = enableTracerReuse();
   try {
     for (let seed = 1; seed <= count && !signal.aborted; seed++) {
       status.show(() => `nearby seed ${seed} of ${count} · ${counts.failed} failed`);

@@ -5,13 +5,13 @@
 import { relative } from 'node:path';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import { readSummary } from '../../hosts/lockstep/index.ts';
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { runPlan } from '../../runner/run.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
-import { withFolderTracking } from '../failure.ts';
+import { listenForInterruption } from '../interruption.ts';
+import { addRunFolderTracking } from '../failure.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import {
   chosenFinding,
@@ -23,10 +23,10 @@ import {
 import { humanOutput, printError, stdout } from '../output.ts';
 import { comparisonResultLines } from './change-lines.ts';
 import { replaySeed } from './replay-command.ts';
-import { planComparison, replayExactly, type ExactReplayOptions } from './replay-exact.ts';
+import { comparePlanReplay, replayExactly, type ExactReplayOptions } from './replay-exact.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
-import { planNeighbourhood, replayNearby, seedNeighbourhood } from './replay-nearby.ts';
+import { nearbyRunsForPlan, replayNearby, nearbyRunsForSeed } from './replay-nearby.ts';
 import { replayTimes } from './replay-times.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -48,7 +48,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   const opened = await (isSeed ? openCommandSeed(path) : openPlanRun(path, options));
   if (opened === undefined) return EXIT.usage;
   const write = humanOutput(options.json).line;
-  const interrupt = interruption(write);
+  const interrupt = listenForInterruption(write);
   const { signal } = interrupt;
   const { out, verbose, nearby, bin } = options;
   const folder = relative(process.cwd(), 'run' in opened ? opened.run.path : opened.folder) || '.';
@@ -60,7 +60,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     const finding = chosenFinding(path, opened.findings);
     if (finding === undefined) return EXIT.usage;
     const nearbyRuns =
-      'run' in opened ? planNeighbourhood(opened, finding) : seedNeighbourhood(opened, finding);
+      'run' in opened ? nearbyRunsForPlan(opened, finding) : nearbyRunsForSeed(opened, finding);
     return await replayNearby(nearbyRuns, nearby, shared);
   } catch (error) {
     if (error === signal.reason) return EXIT.interrupted;
@@ -84,7 +84,8 @@ function replayPlan(
   if (isExact && isSameRun && (times ?? 1) > 1)
     shared.write('a simulation repeats exactly, so it is replayed once; --times needs another --host');
   if (isExact && isSameRun) return replayExactly(openedPlan, shared);
-  if (executionOf(plan).ordersMessages && times === undefined) return replayInLockstep(run, plan, shared);
+  if (resolveExecutionMode(plan).ordersMessages && times === undefined)
+    return replayInLockstep(run, plan, shared);
   if (host !== undefined || times !== undefined)
     return replayTimes(run, plan, { ...shared, schedule, times: times ?? 1 });
   return replayOnce(openedPlan, schedule, shared);
@@ -98,11 +99,11 @@ async function replayOnce(
   const outcome = await runPlan(openedPlan.plan, {
     resultsFolder: out,
     signal,
-    onEvent: withFolderTracking(plainPrinter(write, { verbose })),
+    onEvent: addRunFolderTracking(plainPrinter(write, { verbose })),
     ...(schedule && { schedule }),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const aftermath = planComparison(openedPlan, outcome);
+  const aftermath = comparePlanReplay(openedPlan, outcome);
   if (json) stdout.json({ ...outcome, ...aftermath });
   if (signal.aborted) return EXIT.interrupted;
   if (aftermath.changed.length > 0)

@@ -56,10 +56,10 @@ let campaignFolder: string;
 let report: ExplorationReport;
 
 const campaignFolderOf = (output: string): string => /full report: .* report (\S+) --open/.exec(output)![1]!;
-const textOf = (html: string): string =>
+const htmlToText = (html: string): string =>
   html.replaceAll(/<(script|style).*?<\/\1>|<[^>]+>/gs, ' ').replaceAll(/\s+/g, ' ');
 
-async function pageOf(folder: string): Promise<string> {
+async function generateReportHtml(folder: string): Promise<string> {
   const { exitCode, stdout, stderr } = await faultlineIn(root, 'report', folder);
   expect([exitCode, stdout, stderr]).toEqual([0, join(folder, 'report.html'), '']);
   return readFileSync(join(root, stdout), 'utf8');
@@ -85,7 +85,9 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 test("a campaign's page shows each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
   const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
-  const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaignFolder))![0]);
+  const section = htmlToText(
+    /<section id="finding-1">.*?<\/section>/s.exec(await generateReportHtml(campaignFolder))![0],
+  );
   expect(section).toContain(`${count} of 90 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
   expect(section).toMatch(/stale read key .*: process \d+ read /);
   expect(section).toMatch(
@@ -98,7 +100,7 @@ test("a campaign's page shows each finding's count, first seed, explanation, tra
 });
 
 test('the commands on the page of a moved campaign use the new paths of its files', async () => {
-  const text = textOf(await pageOf(copyResultsTo('downloads/results')));
+  const text = htmlToText(await generateReportHtml(copyResultsTo('downloads/results')));
   expect(text).toContain(`replay downloads/${report.recorded[0]!.folder} `);
   expect(text).toContain(`run downloads/${report.failures[0]!.failures[0]!.plan} `);
   expect(text).toContain('run downloads/results/small-shrunk/');
@@ -109,14 +111,18 @@ test('a campaign without traits or run folders has a page that says what is miss
   mkdirSync(join(root, folder), { recursive: true });
   expect((await faultlineIn(root, 'report', folder)).stderr).toContain('still running, or was killed');
   writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, traits: undefined }));
-  expect(textOf(await pageOf(folder))).toMatch(/recorded without the traits.*No run or plan of this finding/);
+  expect(htmlToText(await generateReportHtml(folder))).toMatch(
+    /recorded without the traits.*No run or plan of this finding/,
+  );
 });
 
 test('the page of a merge that lacks a shard shows the campaign as incomplete, although its seeds passed', async () => {
   const shard = ['--seeds', '4', '--shard', '1/2', '--variant', 'build=correct', '--out', 'shard'];
   await faultlineIn(root, 'explore', 'small.yaml', ...shard, ...SINGLE_JOB_ARGS);
-  const text = textOf(
-    await pageOf(campaignFolderOf((await faultlineIn(root, 'merge', 'shard', '--out', 'merged')).stdout)),
+  const text = htmlToText(
+    await generateReportHtml(
+      campaignFolderOf((await faultlineIn(root, 'merge', 'shard', '--out', 'merged')).stdout),
+    ),
   );
   expect(text).toMatch(/small incomplete .*Shard 2\/2 is missing/);
 });
@@ -126,7 +132,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
   const urlOf = (folder: string): string => pathToFileURL(join(root, folder, 'report.html')).href;
 
   test("a campaign's page charts the coverage, and links to the run of a finding and from there to its history", async () => {
-    await pageOf(campaignFolder);
+    await generateReportHtml(campaignFolder);
     const page = await open(urlOf(campaignFolder));
     await page.locator('#growth').press('End');
     const marks = report.marks.filter(({ seeds }) => seeds > 0).length;
@@ -161,7 +167,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
       );
       writeFileSync(join(run, 'why.json'), JSON.stringify(reason));
     }
-    await pageOf(folder);
+    await generateReportHtml(folder);
     const page = await open(urlOf(folder), PHONE_CONTEXT);
     const titles = await page.locator('h2').allTextContents();
     expect(titles.slice(1, 5).map((title) => title.slice(0, 32))).toEqual([

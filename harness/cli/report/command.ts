@@ -1,6 +1,6 @@
 /** `faultline report [RUN|CAMPAIGN|HISTORY]`: writes an HTML report. */
 import { Command } from 'commander';
-import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
+import { addInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { ReportCliOptions } from './report.ts';
 
 export function reportCommand(names: InterpretationNames): Command {
@@ -9,7 +9,7 @@ export function reportCommand(names: InterpretationNames): Command {
     .argument('[run]', 'folder of a run or campaign, or a history file to check first', 'results/latest')
     .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
   command.option('--open', 'open the report in a browser');
-  return withInterpretationOptions(command, names)
+  return addInterpretationOptions(command, names)
     .addHelpText(
       'after',
       `

@@ -2,19 +2,19 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../history/reader.ts';
-import { campaignPageHtml, linkedRuns } from '../../campaign-page/campaign-page.ts';
+import { campaignPageHtml, listLinkedRunFolders } from '../../campaign-page/campaign-page.ts';
 import { campaignFolderAt, readCampaign } from '../../campaign-page/stored-campaign.ts';
 import { createProgress } from '../../judge/check-progress.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
 import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../report/history-report.ts';
-import { REPORT_FILE, savedLinks } from '../../report/html/links.ts';
+import { REPORT_FILE, linksForSavedPage } from '../../report/html/links.ts';
 import { NoRunError, renderRunReport } from '../../report/run-report.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT } from '../exit-codes.ts';
-import { toCheckArguments } from '../options/interpretation-options.ts';
+import { formatCheckArguments } from '../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { printError, stderr, stdout } from '../output.ts';
 
@@ -33,7 +33,7 @@ export async function report(
     );
     return EXIT.usage;
   }
-  const typed = toCheckArguments(userOptions);
+  const typed = formatCheckArguments(userOptions);
   const campaign = run === '-' ? undefined : campaignFolderAt(run);
   if (campaign !== undefined && typed.length > 0) {
     printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
@@ -65,19 +65,19 @@ async function writeRunReport(
   folder: RunFolder,
   outputFile = join(folder.path, REPORT_FILE),
 ): Promise<string> {
-  folder.write(outputFile, await renderRunReport(folder, savedLinks(outputFile)));
+  folder.write(outputFile, await renderRunReport(folder, linksForSavedPage(outputFile)));
   return outputFile;
 }
 
 /** Without `outputFile`, also writes the pages of the runs to which the campaign's page links. */
 async function writeCampaignReport(path: string, outputFile: string | undefined): Promise<string> {
   const campaign = readCampaign(path);
-  for (const run of outputFile === undefined ? linkedRuns(campaign) : [])
+  for (const run of outputFile === undefined ? listLinkedRunFolders(campaign) : [])
     await writeRunReport(new RunFolder(run)).catch((error: unknown) =>
       printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
     );
   const file = outputFile ?? join(path, REPORT_FILE);
-  replaceFileAtomically(file, campaignPageHtml(campaign, savedLinks(file)));
+  replaceFileAtomically(file, campaignPageHtml(campaign, linksForSavedPage(file)));
   return file;
 }
 

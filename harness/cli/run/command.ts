@@ -6,7 +6,7 @@ import { addShardOption } from '../options/shard-option.ts';
 import { PLANS_HELP } from '../options/plan-argument.ts';
 import { reporterOption } from '../options/reporter-option.ts';
 import type { RunCliOptions } from './run.ts';
-import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
+import { RUN_VERBOSE_HELP, verboseOption } from '../options/verbose-option.ts';
 
 const MAX_REPEAT = 100_000;
 
@@ -42,7 +42,7 @@ export function runCommand(): Command {
     .option('--quiet', 'print one line per passing run, and details only for failures')
     .option('--no-quiet', 'turn off --quiet, which is the default in CI if more than one plan runs')
     .option('--plain', 'print plain text instead of showing the live dashboard')
-    .addOption(verboseOption(RUN_DETAILS))
+    .addOption(verboseOption(RUN_VERBOSE_HELP))
     .option('--json', 'print the verdicts as JSON; progress goes to stderr');
   return addOverrideOptions(addShardOption(command))
     .addHelpText(

@@ -33,7 +33,7 @@ export interface JobOutcome {
   readonly exit: ExitCode;
 }
 
-const answerSchema = z.object({
+const jobOutputSchema = z.object({
   folder: z.string().optional(),
   verdict: runVerdictSchema.optional(),
   failure: z.string().optional(),
@@ -82,7 +82,7 @@ export async function runJob(
   const { exitCode, stdout, signal: killed } = await child;
   signal.removeEventListener('abort', end);
   const exit = Object.values(EXIT).find((code) => code === exitCode) ?? EXIT.harness;
-  const answer = parseAnswer(stdout);
+  const answer = parseJobOutput(stdout);
   if (answer !== undefined) {
     const { folder, verdict, failure } = answer;
     return { folder, verdict, failure, exit };
@@ -100,9 +100,9 @@ export function endWithParent(): void {
   process.channel?.unref();
 }
 
-function parseAnswer(stdout: string): z.infer<typeof answerSchema> | undefined {
+function parseJobOutput(stdout: string): z.infer<typeof jobOutputSchema> | undefined {
   try {
-    const read = answerSchema.safeParse(JSON.parse(stdout));
+    const read = jobOutputSchema.safeParse(JSON.parse(stdout));
     return read.success ? read.data : undefined;
   } catch {
     return undefined;

@@ -1,5 +1,5 @@
 /** Shows on a terminal how far a run without a dashboard has come. Virtual time can be much slower than real time. */
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
 import type { StatusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
@@ -21,7 +21,7 @@ export function runProgress(status: StatusLine): RunProgress {
   const advance = (event: RunEvent): void => {
     if (event.kind === 'started') {
       planned = event.plan.time / 1000;
-      total = `${planned} s${executionOf(event.plan).isVirtual ? ' of virtual time' : ''}`;
+      total = `${planned} s${resolveExecutionMode(event.plan).isVirtual ? ' of virtual time' : ''}`;
       phase = 'starting the nodes';
     } else if (event.kind === 'up') phase = `0 of ${total}`;
     else if (event.kind === 'second' && isLoading) {

@@ -182,8 +182,8 @@ test(
     await terminal.waitForScreen('plan 2 of 2');
     await terminal.waitForScreen('2 of 2 as expected');
     expect(await terminal.whenExited, terminal.text()).toBe(0);
-    expect(terminal.raw().split('INVALID').length - 1).toBeGreaterThanOrEqual(2);
-    expect(terminal.raw().split('\x1b[?1049l')).toHaveLength(3);
+    expect(terminal.rawOutput().split('INVALID').length - 1).toBeGreaterThanOrEqual(2);
+    expect(terminal.rawOutput().split('\x1b[?1049l')).toHaveLength(3);
   },
 );
 
@@ -217,7 +217,7 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
       await terminal.waitForScreen('to reproduce');
       expect(await terminal.whenExited).toBe(130);
       expect(pidsWithArgument(folder)).toEqual([]);
-      expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
+      expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
       expect(verdictOf()).toMatchObject({ verdict: 'unknown', interrupted: true });
     },
   );
@@ -228,7 +228,7 @@ test('a run prints plain lines instead of the dashboard on request', { tags: ['d
   await terminal.waitForScreen('first operation answered');
   terminal.type('\x03');
   await terminal.whenExited;
-  expect(terminal.raw()).not.toContain('\x1b[?1049h');
+  expect(terminal.rawOutput()).not.toContain('\x1b[?1049h');
 });
 
 describe('the dashboard needs an interactive terminal and a real-time run', async () => {

@@ -2,7 +2,7 @@
  * Selects how a run is displayed: as plain text, or on a terminal as a dashboard. `dashboard-view.ts` is slow to load
  * and is imported lazily.
  */
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
 import type { LiveControl } from '../../runner/live.ts';
 import type { Plan } from '../../plan/index.ts';
@@ -32,7 +32,7 @@ export interface TerminalInfo {
 
 /** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
 export function canShowDashboard(plan: Plan, { stdin, stdout, env }: TerminalInfo): boolean {
-  if (stdin.isTTY !== true || stdout.isTTY !== true || executionOf(plan).isVirtual) return false;
+  if (stdin.isTTY !== true || stdout.isTTY !== true || resolveExecutionMode(plan).isVirtual) return false;
   return !isCi(env) && env['TERM'] !== 'dumb';
 }
 

@@ -10,20 +10,20 @@ import { estimateNeeds, availableResourcesAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { runInParallel } from './parallel.ts';
 import { overridesOf, formatOverrideArguments, type OverrideOptions } from '../options/overrides.ts';
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { failureOf, withFolderTracking } from '../failure.ts';
+import { classifyError, addRunFolderTracking } from '../failure.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { recordRuns } from '../shared/shard-records.ts';
 import { checkSharedSeed } from '../options/shard-option.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
-import { runCase } from '../../report/outcome.ts';
+import { testCaseForRun } from '../../report/outcome.ts';
 import { canShowDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
@@ -106,7 +106,7 @@ export async function runLoadedPlans(
     for (const line of estimateNeeds(plan, availableResourcesAt(options.out))?.lines ?? [])
       stderr.line(`${file}: ${line}`);
   let view: RunView | undefined;
-  const interrupt = interruption((line) => (view ? view.showMessage(line) : write(line)));
+  const interrupt = listenForInterruption((line) => (view ? view.showMessage(line) : write(line)));
 
   const startedAt = new Date();
   const all = scheduleRuns(plans, options.repeat);
@@ -115,7 +115,7 @@ export async function runLoadedPlans(
     write(
       `shard ${shardName(shard)}: ${turns.length === 0 ? 'none' : turns.length} of ${plural(all.length, 'run')}`,
     );
-  const jobs = jobsFor(turns, options.jobs);
+  const jobs = limitParallelJobs(turns, options.jobs);
   const isAlone = Math.min(jobs, turns.length) === 1;
   const { signal } = interrupt;
   const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
@@ -157,7 +157,7 @@ export async function runLoadedPlans(
     }));
     stdout.json(turns.length === 1 ? verdicts[0] : verdicts);
   }
-  report(options.reporter, outcomes.map(runCase), startedAt, output);
+  report(options.reporter, outcomes.map(testCaseForRun), startedAt, output);
   if (shard !== undefined)
     write(
       recordRuns(
@@ -203,7 +203,7 @@ async function runOne(
       resultsFolder: options.out,
       knownSignatures,
       signal,
-      onEvent: withFolderTracking(view.onEvent),
+      onEvent: addRunFolderTracking(view.onEvent),
       ...(view.liveControl && { liveControl: view.liveControl }),
       trace: options.trace === true,
       log: options.log ?? [],
@@ -225,7 +225,7 @@ async function runOne(
     };
   } catch (error) {
     view.close();
-    const { line: failure, exit } = failureOf(error);
+    const { line: failure, exit } = classifyError(error);
     stderr.line(failure);
     return {
       ...runIdentity,
@@ -268,7 +268,7 @@ async function inspectFinishedRun(folder: string, writeLine: (line: string) => v
 }
 
 /** Runs on the same running servers or machines would disturb each other with their faults. */
-function jobsFor(turns: readonly { readonly plan: Plan }[], requestedJobs: number): number {
+function limitParallelJobs(turns: readonly { readonly plan: Plan }[], requestedJobs: number): number {
   const sharing = turns.filter(({ plan }) => hosts[plan.host].isExclusive);
   const hasFaults = sharing.some(({ plan }) => plan.nemesis.length > 0 || plan.schedule !== undefined);
   if (requestedJobs === 1 || sharing.length < 2 || !hasFaults) return requestedJobs;

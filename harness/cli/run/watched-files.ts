@@ -4,7 +4,7 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { basePlanFiles, readRawSections, type Overrides } from '../../plan/index.ts';
 
 /** Directories of dependencies and generated files. */
-const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
+const IGNORED_FOLDERS = ['node_modules', 'results', '__pycache__'];
 /** The maximum directory depth to search. */
 const MAX_DEPTH = 6;
 
@@ -61,7 +61,7 @@ function filesBelow(
   depth = MAX_DEPTH,
 ): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    if (entry.name.startsWith('.') || NO_SOURCES.includes(entry.name)) return [];
+    if (entry.name.startsWith('.') || IGNORED_FOLDERS.includes(entry.name)) return [];
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return depth === 0 ? [] : filesBelow(path, isMeant, depth - 1);
     return entry.isFile() && isMeant(entry.name) ? [path] : [];

@@ -14,7 +14,8 @@ import type { RunLocation } from '../../tui/inspect/runs.ts';
 export function runRow({ path, name, startedAt }: RunLocation, links: Links): ResultRow {
   const row = { name, startedAt, files: links.folder(path) };
   const read = readVerdict(new RunFolder(path).verdict);
-  if (!('verdict' in read)) return { ...row, ...withoutResult(read.isMissing ? undefined : read.problem) };
+  if (!('verdict' in read))
+    return { ...row, ...missingResultFields(read.isMissing ? undefined : read.problem) };
   const { verdict } = read;
   const [host, size, findings] = [verdict.host, verdict.ops, findingsOf(verdict)];
   return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
@@ -34,11 +35,11 @@ export function campaignRow(path: string, name: string, page: string, links: Lin
     };
   } catch (error) {
     if (!(error instanceof NoRunError)) throw error;
-    return { ...row, ...withoutResult(isFinished(path) ? error.message : undefined) };
+    return { ...row, ...missingResultFields(isFinished(path) ? error.message : undefined) };
   }
 }
 
-function withoutResult(problem: string | undefined): Pick<ResultRow, 'page' | 'status' | 'findings'> {
+function missingResultFields(problem: string | undefined): Pick<ResultRow, 'page' | 'status' | 'findings'> {
   const text = problem === undefined ? 'not finished' : 'unreadable';
   return {
     page: undefined,

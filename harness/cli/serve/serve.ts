@@ -5,7 +5,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { printError, stdout } from '../output.ts';
 import { ResultsSite } from './results-site.ts';
 
@@ -25,7 +25,7 @@ export async function serve(resultsFolder: string, port: number): Promise<ExitCo
     printError(`cannot listen on port ${port}: ${(error as Error).message}; choose another port with --port`);
     return EXIT.usage;
   }
-  const interrupt = interruption(() => undefined);
+  const interrupt = listenForInterruption(() => undefined);
   stdout.line(
     `serving ${resultsFolder} at http://127.0.0.1:${(server.address() as AddressInfo).port}/ until Ctrl-C`,
   );

@@ -1,6 +1,6 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
 import type { Comparison, LoggedStep } from '../../hosts/lockstep/index.ts';
-import { count, elideMiddle, formatRunTime, plural } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle, formatRunTime, plural } from '../../words/text.ts';
 
 /** `earlier` names the other run, such as "the recording". */
 export function comparisonLines(
@@ -12,7 +12,7 @@ export function comparisonLines(
     difference === null
       ? [`not exact: the schedule or the bytes written differ from ${earlier}`]
       : [
-          `not exact: diverged from ${earlier} at step ${count(difference.step)}`,
+          `not exact: diverged from ${earlier} at step ${formatWithCommas(difference.step)}`,
           `  recorded:  ${stepText(difference.recorded)}`,
           `  now:       ${stepText(difference.now)}`,
         ];

@@ -1,9 +1,9 @@
 /** Loads a plan for `explore`, `shrink` or `repeat`, which prefer a deterministic host to the plan's own. */
-import { hosts, HOSTS, isSimulator } from '../../hosts/registry.ts';
+import { hosts, HOST_NAMES, isSimulator } from '../../hosts/registry.ts';
 import { systemEntryOf } from '../../explore/space.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
-import { trialOf } from '../../trial/index.ts';
+import { selectTrialRunner } from '../../trial/index.ts';
 import { loadPlans, type LoadedPlan } from './plans.ts';
 
 export interface HostedPlan extends LoadedPlan {
@@ -29,12 +29,12 @@ export async function loadOnBestHost(
   if ('plan' in result || !result.problems.some(({ path }) => path === 'host'))
     return loadHostedPlan(file, simulated);
   const own = await loadHostedPlan(file, overrides);
-  if (own === undefined || trialOf(own.plan).isDeterministic) return own;
+  if (own === undefined || selectTrialRunner(own.plan).isDeterministic) return own;
   const { plan, catalogue } = own;
   // Keep the plan's host if it is not the default one, because the user then chose that host deliberately.
   if (plan.host !== defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
   if (plan.explore?.realTime === true) return own;
-  const host = HOSTS.find(
+  const host = HOST_NAMES.find(
     (name) => hosts[name].isDeterministic && !isSimulator(name) && hosts[name].runs === hosts[plan.host].runs,
   );
   if (host === undefined) return own;
@@ -53,7 +53,7 @@ export async function withLockstepMessages(
   overrides: Overrides,
 ): Promise<HostedPlan | undefined> {
   const { file, plan } = hostedPlan;
-  if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hostedPlan;
+  if (selectTrialRunner(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hostedPlan;
   if (process.platform !== 'linux') return hostedPlan;
   const set = [...(overrides.set ?? []), 'network.lockstep=true'];
   return loadHostedPlan(file, { ...overrides, set, seed: plan.seed });

@@ -3,13 +3,19 @@ import chalk from 'chalk';
 import { basename, relative } from 'node:path';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { systemDisplayPath } from '../../hosts/system.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, elideMiddle, milliseconds, formatRunTime, plural } from '../../words/text.ts';
+import {
+  formatWithCommas,
+  elideMiddle,
+  formatMilliseconds,
+  formatRunTime,
+  plural,
+} from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -42,7 +48,7 @@ export function plainPrinter(
     if (!isShown(event)) return;
     switch (event.kind) {
       case 'started':
-        isRealTime = !executionOf(event.plan).isVirtual;
+        isRealTime = !resolveExecutionMode(event.plan).isVirtual;
         for (const line of verbose ? runHeader(event) : shortHeader(event)) write(line);
         return;
       case 'programs':
@@ -129,7 +135,7 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
       ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
       : '';
   return [
-    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
+    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${formatMilliseconds(plan.time)}`,
     `${printableLine(systemDisplayPath(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
   ];
 }
@@ -137,16 +143,17 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
 function runHeader(event: StartedEvent): readonly string[] {
   const { plan, folder } = event;
   const { workload } = plan;
-  const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
+  const rate =
+    workload.rate === Infinity ? 'as fast as possible' : `${formatWithCommas(workload.rate)} ops/s`;
   return [
     ...shortHeader(event),
-    `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
+    `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${formatMilliseconds(plan.time)}`,
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
-      executionOf(plan).ordersMessages
+      resolveExecutionMode(plan).ordersMessages
         ? 'in lockstep and virtual time: the same plan and seed give the same run'
-        : executionOf(plan).isVirtual
+        : resolveExecutionMode(plan).isVirtual
           ? 'simulated in virtual time: the same plan and seed give an identical history'
           : 'the seed determines operations, faults, targets and times, but not how the OS schedules processes',
     ),
@@ -158,9 +165,11 @@ function formatSecondStats({ ok, fail, info, p50, p99 }: SecondStats): string {
   const latency =
     p50 === undefined
       ? ''
-      : chalk.dim(`  p50 ${milliseconds(p50).padStart(8)}  p99 ${milliseconds(p99!).padStart(8)}`);
+      : chalk.dim(
+          `  p50 ${formatMilliseconds(p50).padStart(8)}  p99 ${formatMilliseconds(p99!).padStart(8)}`,
+        );
   const cell = (n: number, word: string, colour: (text: string) => string): string => {
-    const text = `${count(n).padStart(6)} ${word}`;
+    const text = `${formatWithCommas(n).padStart(6)} ${word}`;
     return n === 0 ? chalk.dim(text) : colour(text);
   };
   return `${cell(ok, 'ok', chalk.green)}${cell(fail, 'fail', chalk.yellow)}${cell(info, 'info', chalk.magenta)}${latency}`;

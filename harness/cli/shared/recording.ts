@@ -7,9 +7,9 @@ import { signatureOf, type Finding } from '../../findings/finding.ts';
 import { lockstepAvailability, OUTPUT_FILE, readSummary } from '../../hosts/lockstep/index.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../../plan/index.ts';
-import { outcomeOf } from '../../seeds/command-findings.ts';
+import { determineCommandOutcome } from '../../seeds/command-findings.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
-import { movedModule } from '../../store/about-run.ts';
+import { locateMovedModule } from '../../store/about-run.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import type { RecordedCommand } from '../../why/command-subject.ts';
@@ -42,7 +42,7 @@ export async function openPlanRun(path: string, options: OpenOptions): Promise<O
       `${path} cannot be replayed: expected a run folder with plan.yaml, history.jsonl and schedule.json`,
     );
   const { host, bin, lockstep = false } = options;
-  const module = movedModule(found.path);
+  const module = locateMovedModule(found.path);
   const set = [
     ...(module !== undefined && module !== 'missing' ? [`system.name=${JSON.stringify(module)}`] : []),
     ...(lockstep ? ['network.lockstep=true'] : []),
@@ -83,7 +83,12 @@ export async function openCommandSeed(path: string): Promise<OpenedCommand | und
       `${path}: its command ran in ${command.cwd}, which is gone; run this command inside a copy of that project`,
     );
   const ended = { end: summary.end, folder, outputFile: join(folder, OUTPUT_FILE) };
-  return { folder, command, summary, findings: outcomeOf(ended, command.settings.timeout, true).findings };
+  return {
+    folder,
+    command,
+    summary,
+    findings: determineCommandOutcome(ended, command.settings.timeout, true).findings,
+  };
 }
 
 /** Returns the finding with the signature `requestedSignature`, or by default the first. */

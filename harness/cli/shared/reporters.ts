@@ -39,7 +39,7 @@ export function report(
       writeFileSync(reporter.file, junitXml(cases, started));
       continue;
     }
-    output.commands(annotationCommands(cases));
+    output.printWorkflowCommands(annotationCommands(cases));
     // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
     if (file !== undefined && file !== '') appendFileSync(file, stepSummary(cases));

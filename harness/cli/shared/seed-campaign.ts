@@ -4,13 +4,19 @@ import { MAX_UNKNOWN_FRACTION, verdictOfSeeds, whyInconclusive } from '../../fin
 import type { KnownSignatures } from '../../findings/known.ts';
 import type { Engine, SeedRun } from '../../seeds/engine.ts';
 import { FindingGroups, type FindingGroup } from '../../seeds/finding-groups.ts';
-import { gateCounts, NO_RUNS, runSeeds, type Counts, type Result } from '../../seeds/seed-loop.ts';
+import {
+  countsExcludingSkipped,
+  NO_RUNS,
+  runSeeds,
+  type RunCounts,
+  type RunCategory,
+} from '../../seeds/seed-loop.ts';
 import { statusLine } from '../../words/status-line.ts';
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 import { humanOutput, stderr, type Output } from '../output.ts';
 import type { SeedOptions } from './seed-options.ts';
 
-export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
+export interface Campaign<Run extends SeedRun> extends Readonly<RunCounts> {
   readonly verdict: Verdict;
   /** Why the runs tested too little. */
   readonly inconclusiveReason: string | undefined;
@@ -28,10 +34,10 @@ export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
 }
 
 interface RunEvent<Run extends SeedRun> {
-  readonly result: Result;
+  readonly result: RunCategory;
   /** The run's findings that are not known and appear for the first time. */
   readonly newFindings: readonly Run['findings'][number][];
-  readonly counts: Readonly<Counts>;
+  readonly counts: Readonly<RunCounts>;
   /** Erases the status line, and returns the stream for text. */
   print(): Output;
 }
@@ -62,7 +68,7 @@ export async function runCampaign<Run extends SeedRun>(
   let unknown: Run | undefined;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   // A single run may print its output as it appears, which a status line would garble.
-  const show = (counts: Readonly<Counts>): void =>
+  const show = (counts: Readonly<RunCounts>): void =>
     total > 1 ? status.show((elapsedMs) => progressText(counts, total, unit, elapsedMs)) : undefined;
   const print = (): Output => {
     status.clear();
@@ -83,7 +89,7 @@ export async function runCampaign<Run extends SeedRun>(
       show(counts);
     },
   }).finally(status.clear);
-  const tested = gateCounts(counts);
+  const tested = countsExcludingSkipped(counts);
   const reason =
     tested.seeds === 0 && !signal.aborted
       ? 'no test ran, so nothing was tested'
@@ -104,12 +110,12 @@ export async function runCampaign<Run extends SeedRun>(
   };
 }
 
-function progressText(counts: Readonly<Counts>, total: number, unit: string, elapsedMs: number): string {
+function progressText(counts: Readonly<RunCounts>, total: number, unit: string, elapsedMs: number): string {
   const { runs, omitted, failed, unknown } = counts;
   return [
-    `${count(runs + omitted)} of ${plural(total, unit)}`,
-    `${count(failed)} failed`,
-    ...(unknown > 0 ? [`${count(unknown)} unknown`] : []),
+    `${formatWithCommas(runs + omitted)} of ${plural(total, unit)}`,
+    `${formatWithCommas(failed)} failed`,
+    ...(unknown > 0 ? [`${formatWithCommas(unknown)} unknown`] : []),
     ...(runs > 0 ? [`about ${roughDuration((elapsedMs / runs) * (total - runs - omitted))} left`] : []),
   ].join(' · ');
 }

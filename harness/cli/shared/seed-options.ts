@@ -6,7 +6,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { cpusOption } from '../options/cpus-option.ts';
 import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';
 import { maxUnknownOption } from '../options/max-unknown-option.ts';
-import { toCount, toDuration, toSeed } from '../options/parsers.ts';
+import { parseCountArgument, parseDurationArgument, parseSeedArgument } from '../options/parsers.ts';
 import { reporterOption, type Reporter } from '../options/reporter-option.ts';
 
 export interface SeedOptions extends RunSettings {
@@ -40,11 +40,11 @@ const SETTING_OPTIONS: {
   readonly [Name in keyof RunSettings]-?: SettingOption<NonNullable<RunSettings[Name]>>;
 } = {
   timeout: {
-    option: (help) => new Option('--timeout <duration>', help.timeout).argParser(toDuration),
+    option: (help) => new Option('--timeout <duration>', help.timeout).argParser(parseDurationArgument),
     format: formatDuration,
   },
   limit: {
-    option: (help) => new Option('--limit <duration>', help.limit).argParser(toDuration),
+    option: (help) => new Option('--limit <duration>', help.limit).argParser(parseDurationArgument),
     format: formatDuration,
   },
   cpus: { option: cpusOption, format: String },
@@ -57,10 +57,10 @@ const DEFAULT_OUT = 'results';
 
 export function addSeedOptions(command: Command, defaults: SeedDefaults, help: SeedOptionHelp): Command {
   command
-    .option('--seed <number>', help.seed, toSeed)
-    .option('--seeds <count>', help.seeds, toCount)
+    .option('--seed <number>', help.seed, parseSeedArgument)
+    .option('--seeds <count>', help.seeds, parseCountArgument)
     .option('--fail-fast', 'stop at the first failure')
-    .option('--jobs <count>', help.jobs, toCount, defaults.jobs);
+    .option('--jobs <count>', help.jobs, parseCountArgument, defaults.jobs);
   for (const name of SETTING_NAMES) {
     const [option, text] = [SETTING_OPTIONS[name].option(help), settingText(name, defaults)];
     command.addOption(text === undefined ? option : option.default(defaults[name], text));
@@ -80,7 +80,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
 }
 
 /** Returns the command that runs `seed` again. It includes only the options that differ from their defaults. */
-export function repeatCommand(
+export function formatRerunCommand(
   head: readonly string[],
   seed: number,
   options: RunSettings & Pick<SeedOptions, 'out'>,

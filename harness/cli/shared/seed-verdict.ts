@@ -2,10 +2,10 @@
 import chalk from 'chalk';
 import { signatureOf } from '../../findings/finding.ts';
 import { addKnownFindings, readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
-import { findingCase, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
+import { testCaseForFinding, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
 import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput } from '../output.ts';
 import { report, whyUnwritable } from './reporters.ts';
@@ -20,7 +20,7 @@ export interface TestSubject {
   /** Sentences about what was not tested. */
   readonly notes: readonly string[];
   outputOf(testCase: TestCase): string;
-  repeatOf(testCase: TestCase): string;
+  rerunCommandFor(testCase: TestCase): string;
 }
 
 /** A finding in the JSON output. `output` and `repeat` are those of the first seed. */
@@ -33,7 +33,7 @@ export interface ListedFinding {
   readonly repeat: string;
 }
 
-const PROOF_LINES = 30;
+const MAX_PROOF_LINES = 30;
 
 /** Reads the known findings and checks the report files, so that a mistake is found before the first run. */
 export function prepareVerdict(
@@ -66,7 +66,7 @@ export function listedFindings(
     known: isKnown,
     seeds,
     output: subject.outputOf(firstCase),
-    repeat: subject.repeatOf(firstCase),
+    repeat: subject.rerunCommandFor(firstCase),
   }));
 }
 
@@ -128,11 +128,11 @@ function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): reado
     const file = subject.outputOf(firstCase);
     const failure = {
       reasons: [findingText(finding), `in ${plural(seeds.length, 'seed')}: ${seedList(seeds, 10)}`],
-      proof: lastLines(file, PROOF_LINES),
-      commands: [subject.repeatOf(firstCase)],
+      proof: lastLines(file, MAX_PROOF_LINES),
+      commands: [subject.rerunCommandFor(firstCase)],
       folder: file,
     };
-    return findingCase(finding, { ...place, seed: firstCase.seed, isKnown, failure });
+    return testCaseForFinding(finding, { ...place, seed: firstCase.seed, isKnown, failure });
   });
   const problem = wasInterrupted ? 'interrupted' : inconclusiveReason;
   const reasons = [...(problem === undefined ? [] : [problem]), ...subject.notes];
@@ -140,7 +140,8 @@ function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): reado
     ...place,
     name: `enough ${unit}s are conclusive`,
     status: problem === undefined ? 'met' : 'unknown',
-    headline: problem ?? [`${count(passed)} of ${plural(runs, unit)} passed`, ...subject.notes].join('. '),
+    headline:
+      problem ?? [`${formatWithCommas(passed)} of ${plural(runs, unit)} passed`, ...subject.notes].join('. '),
     failure: {
       ...NO_FAILURE,
       reasons: [...reasons, ...(campaign.firstUnknown ? [campaign.firstUnknown] : [])],

@@ -1,7 +1,12 @@
 /** Writes the record that a shard of `run` or `explore` leaves for `faultline merge`. */
 import { dirname, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../../explore/shard.ts';
-import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
+import {
+  addFaultlineVersion,
+  campaignPlan,
+  saveShard,
+  type ShardRecord,
+} from '../../campaigns/shard-record.ts';
 import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
@@ -31,11 +36,11 @@ export function recordRuns(
 ): string {
   const { out } = options;
   const file = saveShard(out, {
-    campaign: campaignOf({
+    campaign: addFaultlineVersion({
       command: 'run',
       of: shard.of,
-      plans: plans.map(textOf),
-      options: { repeat: options.repeat, ...knownOption(options.known) },
+      plans: plans.map(buildCampaignPlanRecord),
+      options: { repeat: options.repeat, ...knownSignaturesField(options.known) },
     }),
     shard: shard.index,
     started: startedAt.toISOString(),
@@ -64,10 +69,10 @@ export function recordExploration(
 ): string {
   const { out, steer, keepGoing = false, for: time, variant } = options;
   const file = saveShard(out, {
-    campaign: campaignOf({
+    campaign: addFaultlineVersion({
       command: 'explore',
       of: shard.of,
-      plans: [textOf(plan)],
+      plans: [buildCampaignPlanRecord(plan)],
       options: {
         steer,
         'keep-going': keepGoing,
@@ -78,7 +83,7 @@ export function recordExploration(
             .map((pair) => pair.join('='))
             .sort(),
         }),
-        ...knownOption(plan.knownSignatures),
+        ...knownSignaturesField(plan.knownSignatures),
       },
     }),
     shard: shard.index,
@@ -90,11 +95,11 @@ export function recordExploration(
 }
 
 /** Compares the signatures instead of the file's path, which may differ between machines. */
-function knownOption(knownSignatures: KnownSignatures): { readonly known?: string[] } {
+function knownSignaturesField(knownSignatures: KnownSignatures): { readonly known?: string[] } {
   return knownSignatures.size === 0 ? {} : { known: [...knownSignatures].sort() };
 }
 
-function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) {
+function buildCampaignPlanRecord({ file, plan }: { readonly file: string; readonly plan: Plan }) {
   return campaignPlan(plan, resolve(dirname(file)));
 }
 

@@ -1,7 +1,7 @@
 /** Opens a run that `debug` or `trace` replays under the tracer. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { commandRecording, planRecording, type Recording } from '../../debug/recording.ts';
+import { createCommandRecording, createPlanRecording, type Recording } from '../../debug/recording.ts';
 import { readSummary } from '../../hosts/lockstep/index.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
@@ -27,8 +27,8 @@ export async function openRecording(path: string, resultsFolder: string): Promis
     );
   const place = { folder: realpathSync(run?.path ?? path), summary, resultsFolder };
   if (seed === undefined)
-    return openPlanRun(path, {}).then((opened) => opened && planRecording(opened.plan, place));
+    return openPlanRun(path, {}).then((opened) => opened && createPlanRecording(opened.plan, place));
   return openCommandSeed(seed).then(
-    (opened) => opened && commandRecording(opened.command, opened.folder, place),
+    (opened) => opened && createCommandRecording(opened.command, opened.folder, place),
   );
 }

@@ -3,7 +3,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { firstCheckCrash } from '../../judge/failed-check.ts';
 import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { failureOf } from '../failure.ts';
+import { classifyError } from '../failure.ts';
 import { stderr } from '../output.ts';
 
 interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
@@ -18,7 +18,7 @@ export function exitCodeForVerdict(verdictWithFindings: VerdictWithFindings): Ex
   const { verdict, checks, met = verdict === 'valid' } = verdictWithFindings;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) {
-    const { line, exit } = failureOf(failure);
+    const { line, exit } = classifyError(failure);
     stderr.line(line);
     return exit;
   }

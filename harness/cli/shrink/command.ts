@@ -21,7 +21,7 @@ export function shrinkCommand(): Command {
     .option(
       '--confirm <count>',
       'for an external program, how many times to run the shrunk plan in real time to see how often it fails',
-      toCount,
+      parseNonNegativeCount,
       10,
     )
     .option('--seed <number>', "override the plan's seed")
@@ -66,7 +66,7 @@ Examples:
     });
 }
 
-function toCount(text: string): number {
+function parseNonNegativeCount(text: string): number {
   if (!/^\d{1,4}$/.test(text)) throw new InvalidArgumentError('expected an integer from 0 to 9999');
   return Number(text);
 }

@@ -6,7 +6,7 @@ import { formatDuration, type Plan } from '../../plan/index.ts';
 import type { PlanSize } from '../../shrink/failing.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, milliseconds, plural } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -42,7 +42,7 @@ export function shrinkLines(
   const { violation, signature, changedFrom, from, to, minimal, tried, elapsed } = report;
   const size = ({ nodes, ops, faults }: PlanSize): string =>
     `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
-  const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}`;
+  const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${formatMilliseconds(elapsed)}`;
   return [
     `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`,
     ...(changedFrom === undefined
@@ -77,7 +77,7 @@ function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
   return alignRows([
     ['', 'tried', ...COLUMNS],
     ['original', '', ...changedCells(from)],
-    ...steps.map((step) => [step.pass, count(step.tried), ...changedCells(step.to, step.from)]),
+    ...steps.map((step) => [step.pass, formatWithCommas(step.tried), ...changedCells(step.to, step.from)]),
     ['result', '', ...changedCells(to)],
   ]);
 }
@@ -115,7 +115,7 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
 function changedCells(size: PlanSize, before?: PlanSize): readonly string[] {
   return COLUMNS.map((column) => {
     if (before !== undefined && before[column] === size[column]) return '';
-    return column === 'time' ? milliseconds(size.time) : count(size[column]);
+    return column === 'time' ? formatMilliseconds(size.time) : formatWithCommas(size[column]);
   });
 }
 

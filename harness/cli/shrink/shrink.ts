@@ -1,7 +1,7 @@
 /** Implements `faultline shrink`: reduces a failing run to a minimal plan with the same violation. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
@@ -9,11 +9,11 @@ import { systemEntryOf } from '../../explore/space.ts';
 import { recordShrunkRun, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
 import { FINDING_SHRINK_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
-import { trialOf } from '../../trial/index.ts';
+import { selectTrialRunner } from '../../trial/index.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from '../explore/executor.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { confirmConnection } from '../shared/consent.ts';
 import { loadOnBestHost, withLockstepMessages, type HostedPlan } from '../shared/load-on-host.ts';
 import { overridesOf } from '../options/overrides.ts';
@@ -28,7 +28,7 @@ import { statusLine } from '../../words/status-line.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { shrinkCommandSeed } from '../exec/shrink-holds.ts';
 import { shrinkLines } from './shrink-report.ts';
-import { count, milliseconds, plural } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 import { shrinkToScript } from '../sql/reproducer.ts';
 
@@ -80,7 +80,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     budget?.value ?? DEFAULT_BUDGET_MS.program,
   );
   if (scripted !== undefined) return scripted;
-  const tooLong = tooLongToShrink(operationsOf(path));
+  const tooLong = tooLongToShrink(countRecordedOperations(path));
   if (tooLong !== undefined) {
     printError(`${path}: ${tooLong}`);
     return EXIT.usage;
@@ -92,7 +92,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const { plan, catalogue, whyRealTime } = hosted;
   if (findRunFolder(path) !== undefined && !(await confirmConnection(plan, options.yes))) return EXIT.usage;
   if (whyRealTime !== undefined) stderr.line(`shrinking in real time, because ${whyRealTime}`);
-  const interrupt = interruption(stderr.line);
+  const interrupt = listenForInterruption(stderr.line);
   const progress = progressPrinter();
   try {
     const result = await shrinkFirstFailing(plans, {
@@ -101,7 +101,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       out: options.out,
       budget:
         budget?.value ??
-        (runsPrograms(plan.host) || executionOf(plan).isTraced
+        (runsPrograms(plan.host) || resolveExecutionMode(plan).isTraced
           ? DEFAULT_BUDGET_MS.program
           : DEFAULT_BUDGET_MS.usual),
       confirmations: options.confirm,
@@ -140,8 +140,8 @@ async function shrinkSql(
   budget: number,
 ): Promise<ExitCode | undefined> {
   if (folder === undefined || options.host !== undefined || options.seed !== undefined) return undefined;
-  if (!mayBeScript(signature)) return undefined;
-  const { signal, dispose } = interruption(stderr.line);
+  if (!mayShrinkToScript(signature)) return undefined;
+  const { signal, dispose } = listenForInterruption(stderr.line);
   const found = await shrinkToScript(folder, options, { budget, signal, write: stderr.line }).finally(
     dispose,
   );
@@ -161,9 +161,9 @@ export const shrinkRecordedFailure: ShrinkFound = async (
   if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
   const { catalogue } = loaded;
   const { plan } = loaded.plans[0]!;
-  const budget = FINDING_SHRINK_LIMITS.budget[trialOf(plan).cost];
+  const budget = FINDING_SHRINK_LIMITS.budget[selectTrialRunner(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
-  const script = mayBeScript(signature)
+  const script = mayShrinkToScript(signature)
     ? await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write })
     : undefined;
   for (const line of script?.lines ?? []) write(line);
@@ -200,7 +200,7 @@ async function plansToTry(
 }
 
 /** A script reproduces only the violation of an isolation level. */
-function mayBeScript(signature: string | undefined): boolean {
+function mayShrinkToScript(signature: string | undefined): boolean {
   return signature?.startsWith('transactions: ') ?? true;
 }
 
@@ -250,17 +250,17 @@ async function shrinkFirstFailing(
 function hostPhrase(plan: Plan): string {
   return isSimulator(plan.host)
     ? 'in simulation'
-    : executionOf(plan).ordersMessages
+    : resolveExecutionMode(plan).ordersMessages
       ? 'in lockstep'
       : `on ${plan.host}`;
 }
 
 function interruptedLine(folder: string): string {
-  return `interrupted; to run the smallest plan so far: faultline run ${pathOf(folder)}/plan.yaml`;
+  return `interrupted; to run the smallest plan so far: faultline run ${quoteRelativePath(folder)}/plan.yaml`;
 }
 
 function followUpLines(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
-  const path = pathOf(folder);
+  const path = quoteRelativePath(folder);
   const real = defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts);
   return [
     `faultline run ${path}/plan.yaml`,
@@ -269,7 +269,7 @@ function followUpLines(folder: string, plan: Plan, catalogue: Catalogue): readon
   ];
 }
 
-function pathOf(folder: string): string {
+function quoteRelativePath(folder: string): string {
   return shellWord(relative(process.cwd(), folder) || '.');
 }
 
@@ -280,7 +280,7 @@ function progressPrinter(): { show(progress: Progress): void; end(): void } {
     show: ({ passName, size, attemptCount }) =>
       status.show((elapsed) => {
         const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, 'op')}`;
-        return `${milliseconds(elapsed)}  ${left} · ${count(attemptCount)} tried · ${passName}`;
+        return `${formatMilliseconds(elapsed)}  ${left} · ${formatWithCommas(attemptCount)} tried · ${passName}`;
       }),
     end: status.clear,
   };
@@ -298,7 +298,7 @@ function recordedFindings(path: string): readonly string[] {
 }
 
 /** Returns the number of operations of the recorded run at `path`, or 0 for a plan. */
-function operationsOf(path: string): number {
+function countRecordedOperations(path: string): number {
   const run = findRunFolder(path);
   const read = run && readVerdict(run.verdict);
   return read !== undefined && 'verdict' in read ? read.verdict.ops : 0;

@@ -7,12 +7,12 @@ import type { SqlCliOptions } from './database.ts';
 const DATABASE_HELP =
   'postgres, mysql, galera, or a plan or run folder whose plan has the field "client.sql"';
 
-function withDatabase(command: Command): Command {
+function addDatabaseArguments(command: Command): Command {
   return command.argument('<database>', DATABASE_HELP).addOption(binOption()).addOption(setOption());
 }
 
 export function isolationCommand(): Command {
-  return withDatabase(new Command('isolation'))
+  return addDatabaseArguments(new Command('isolation'))
     .description('show which anomalies each isolation level of an SQL database allows')
     .addOption(verboseOption('the script of each anomaly that occurred'))
     .option('--json', 'print the table and all scripts as JSON')
@@ -33,7 +33,7 @@ Examples:
 }
 
 export function scriptCommand(): Command {
-  return withDatabase(new Command('script'))
+  return addDatabaseArguments(new Command('script'))
     .description('play an SQL script with several sessions on a new database')
     .argument('<file>', 'the script')
     .option('--json', 'print the steps and their results as JSON')

@@ -5,11 +5,11 @@ import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { findPlans, formatProblems, loadCatalogue, resolvePlan, type Plan } from '../../plan/index.ts';
-import { systemOf } from '../../programs/system-of.ts';
+import { loadPlanSystem } from '../../programs/system-of.ts';
 import { runSqlTask, type TaskOutcome } from '../../runner/sql-task.ts';
 import type { SqlResults, SqlTask } from '../../sql/task.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 import { stderr } from '../output.ts';
@@ -29,7 +29,7 @@ export async function planOfDatabase(name: string, options: OverrideOptions): Pr
     throw new SetupError(
       `the plan of ${name} logs in to other machines; read its plan.yaml, and pass that file instead`,
     );
-  if (plan === undefined || isSqlSystem(await systemOf(plan.system))) return plan;
+  if (plan === undefined || isSqlSystem(await loadPlanSystem(plan.system))) return plan;
   throw new SetupError(
     `${name} has no SQL client; expected postgres, mysql, galera, or a plan with \`client: { sql: … }\``,
   );
@@ -65,7 +65,7 @@ export async function runTaskOnDatabase<Task extends SqlTask>(
   plan: Plan,
   task: Task,
 ): Promise<TaskOutcome<SqlResults[Task['kind']]>> {
-  const interrupt = interruption(stderr.line);
+  const interrupt = listenForInterruption(stderr.line);
   try {
     const outcome = await runSqlTask(plan, task, interrupt.signal);
     return interrupt.signal.aborted ? { ...outcome, result: undefined } : outcome;

@@ -19,7 +19,11 @@ export async function isolation(database: string, options: SqlCliOptions): Promi
   const { result: levels, release } = await runTaskOnDatabase(plan, { kind: 'isolation' });
   if (levels === undefined) return EXIT.interrupted;
   if (options.json) stdout.json({ release, levels });
-  else stdout.lines([...(options.verbose ? levels.flatMap(scriptsOf) : []), ...tableLines(release, levels)]);
+  else
+    stdout.lines([
+      ...(options.verbose ? levels.flatMap(formatAnomalyScripts) : []),
+      ...tableLines(release, levels),
+    ]);
   return EXIT.met;
 }
 
@@ -45,7 +49,7 @@ function tableLines(release: string, levels: readonly LevelRow[]): readonly stri
   ];
 }
 
-function scriptsOf({ level, scripts }: LevelRow): readonly string[] {
+function formatAnomalyScripts({ level, scripts }: LevelRow): readonly string[] {
   return scripts
     .filter(({ occurred }) => occurred)
     .flatMap(({ anomaly, steps }) => [

@@ -1,7 +1,7 @@
 /** The part of `faultline shrink` that reduces an SQL run to a script. */
 import { join, relative } from 'node:path';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
-import { systemOf } from '../../programs/system-of.ts';
+import { loadPlanSystem } from '../../programs/system-of.ts';
 import { runSqlTask } from '../../runner/sql-task.ts';
 import { collectEvidence } from '../../sql/evidence.ts';
 import { isolationSpec, scriptLines } from '../../sql/script.ts';
@@ -60,7 +60,7 @@ export async function shrinkToScript(
   const script = [...comments.map((line) => `-- ${line}`), ...scriptLines(result.script)];
   const file = join(folder.path, 'reproducer.sql');
   folder.write(file, `${script.join('\n')}\n`);
-  const system = await systemOf(plan.system);
+  const system = await loadPlanSystem(plan.system);
   const hasSpec = isSqlSystem(system) && system.sql.client.dialect.name === 'postgres';
   if (hasSpec) folder.write(join(folder.path, 'reproducer.spec'), isolationSpec(result.script));
   const path = (absolute: string): string => shellWord(relative(process.cwd(), absolute) || '.');

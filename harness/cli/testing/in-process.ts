@@ -3,7 +3,7 @@
  * need a real child process instead.
  */
 import { fileURLToPath } from 'node:url';
-import { failureOf } from '../failure.ts';
+import { classifyError } from '../failure.ts';
 import { main } from '../program.ts';
 
 export interface CommandResult {
@@ -38,7 +38,7 @@ async function runCommandInProcess(cwd: string, args: readonly string[]): Promis
   try {
     await main();
   } catch (error) {
-    const { line, exit } = failureOf(error);
+    const { line, exit } = classifyError(error);
     process.exitCode = exit;
     thrown = `${line}\n`;
   } finally {

@@ -12,11 +12,11 @@ export function traceCommand(): Command {
       ...earlier,
       ...splitList(text),
     ])
-    .option('--time <span>', 'only this time: 1.5s..1.6s, 1.5s.. or ..1.6s', toSpan)
+    .option('--time <span>', 'only this time: 1.5s..1.6s, 1.5s.. or ..1.6s', parseTimeRange)
     .option(
       '--kind <kinds>',
       `only these kinds, separated by commas: ${KINDS.join(', ')}`,
-      (text, earlier: Kind[] = []) => [...earlier, ...splitList(text).map(toKind)],
+      (text, earlier: Kind[] = []) => [...earlier, ...splitList(text).map(parseEventKind)],
     )
     .option('--syscalls', 'add the system calls, with their threads, arguments and results')
     .option('--json', 'print one JSON object per event')
@@ -45,14 +45,14 @@ run not found.`,
 
 const splitList = (text: string): string[] => text.split(',').map((word) => word.trim());
 
-function toKind(word: string): Kind {
+function parseEventKind(word: string): Kind {
   const kind = KINDS.find((candidate) => word === candidate || word === `${candidate}s`);
   if (kind === undefined) throw new InvalidArgumentError(`expected ${KINDS.join(', ')}`);
   return kind;
 }
 
 /** A bare number is in seconds, as in `inspect`. */
-function toSpan(text: string): NonNullable<TraceOptions['time']> {
+function parseTimeRange(text: string): NonNullable<TraceOptions['time']> {
   const ends = text
     .split('..')
     .map((end, index) =>

@@ -16,7 +16,7 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { stderr, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { openRecording } from '../shared/traced-recording.ts';
@@ -52,10 +52,10 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
   const print = (sources: readonly Iterable<TraceEvent>[], signal?: AbortSignal): Promise<void> =>
     printEvents(mergeByTime(sources), { ...options, kind: kinds }, width, signal);
   if (run !== undefined && !kinds.includes('syscall'))
-    return print(recordedSources(run, nodes)).then(() => EXIT.met);
+    return print(recordedEventStreams(run, nodes)).then(() => EXIT.met);
 
   const scratch = createScratch();
-  const { signal, dispose } = interruption((line) => stderr.line(line));
+  const { signal, dispose } = listenForInterruption((line) => stderr.line(line));
   let recording: Recording | undefined;
   try {
     recording = await openRecording(path, scratch.runs);
@@ -66,7 +66,7 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
     const isExact = await withExactReplay(recording, timeline, signal, (folder) => {
       // The holds of a replay have their functions and lines.
       const sources =
-        run === undefined ? [holdEvents(folder), dumpEvents(recorded)] : recordedSources(run, nodes);
+        run === undefined ? [holdEvents(folder), dumpEvents(recorded)] : recordedEventStreams(run, nodes);
       return print([replayedEvents(folder), ...sources], signal);
     });
     return signal.aborted ? EXIT.interrupted : isExact ? EXIT.met : EXIT.unknown;
@@ -102,7 +102,7 @@ async function withExactReplay(
   return false;
 }
 
-function recordedSources(run: RunFolder, nodes: readonly string[]): readonly Iterable<TraceEvent>[] {
+function recordedEventStreams(run: RunFolder, nodes: readonly string[]): readonly Iterable<TraceEvent>[] {
   const read = readVerdict(run.verdict);
   if (!('verdict' in read))
     throw new SetupError(read.isMissing ? `${run.path} ${read.problem}` : read.problem);
@@ -126,7 +126,7 @@ async function printEvents(
   const flush = (): void =>
     json === true
       ? stdout.jsonLines(batch.splice(0))
-      : stdout.program(
+      : stdout.printProgramOutput(
           batch
             .splice(0)
             .map((event) => formatEvent(event, width))

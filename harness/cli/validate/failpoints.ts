@@ -6,10 +6,10 @@ import { ElfFile } from '../../hosts/lockstep/binaries/elf.ts';
 import { functionMatcher } from '../../hosts/lockstep/binaries/function-names.ts';
 import { noFunctionText, similarNames } from '../../hosts/lockstep/binaries/similar-names.ts';
 import { plannedMoments } from '../../hosts/program/disk/disk-plan.ts';
-import { releaseOf } from '../../hosts/program/release.ts';
+import { resolveRelease } from '../../hosts/program/release.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { Plan } from '../../plan/index.ts';
-import { systemOf } from '../../programs/system-of.ts';
+import { loadPlanSystem } from '../../programs/system-of.ts';
 
 export type FailpointCheck = { readonly problem: string } | { readonly remark: string } | undefined;
 
@@ -36,10 +36,10 @@ export async function checkFailpoints(plan: Plan): Promise<FailpointCheck> {
 async function executablesOf({
   system: settings,
 }: Plan): Promise<{ readonly executables: readonly string[]; readonly areAllKnown: boolean }> {
-  const system = await systemOf(settings);
+  const system = await loadPlanSystem(settings);
   const needs = isProgram(system) ? system.program.needs : [];
   const unversioned = needs.map((need) => ({ ...need, version: false }));
-  const release = await releaseOf(unversioned, settings).catch((error: unknown) => {
+  const release = await resolveRelease(unversioned, settings).catch((error: unknown) => {
     if (!(error instanceof SetupError)) throw error;
   });
   const executables = [...(release?.executables.values() ?? [])].filter((path) =>

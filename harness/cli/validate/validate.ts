@@ -15,7 +15,7 @@ import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { stderr, stdout } from '../output.ts';
 import { systemEntryOf } from '../../explore/space.ts';
 import { hasChoices } from '../../explore/swarm.ts';
-import { swarmOfFile } from '../../explore/swarm-file.ts';
+import { loadSwarmSpace } from '../../explore/swarm-file.ts';
 import type { ResolveResult } from '../../plan/resolve.ts';
 import { filesOfPlans } from '../shared/plans.ts';
 import { checkFailpoints } from './failpoints.ts';
@@ -39,7 +39,7 @@ export async function validate(
     const own = loadPlan(file, overrides, catalogue);
     const result =
       ('plan' in own && swarmProblems(file, own.plan, catalogue, overrides)) ||
-      (await withFailpoints(file, own));
+      (await addFailpointDiagnostics(file, own));
     const needs = 'plan' in result ? estimateNeeds(result.plan, availableResourcesAt('.')) : undefined;
     return { file, ...result, ...(needs && { needs }) };
   });
@@ -58,7 +58,7 @@ export async function validate(
   return problems.length > 0 ? EXIT.usage : EXIT.met;
 }
 
-async function withFailpoints(file: string, resolveResult: ResolveResult): Promise<ResolveResult> {
+async function addFailpointDiagnostics(file: string, resolveResult: ResolveResult): Promise<ResolveResult> {
   if (!('plan' in resolveResult)) return resolveResult;
   const found = await checkFailpoints(resolveResult.plan);
   if (found === undefined) return resolveResult;
@@ -77,7 +77,7 @@ function swarmProblems(
 ): ResolveResult | undefined {
   if (!hasChoices(plan)) return undefined;
   const host = systemEntryOf(plan, catalogue).isProgram === true ? plan.host : 'sim';
-  const space = swarmOfFile(file, { ...plan, host }, catalogue, overrides);
+  const space = loadSwarmSpace(file, { ...plan, host }, catalogue, overrides);
   if (!('problem' in space)) return undefined;
   return {
     problems: [{ file, line: undefined, column: undefined, path: 'explore', message: space.problem }],

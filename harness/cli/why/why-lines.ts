@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import {
   functionsByTime,
-  type Tally,
+  type FailureTally,
   type WhyReport,
   type WhyEvent,
   type WhyFactor,
@@ -13,12 +13,19 @@ import {
 } from '../../store/why.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import {
+  formatWithCommas,
+  elideMiddle,
+  elidedSummary,
+  formatMilliseconds,
+  plural,
+} from '../../words/text.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED_FACTORS = 6;
 
-const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
+const formatFailureRatio = ({ runs, failed }: FailureTally): string =>
+  `${formatWithCommas(failed)} of ${formatWithCommas(runs)}`;
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
 export function whyLines(whyReport: WhyReport): readonly string[] {
@@ -35,10 +42,10 @@ export function whyLines(whyReport: WhyReport): readonly string[] {
     '',
     ...notes,
     ...realTime,
-    `${plural(runs, 'run')} in ${milliseconds(elapsedMs)}${whyReport.interrupted ? ', interrupted' : ''}` +
+    `${plural(runs, 'run')} in ${formatMilliseconds(elapsedMs)}${whyReport.interrupted ? ', interrupted' : ''}` +
       (undecided === 0
         ? ''
-        : `; ${count(undecided)} were unknown or had another finding, and are not counted above`),
+        : `; ${formatWithCommas(undecided)} were unknown or had another finding, and are not counted above`),
   ];
 }
 
@@ -110,7 +117,7 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
     ...undecided.filter((factor) => factor.with.runs > 0).map((factor) => line('undecided  ', factor)),
     ...(untested.length === 0
       ? []
-      : [`not tested   ${namesOf(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),
+      : [`not tested   ${summarizeFactors(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),
     ...(unnecessary.length <= MAX_LISTED_FACTORS
       ? unnecessary
       : unnecessary.filter(({ kind }) => kind === 'setting')
@@ -125,11 +132,11 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
 function groupLines(unnecessary: readonly WhyFactor[]): readonly string[] {
   return unnecessary.length === 0
     ? []
-    : [`unnecessary  ${namesOf(unnecessary)}  ${chalk.dim('(for each, a run without it failed)')}`];
+    : [`unnecessary  ${summarizeFactors(unnecessary)}  ${chalk.dim('(for each, a run without it failed)')}`];
 }
 
 /** Names a few factors, and counts many by their kinds. */
-function namesOf(factors: readonly WhyFactor[]): string {
+function summarizeFactors(factors: readonly WhyFactor[]): string {
   const nouns = { fault: 'fault', hold: 'hold', setting: 'setting', statement: 'statement form' };
   return Object.entries(nouns)
     .flatMap(([kind, noun]) => {
@@ -151,9 +158,11 @@ function functionLines(whyReport: WhyReport): readonly string[] {
       .slice(0, maxCount)
       .map(
         ({ name, file, at, node }) =>
-          `  ${safeText(name)}  ${chalk.dim(safeText([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
+          `  ${safeText(name)}  ${chalk.dim(safeText([file, node, at === undefined ? '' : formatMilliseconds(at)].filter(Boolean).join(', ')))}`,
       ),
-    ...(functions.length > maxCount ? [`  and ${count(functions.length - maxCount)} more in why.json`] : []),
+    ...(functions.length > maxCount
+      ? [`  and ${formatWithCommas(functions.length - maxCount)} more in why.json`]
+      : []),
   ];
   const summary = `${plural(earlier.length + later.length, 'function')} ran in the failing run and in none of ${others}`;
   if (later.length === 0)

@@ -14,7 +14,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { changedInputLines } from '../replay/change-lines.ts';
 import { chosenFinding, openCommandSeed, openPlanRun, type OpenOptions } from '../shared/recording.ts';
@@ -55,7 +55,7 @@ export async function why(path: string, options: WhyOptions): Promise<ExitCode> 
   );
 }
 
-interface Request {
+interface ExplainFailureRequest {
   /** The folder as the user named it. */
   readonly path: string;
   readonly budget: number | undefined;
@@ -65,14 +65,14 @@ interface Request {
 async function explainFailure<Case extends BranchableCase>(
   subject: Subject<Case>,
   folder: string,
-  request: Request,
+  request: ExplainFailureRequest,
 ): Promise<ExitCode> {
   const {
     path,
     json,
     budget = subject.isCheap ? DEFAULT_BUDGET_MS.cheap : DEFAULT_BUDGET_MS.costly,
   } = request;
-  const interrupt = interruption((line) => stderr.line(line));
+  const interrupt = listenForInterruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const changed = inputsChangedOnDisk(folder);

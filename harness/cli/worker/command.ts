@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { EXIT } from '../exit-codes.ts';
 import { printError } from '../output.ts';
 import type { WorkerCliOptions } from './worker.ts';
-import { toDuration } from '../options/parsers.ts';
+import { parseDurationArgument } from '../options/parsers.ts';
 
 const MAX_JOBS = 1024;
 const QUEUE_VARIABLE = 'FAULTLINE_QUEUE';
@@ -13,7 +13,7 @@ export function queueOption(): Option {
   const option = new Option(
     '--queue <url>',
     'Redis server for a distributed campaign: redis://HOST:PORT, or rediss://HOST:PORT for TLS; defaults to $FAULTLINE_QUEUE',
-  ).argParser(toServer);
+  ).argParser(parseRedisUrl);
   // Treat an empty variable as unset.
   return process.env[QUEUE_VARIABLE] ? option.env(QUEUE_VARIABLE) : option;
 }
@@ -22,7 +22,7 @@ export function workerCommand(): Command {
   return new Command('worker')
     .description('run seeds from a queue filled by "explore --queue"')
     .addOption(queueOption().makeOptionMandatory())
-    .option('--jobs <count>', 'number of seeds to run at a time', toJobs, availableParallelism())
+    .option('--jobs <count>', 'number of seeds to run at a time', parseJobCount, availableParallelism())
     .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
     .option(
       '--allow-programs <dir>',
@@ -30,7 +30,7 @@ export function workerCommand(): Command {
     )
     .addOption(
       new Option('--idle <duration>', 'exit after being idle for this long, such as 10m')
-        .argParser(toDuration)
+        .argParser(parseDurationArgument)
         .default(Infinity, 'wait indefinitely'),
     )
     .addHelpText(
@@ -51,8 +51,8 @@ Exit codes: 0 stopped or idle, 254 invalid arguments, 255 the server is unavaila
     });
 }
 
-function toServer(text: string): string {
-  if (isServer(text)) return text;
+function parseRedisUrl(text: string): string {
+  if (isRedisUrl(text)) return text;
   const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
   const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
   // Report the error directly: Commander would print the invalid argument, which may contain a password.
@@ -60,7 +60,7 @@ function toServer(text: string): string {
   throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
 }
 
-function isServer(text: string): boolean {
+function isRedisUrl(text: string): boolean {
   if (!/^rediss?:\/\/[^/]/.test(text)) return false;
   try {
     const { username, password, pathname } = new URL(text);
@@ -71,7 +71,7 @@ function isServer(text: string): boolean {
   }
 }
 
-function toJobs(text: string): number {
+function parseJobCount(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= MAX_JOBS) return count;
   throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_JOBS}`);

@@ -7,7 +7,7 @@ import { openServer, QueueUnusable, type Server } from '../../queue/redis.ts';
 import { runWorker, type WorkerEvent } from '../../queue/worker.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interruption.ts';
+import { listenForInterruption } from '../interruption.ts';
 import { printError, stdout } from '../output.ts';
 
 export interface WorkerCliOptions {
@@ -25,7 +25,7 @@ export async function worker({
   allowPrograms,
   idle,
 }: WorkerCliOptions): Promise<ExitCode> {
-  const interrupt = interruption(stdout.line);
+  const interrupt = listenForInterruption(stdout.line);
   let seeds = 0;
   let server: Server | undefined;
   try {

@@ -25,7 +25,7 @@ const FXSAVE_OFFSETS = {
 } as const;
 
 /** Converts the answer to the query `registers` into the answer to `g`. */
-export function registerFile(registers: Buffer): Buffer {
+export function encodeRegisters(registers: Buffer): Buffer {
   const general = (indices: readonly number[], size: number): Buffer[] =>
     indices.map((index) => registers.subarray(index * 8, index * 8 + size));
   const float = (at: number, size: number): Buffer =>
@@ -33,7 +33,7 @@ export function registerFile(registers: Buffer): Buffer {
   const control = [
     float(FXSAVE_OFFSETS.control, 2),
     float(FXSAVE_OFFSETS.status, 2),
-    tagWord(float(FXSAVE_OFFSETS.tags, 1)[0]!),
+    encodeX87TagWord(float(FXSAVE_OFFSETS.tags, 1)[0]!),
     ...[FXSAVE_OFFSETS.instruction, FXSAVE_OFFSETS.operand].flatMap((at) => [float(at + 4, 4), float(at, 4)]),
     float(FXSAVE_OFFSETS.opcode, 2),
   ];
@@ -49,7 +49,7 @@ export function registerFile(registers: Buffer): Buffer {
 }
 
 /** The kernel has one bit for each x87 register that is in use. gdb has two, which are both set if it is empty. */
-function tagWord(inUse: number): Buffer {
+function encodeX87TagWord(inUse: number): Buffer {
   const word = [0, 1, 2, 3, 4, 5, 6, 7].reduce(
     (tags, bit) => ((inUse >> bit) & 1 ? tags : tags | (3 << (2 * bit))),
     0,

@@ -18,7 +18,7 @@ export class RemoteFiles {
     this.#read = read;
   }
 
-  async answer(operation: string, args: string): Promise<string> {
+  async handleFileRequest(operation: string, args: string): Promise<string> {
     if (operation === 'setfs' || operation === 'close') return 'F0';
     if (operation === 'open') return this.#openFile(args);
     if (operation !== 'pread' && operation !== 'fstat') return '';
@@ -26,7 +26,7 @@ export class RemoteFiles {
     const path = this.#paths[fd - 1];
     const file = path === undefined ? null : await this.#read(path, offset, length);
     if (file === null) return BAD_DESCRIPTOR;
-    const bytes = operation === 'pread' ? Buffer.from(file.bytes, 'base64') : statusOf(fd, file.size);
+    const bytes = operation === 'pread' ? Buffer.from(file.bytes, 'base64') : encodeFileStat(fd, file.size);
     return `F${bytes.length.toString(16)};${escapeBinary(bytes)}`;
   }
 
@@ -40,7 +40,7 @@ export class RemoteFiles {
   }
 }
 
-function statusOf(inode: number, size: number): Buffer {
+function encodeFileStat(inode: number, size: number): Buffer {
   const status = Buffer.alloc(STAT_LAYOUT.length);
   status.writeUInt32BE(inode, STAT_LAYOUT.inode);
   status.writeUInt32BE(READABLE_FILE, STAT_LAYOUT.mode);

@@ -1,12 +1,12 @@
 /** Answers the packets with which gdb reads a stopped program. Writing is refused, because it would change the run. */
 import type { Session } from '../session.ts';
 import { escapeBinary, hexNumbers, toHex } from './connection.ts';
-import { FS_BASE, registerFile, TARGET_DESCRIPTION, threadList } from './encoding.ts';
+import { FS_BASE, encodeRegisters, TARGET_DESCRIPTION, threadList } from './encoding.ts';
 import { RemoteFiles } from './files.ts';
 
 export const ERROR_REPLY = 'E01';
 /** glibc describes here where a library's entry in the link map has the number of its block of thread-local storage. */
-const MODULE_FIELD = '_thread_db_link_map_l_tls_modid';
+const TLS_MODULE_ID_SYMBOL = '_thread_db_link_map_l_tls_modid';
 const MAX_AUXV = 4096;
 
 /** Each entry has a pattern, and a function that receives its groups and returns the reply. */
@@ -30,25 +30,25 @@ export class Inspection {
     this.#files = new RemoteFiles((...args) => session.replay.query('file', session.stop.tid, ...args));
   }
 
-  get process(): string {
+  get pidHex(): string {
     return this.#pid.toString(16);
   }
 
-  idOf(tid: number): string {
-    return `p${this.process}.${tid.toString(16)}`;
+  formatThreadId(tid: number): string {
+    return `p${this.pidHex}.${tid.toString(16)}`;
   }
 
-  readonly routes: PacketHandlers = [
+  readonly packetHandlers: PacketHandlers = [
     [/^Hg(.*)/, (id) => this.#selectThread(tidOf(id) ?? this.#session.stop.tid)],
     [
       /^T(.*)/,
       async (id) => ((await this.#readRegisters(tidOf(id) ?? 0)) === undefined ? ERROR_REPLY : 'OK'),
     ],
-    [/^qC$/, () => `QC${this.idOf(this.#session.stop.tid)}`],
+    [/^qC$/, () => `QC${this.formatThreadId(this.#session.stop.tid)}`],
     [
       /^g$/,
       async () =>
-        this.#readRegisters(this.tid).then((bytes) => (bytes ? toHex(registerFile(bytes)) : ERROR_REPLY)),
+        this.#readRegisters(this.tid).then((bytes) => (bytes ? toHex(encodeRegisters(bytes)) : ERROR_REPLY)),
     ],
     [
       /^m(.*)/,
@@ -57,9 +57,12 @@ export class Inspection {
     ],
     [/^[GPMX]/, () => ERROR_REPLY],
     [/^qXfer:([\w-]+):read:[^:]*:(.*)/, (object, range) => this.#transferObject(object, range)],
-    [/^vFile:(\w+):(.*)/s, (operation, args) => this.#files.answer(operation, args)],
+    [/^vFile:(\w+):(.*)/s, (operation, args) => this.#files.handleFileRequest(operation, args)],
     [/^qSymbol:(\w*):(\w*)/, (value, name) => this.#onSymbolLookup(value, name)],
-    [/^qGetTLSAddr:([^,]*),(.*)/, (id, place) => this.#threadLocal(tidOf(id) ?? this.tid, place)],
+    [
+      /^qGetTLSAddr:([^,]*),(.*)/,
+      (id, place) => this.#resolveThreadLocalAddress(tidOf(id) ?? this.tid, place),
+    ],
   ];
 
   async #selectThread(tid: number): Promise<string> {
@@ -94,7 +97,7 @@ export class Inspection {
     if (name === 'features') return Buffer.from(TARGET_DESCRIPTION);
     if (name === 'exec-file') return Buffer.from(stop.executable);
     if (name === 'threads')
-      return Buffer.from(threadList(await replay.query('threads'), (tid) => this.idOf(tid)));
+      return Buffer.from(threadList(await replay.query('threads'), (tid) => this.formatThreadId(tid)));
     if (name === 'siginfo') return decodeBase64(await replay.query('signalInfo', this.tid));
     return name === 'auxv'
       ? decodeBase64((await replay.query('file', this.tid, '/proc/self/auxv', 0, MAX_AUXV))?.bytes)
@@ -103,12 +106,12 @@ export class Inspection {
 
   /** gdb offers to look up symbols whenever it has loaded a library. */
   #onSymbolLookup(value: string, name: string): string {
-    if (name === '') return `qSymbol:${toHex(MODULE_FIELD)}`;
+    if (name === '') return `qSymbol:${toHex(TLS_MODULE_ID_SYMBOL)}`;
     if (value !== '') this.#moduleField = parseInt(value, 16);
     return 'OK';
   }
 
-  async #threadLocal(tid: number, place: string): Promise<string> {
+  async #resolveThreadLocalAddress(tid: number, place: string): Promise<string> {
     const [offset = 0, linkMap = 0] = hexNumbers(place);
     const word = async (address: number, size = 6): Promise<number> => {
       const bytes = await this.#readMemory(address, size, tid);

@@ -58,7 +58,7 @@ class Stub {
   }
 
   async serve(): Promise<void> {
-    const routes = [...this.#routes, ...this.#inspection.routes];
+    const routes = [...this.#packetHandlers, ...this.#inspection.packetHandlers];
     for (
       let packet: string | undefined;
       !this.#isDetached && (packet = await this.#connection.receive()) !== undefined;
@@ -72,7 +72,7 @@ class Stub {
     }
   }
 
-  readonly #routes: PacketHandlers = [
+  readonly #packetHandlers: PacketHandlers = [
     [/^qSupported/, () => SUPPORTED_FEATURES],
     [/^QStartNoAckMode$/, () => this.#runAndConfirm(() => (this.#connection.isAckEnabled = false))],
     [/^QPassSignals:(.*)/, (list) => this.#runAndConfirm(() => (this.#passedSignals = linuxSignals(list)))],
@@ -92,7 +92,9 @@ class Stub {
       /^bs$/,
       async () =>
         this.#reverseStopReply(
-          await this.#reverseExecution.toPreviousInstruction(this.#steppedThread ?? this.#session.stop.tid),
+          await this.#reverseExecution.rewindToPreviousInstruction(
+            this.#steppedThread ?? this.#session.stop.tid,
+          ),
         ),
     ],
     [/^qRcmd,(.*)/, (command) => this.#runMonitorCommand(fromHex(command).trim())],
@@ -132,7 +134,7 @@ class Stub {
       (address) => loader === undefined || address < loader.start || address >= loader.end,
     );
     return this.#reverseStopReply(
-      await this.#reverseExecution.toPreviousHit({ breakpoints: programBreakpoints, watches }),
+      await this.#reverseExecution.rewindToPreviousHit({ breakpoints: programBreakpoints, watches }),
     );
   }
 
@@ -148,7 +150,7 @@ class Stub {
   #stopReply(signal: number, reason = ''): string {
     const { tid } = this.#session.stop;
     this.#inspection.tid = tid;
-    return `T${hexByte(signal === 0 ? 0 : gdbSignal(signal))}${reason}thread:${this.#inspection.idOf(tid)};`;
+    return `T${hexByte(signal === 0 ? 0 : gdbSignal(signal))}${reason}thread:${this.#inspection.formatThreadId(tid)};`;
   }
 
   #exitReply(): string {
@@ -158,7 +160,7 @@ class Stub {
       end.kind === 'exited'
         ? `W${hexByte(end.code)}`
         : `X${hexByte(gdbSignal(isFailure ? 'SIGKILL' : end.signal))}`;
-    return `${status};process:${this.#inspection.process}`;
+    return `${status};process:${this.#inspection.pidHex}`;
   }
 
   #runMonitorCommand(command: string): string {

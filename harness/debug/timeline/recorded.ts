@@ -1,6 +1,6 @@
 /** The events that a run's folder holds, so that they need no replay. */
 import { basename, join } from 'node:path';
-import { isList, memberOf } from '../../../history/json.ts';
+import { isList, getOwnProperty } from '../../../history/json.ts';
 import { formatValue } from '../../../history/notation.ts';
 import { isClientOp, type Json, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
@@ -26,7 +26,7 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
     if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op };
     else if (isFault(op)) {
       // Only the start of a fault names its targets.
-      const listed = memberOf(op.value, 'targets');
+      const listed = getOwnProperty(op.value, 'targets');
       if (op.f.endsWith('.start')) targets.set(op.process, isList(listed) ? listed.map(String) : []);
       const text = describeFault(op);
       if (text !== undefined) yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text, op };
@@ -75,7 +75,7 @@ const joinParts = (...parts: readonly (string | undefined)[]): string => parts.f
 export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
   for (const line of readLogLines(run.path, timestampedLogPath(join(run.nodes, node)))) {
     const entry = parseLogLine(line);
-    const [time, event, data] = ['time', 'event', 'data'].map((name) => memberOf(entry, name));
+    const [time, event, data] = ['time', 'event', 'data'].map((name) => getOwnProperty(entry, name));
     if (typeof time !== 'number' || typeof event !== 'string') continue;
     const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
     // A time since 1970 has too few digits left for more than µs.

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { OUTPUT_FILE } from '../../hosts/lockstep/protocol.ts';
 import { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from '../../hosts/lockstep/timeline-entry.ts';
 import { readLogLines } from '../../judge/logs.ts';
-import { milliseconds } from '../../words/text.ts';
+import { formatMilliseconds } from '../../words/text.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A shorter wait is mostly the steps of other threads, in ns. */
@@ -20,12 +20,12 @@ export function* replayedEvents(folder: string): Generator<TraceEvent> {
     const entry = JSON.parse(line) as TimelineEntry;
     if (entry.kind === 'output')
       yield* (output ??= new OutputLines(join(folder, OUTPUT_FILE))).readUpTo(entry);
-    else yield eventOf(entry, 'syscall', callText(entry));
+    else yield createTraceEvent(entry, 'syscall', callText(entry));
   }
   if (output !== undefined) yield* output.close();
 }
 
-function eventOf(entry: TimelineEntry, kind: TraceEvent['kind'], text: string): TraceEvent {
+function createTraceEvent(entry: TimelineEntry, kind: TraceEvent['kind'], text: string): TraceEvent {
   const { time, node, kind: _, ...rest } = entry;
   return {
     time,
@@ -50,7 +50,7 @@ function callText(entry: Exclude<TimelineEntry, { readonly kind: 'output' }>): s
         : ADDRESS_RETURNING_SYSCALLS.includes(call)
           ? `0x${result.toString(16)}`
           : result;
-  return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT_NS ? '' : `, after ${milliseconds((time - began) / 1e6)}`}`;
+  return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT_NS ? '' : `, after ${formatMilliseconds((time - began) / 1e6)}`}`;
 }
 
 type OutputEntry = TimelineEntry & { readonly kind: 'output' };
@@ -72,17 +72,17 @@ class OutputLines {
     readSync(this.#fd, bytes, 0, bytes.length, offset);
     const lines = (this.#partialLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
     [this.#lastEntry, this.#partialLine] = [growth, lines.pop()!];
-    return lines.map((line) => this.#eventOf(line));
+    return lines.map((line) => this.#createLogEvent(line));
   }
 
   close(): TraceEvent[] {
     closeSync(this.#fd);
-    return this.#partialLine === '' ? [] : [this.#eventOf(this.#partialLine)];
+    return this.#partialLine === '' ? [] : [this.#createLogEvent(this.#partialLine)];
   }
 
-  #eventOf(raw: string): TraceEvent {
+  #createLogEvent(raw: string): TraceEvent {
     const line = stripVTControlCharacters(raw).trimEnd();
-    const { size: _, ...event } = eventOf(this.#lastEntry!, 'log', line);
+    const { size: _, ...event } = createTraceEvent(this.#lastEntry!, 'log', line);
     return { ...event, line };
   }
 }

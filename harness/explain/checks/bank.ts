@@ -2,14 +2,14 @@
 import { formatCount } from '../../../checkers/listed.ts';
 import type { BankDetails } from '../../../checkers/objects/bank.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { memberOf } from '../../../history/json.ts';
+import { getOwnProperty } from '../../../history/json.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, firstInvalidObject, type ViolationExplainer } from './topic.ts';
 
-const totalOf = ({ result }: ObservedOperation): number =>
+const sumBalances = ({ result }: ObservedOperation): number =>
   Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
 
 export function bankExplainer(check: CheckResult): ViolationExplainer {
@@ -43,12 +43,12 @@ export function bankExplainer(check: CheckResult): ViolationExplainer {
         );
         return { pattern: 'total changed', sentences, citedOperations: [read] };
       }
-      const total = totalOf(previous);
+      const total = sumBalances(previous);
       const difference = Math.abs(wrongRead.total - total);
       sentences.push(
         `Transfers never change the total, which was ${total} in ${describeResponse(previous)}.`,
       );
-      const half = operations.findLast(({ value }) => memberOf(value, 'amount') === difference);
+      const half = operations.findLast(({ value }) => getOwnProperty(value, 'amount') === difference);
       if (half !== undefined)
         sentences.push(
           `The difference is the amount of ${describeOperation(half)}, which had not been acknowledged when the read began.`,
@@ -56,7 +56,7 @@ export function bankExplainer(check: CheckResult): ViolationExplainer {
       if (last !== read) {
         const count = formatCount(details.errors.count, 'read');
         sentences.push(
-          `The total is wrong in ${count}, and is ${totalOf(last!)} in the last read (op ${last!.op}).`,
+          `The total is wrong in ${count}, and is ${sumBalances(last!)} in the last read (op ${last!.op}).`,
         );
       }
       return { pattern: 'total changed', sentences, citedOperations: [previous, read] };

@@ -2,7 +2,7 @@
 import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
-import { completedAt, invokedAt } from '../phrases.ts';
+import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const RULE_TEXTS: { readonly [kind: string]: string } = {
@@ -54,6 +54,6 @@ export function ruleViolationExplainer({ details }: CheckResult): ViolationExpla
 
 function describeWithOrigin(operation: ObservedOperation): string {
   const { op, process, f, key, outcome, node } = operation;
-  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(operation)}`;
-  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(operation)}; it ${ended}.`;
+  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${formatCompletionTime(operation)}`;
+  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${formatInvocationTime(operation)}; it ${ended}.`;
 }

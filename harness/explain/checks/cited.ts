@@ -1,7 +1,7 @@
 /** Explains a violation by the rule that it breaks and by the operations that the checker's result cites. */
 import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { isList, memberOf } from '../../../history/json.ts';
+import { isList, getOwnProperty } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
 
@@ -61,10 +61,10 @@ function indicesInText(text: string): readonly number[] {
 
 function indicesInDetails({ details }: CheckResult): readonly number[] {
   const list = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
-  const counterexample = memberOf(list(memberOf(details, 'keys'))[0], 'counterexample');
+  const counterexample = getOwnProperty(list(getOwnProperty(details, 'keys'))[0], 'counterexample');
   const operations = [
-    ...list(memberOf(details, 'conflict')),
-    ...list(memberOf(counterexample, 'operations')),
+    ...list(getOwnProperty(details, 'conflict')),
+    ...list(getOwnProperty(counterexample, 'operations')),
   ];
-  return operations.map((one) => memberOf(one, 'invoke')).filter((index) => typeof index === 'number');
+  return operations.map((one) => getOwnProperty(one, 'invoke')).filter((index) => typeof index === 'number');
 }

@@ -2,11 +2,11 @@
 import { identityKey } from '../../../checkers/identity.ts';
 import type { TotalQueueDetails } from '../../../checkers/objects/total-queue.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { formatTimes } from '../../../checkers/wording.ts';
-import { isList, memberOf } from '../../../history/json.ts';
+import { formatOccurrenceCount } from '../../../checkers/wording.ts';
+import { isList, getOwnProperty } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
-import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
+import { formatInvocationTime, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
 import { capitalize, firstInvalidObject, type CheckExplanation, type ViolationExplainer } from './topic.ts';
@@ -21,18 +21,18 @@ function elementsOf({ f, outcome, result }: ObservedOperation): readonly Json[] 
 /** Returns the first element that the summary reports as wrongly present. */
 function firstSuspectElement(details: Json, summary: string): Json | undefined {
   const kind = SUSPECT_KINDS.find((name) => summary.includes(`${name} element`));
-  const first = kind === undefined ? undefined : memberOf(memberOf(details, kind), 'first');
+  const first = kind === undefined ? undefined : getOwnProperty(getOwnProperty(details, kind), 'first');
   const [entry] = isList(first) ? first : [];
   // The `set` checker lists bare elements; the other checkers wrap each element in an object.
-  return memberOf(details, 'ok') === undefined ? memberOf(entry, 'element') : entry;
+  return getOwnProperty(details, 'ok') === undefined ? getOwnProperty(entry, 'element') : entry;
 }
 
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = firstInvalidObject(check);
   const suspect = firstSuspectElement(details, check.summary);
-  const firstLost = memberOf(memberOf(details, 'lost'), 'first');
-  const vanished = isList(firstLost) ? memberOf(firstLost[0], 'element') : undefined;
+  const firstLost = getOwnProperty(getOwnProperty(details, 'lost'), 'first');
+  const vanished = isList(firstLost) ? getOwnProperty(firstLost[0], 'element') : undefined;
   let witness: ObservedOperation | undefined;
   let last: ObservedOperation | undefined;
   const holders: ObservedOperation[] = [];
@@ -81,7 +81,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
       const copies = elementsOf(most).length;
-      const sentence = `${capitalize(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
+      const sentence = `${capitalize(describeResponse(most))}, contains ${displayValue(suspect)} ${formatOccurrenceCount(copies)}, but a set cannot contain duplicates.`;
       return (
         explainImpossibleElement(suspect, holders[0]!, adds, 'added') ??
         (copies > 1
@@ -112,7 +112,7 @@ export function queueExplainer(check: CheckResult): ViolationExplainer {
         (operation) => isSameValue(operation.value, suspect) && mayTakeEffect(operation),
       );
       const sentences = [
-        `${displayValue(suspect)} was dequeued ${formatTimes(takes.length)}, but enqueued at most ${formatTimes(puts.length)}.`,
+        `${displayValue(suspect)} was dequeued ${formatOccurrenceCount(takes.length)}, but enqueued at most ${formatOccurrenceCount(puts.length)}.`,
         ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
       ];
       return (
@@ -180,7 +180,7 @@ function explainImpossibleElement(
     };
   }
   if (lateAttempt !== undefined) {
-    const sentence = `${displayValue(element)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${invokedAt(lateAttempt)}.`;
+    const sentence = `${displayValue(element)} was ${verb} only after this operation had completed, by ${describeOperation(lateAttempt)}${formatInvocationTime(lateAttempt)}.`;
     return { pattern: 'early element', sentences: [seen, sentence], citedOperations: [read] };
   }
   const hint = typeHint(

@@ -16,7 +16,7 @@ class AdditionSums {
   readonly #untilIndex: number;
   readonly #certainAdds = { count: 0, sum: 0 };
   readonly #possibleAdds = { count: 0, up: 0, down: 0 };
-  latest: ObservedOperation | undefined;
+  lastAcknowledgedAddition: ObservedOperation | undefined;
 
   constructor(from: number, untilIndex: number) {
     this.#fromIndex = from;
@@ -29,7 +29,7 @@ class AdditionSums {
     if (operation.end < this.#fromIndex) {
       this.#certainAdds.count++;
       this.#certainAdds.sum += amount;
-      this.latest = operation;
+      this.lastAcknowledgedAddition = operation;
     } else {
       this.#possibleAdds.count++;
       this.#possibleAdds[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
@@ -40,9 +40,9 @@ class AdditionSums {
   sentences(timeText: string): readonly string[] {
     const [{ count, sum }, { count: others, up, down }] = [this.#certainAdds, this.#possibleAdds];
     return [
-      this.latest === undefined
+      this.lastAcknowledgedAddition === undefined
         ? `No addition was acknowledged ${timeText}.`
-        : `The ${formatCount(count, 'addition')} acknowledged ${timeText} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
+        : `The ${formatCount(count, 'addition')} acknowledged ${timeText} totaled ${sum}; the last was ${describeOperation(this.lastAcknowledgedAddition)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
         : `The ${formatCount(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
@@ -62,7 +62,10 @@ function explainCounterReads(
       ...reads.map((read) => `${capitalize(describeResponse(read))}, returned ${Number(read.result)}.`),
       ...rest,
     ],
-    citedOperations: [...(additions.latest ? [additions.latest] : []), ...reads],
+    citedOperations: [
+      ...(additions.lastAcknowledgedAddition ? [additions.lastAcknowledgedAddition] : []),
+      ...reads,
+    ],
   };
 }
 

@@ -1,10 +1,10 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
 import { formatCount } from '../../../checkers/listed.ts';
-import { joinWithAnd, seconds } from '../../../checkers/wording.ts';
+import { joinWithAnd, formatNsAsSeconds } from '../../../checkers/wording.ts';
 import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
-import { completedAt, describeOperation } from '../phrases.ts';
+import { formatCompletionTime, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
@@ -29,8 +29,10 @@ export function lossSentences(
   const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
     const [first, last, nodeSuffix] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
     if (writes.length === 1)
-      return `${capitalize(describeOperation(first))} was acknowledged${nodeSuffix}${completedAt(first)}.`;
-    const [from, to] = last.completed ? [seconds(first.completed!), seconds(last.completed)] : [];
+      return `${capitalize(describeOperation(first))} was acknowledged${nodeSuffix}${formatCompletionTime(first)}.`;
+    const [from, to] = last.completed
+      ? [formatNsAsSeconds(first.completed!), formatNsAsSeconds(last.completed)]
+      : [];
     const period = to === undefined ? '' : from === to ? ` at ${to}` : ` from ${from} to ${to}`;
     const subject = writes.length === total ? 'They' : `${writes.length} of ${subsetText}`;
     return `${subject} were acknowledged${nodeSuffix}${period}, starting with ${describeOperation(first)}.`;
@@ -48,7 +50,7 @@ export function lossSentences(
 
 /** Describes an operation and its response, such as `process 2's read (op 9), answered by n2 at 1.200 s`. */
 export function describeResponse(read: ObservedOperation): string {
-  const nodeAndTime = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
+  const nodeAndTime = `${read.node === undefined ? '' : ` by ${read.node}`}${formatCompletionTime(read)}`;
   return `${describeOperation(read)}${nodeAndTime && `, answered${nodeAndTime}`}`;
 }
 

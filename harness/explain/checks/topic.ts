@@ -4,7 +4,7 @@ import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ObservedOperation } from '../operation.ts';
-import { completedAt, describeOperation, type ViolationText } from '../phrases.ts';
+import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {
@@ -40,7 +40,7 @@ export function outcomeSentence(operation: ObservedOperation): string {
         ? `returned ${displayValue(result)}`
         : 'was acknowledged'
       : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
-  return `${capitalize(describeOperation(operation))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(operation)}.`;
+  return `${capitalize(describeOperation(operation))} ${ended}${node === undefined ? '' : ` on ${node}`}${formatCompletionTime(operation)}.`;
 }
 
 export function capitalize(text: string): string {

@@ -97,16 +97,17 @@ interface ClaimContext extends FaultContext {
 
 const recordAt = (op: string | number | undefined, { records }: ClaimContext): Record =>
   records.find((one) => one.op === Number(op))!;
-const itemsOf = ({ f, type, result }: Record): readonly Json[] =>
+const polledItems = ({ f, type, result }: Record): readonly Json[] =>
   f === 'poll' && type === 'ok' ? (result as Json[]) : [];
-const eventsOf = (poll: Record): ChangeEvent[] => itemsOf(poll).filter(Array.isArray).flat() as ChangeEvent[];
-const textOf = (key: Json | undefined, value: Json): string =>
+const eventsOf = (poll: Record): ChangeEvent[] =>
+  polledItems(poll).filter(Array.isArray).flat() as ChangeEvent[];
+const describeChange = (key: Json | undefined, value: Json): string =>
   value === null ? `the deletion of ${String(key)}` : `${String(key)}=${JSON.stringify(value)}`;
 const writesOf = ({ f, key, value }: Record): string[] =>
   f === 'batch'
-    ? (value as [string, Json][]).map((pair) => textOf(...pair))
+    ? (value as [string, Json][]).map((pair) => describeChange(...pair))
     : ['put', 'delete'].includes(f)
-      ? [textOf(key, value)]
+      ? [describeChange(key, value)]
       : [];
 
 /** Returns the changes that a write or a poll shows at a position. */
@@ -114,7 +115,7 @@ function changesAt(record: Record, position: string | undefined): string[] {
   if (record.f !== 'poll')
     return record.type === 'ok' && record.result === Number(position) ? writesOf(record) : [];
   return eventsOf(record).flatMap((event) =>
-    event.position === Number(position) ? textOf(event.key, event.value) : [],
+    event.position === Number(position) ? describeChange(event.key, event.value) : [],
   );
 }
 
@@ -136,7 +137,7 @@ function matchesStreamAction(record: Record, actionText: string): boolean {
   const item = actionText.startsWith('received progress')
     ? { progress: number }
     : { ended: true, oldest: number };
-  return itemsOf(record).some((one) => JSON.stringify(one) === JSON.stringify(item));
+  return polledItems(record).some((one) => JSON.stringify(one) === JSON.stringify(item));
 }
 
 const CHANGE_PATTERN = String.raw`((?:the deletion of \w+)|\w+="\w+")`;
@@ -181,7 +182,7 @@ const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
         .filter(({ end }) => end <= recordAt(poll, context).end)
         .flatMap(eventsOf);
       const unplaced = events.filter(
-        (one) => textOf(one.key, one.value) === change && !writtenPositions.has(one.position),
+        (one) => describeChange(one.key, one.value) === change && !writtenPositions.has(one.position),
       );
       return (
         !writtenPositions.has(Number(position)) &&
@@ -249,7 +250,7 @@ const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ),
     ([position, poll, change, op], context) =>
       writesOf(recordAt(op, context)).includes(change!) &&
-      itemsOf(recordAt(poll, context)).some((batch) => {
+      polledItems(recordAt(poll, context)).some((batch) => {
         const changes = changesAt({ ...recordAt(poll, context), result: [batch] }, position);
         return changes.length > 0 && !changes.includes(change!);
       }),
@@ -259,7 +260,7 @@ const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
 const holderOf = ({ value }: Record): string => (value as { holder: string }).holder;
 const isOk = (record: Record, f: string, holder: string | undefined): boolean =>
   record.f === f && record.type === 'ok' && holderOf(record) === holder;
-const acquireOf = (holder: string | undefined, { records }: ClaimContext): Record =>
+const findAcquireRecord = (holder: string | undefined, { records }: ClaimContext): Record =>
   records.find((one) => isOk(one, 'acquire', holder))!;
 
 const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
@@ -267,7 +268,7 @@ const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     /^(h\d+) got (\w+) by (\S+) s \(op (\d+)\), but .*?(h\d+)(?: lasted| then)/,
     ([holder, key, time, op, old], context) => {
       const acquire = recordAt(op, context);
-      const isLater = Number(acquireOf(old, context).result) < Number(acquire.result);
+      const isLater = Number(findAcquireRecord(old, context).result) < Number(acquire.result);
       return (
         isOk(acquire, 'acquire', holder) && acquire.key === key && acquire.completionTime === time && isLater
       );

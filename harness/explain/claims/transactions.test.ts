@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
 import { implies, type Level, LEVELS } from '../../../checkers/transactions/levels.ts';
 import { randomTransactions } from '../../../checkers/transactions/testing/random-transactions.ts';
-import { Transactions, type TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
+import {
+  TransactionsChecker,
+  type TransactionsDetails,
+} from '../../../checkers/transactions/transactions.ts';
 import type { Op } from '../../../history/op.ts';
 import { createRandom } from '../../../nemesis/random.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
@@ -45,13 +48,13 @@ interface ClaimContext extends FaultContext {
 
 const stepsOf = ({ type, value, result }: Record): readonly Step[] =>
   (type === 'ok' ? result : value) as readonly Step[];
-const listOf = (value: Step[2]): readonly string[] => [value ?? []].flat().map(String);
+const valueToStringList = (value: Step[2]): readonly string[] => [value ?? []].flat().map(String);
 const readsOf = (one: Record, key: string | undefined): readonly (readonly string[])[] =>
   one.type === 'ok'
-    ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [listOf(value)] : []))
+    ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [valueToStringList(value)] : []))
     : [];
 const writesOf = (one: Record, key: string | undefined): readonly string[] =>
-  stepsOf(one).flatMap(([f, k, value]) => (f !== 'r' && k === key ? listOf(value) : []));
+  stepsOf(one).flatMap(([f, k, value]) => (f !== 'r' && k === key ? valueToStringList(value) : []));
 const sawValue = (one: Record, key: string | undefined, value: string | undefined): boolean =>
   readsOf(one, key).some((list) => (value === 'null' ? list.length === 0 : list.includes(value!)));
 const missedValue = (one: Record, key: string | undefined, value: string | undefined): boolean =>
@@ -62,7 +65,9 @@ const wroteValue = (one: Record, key: string | undefined, value: string | undefi
 /** The steps on one key as text, `w1 r1,2 r`, to match against a pattern. */
 const stepsTextOf = (one: Record, key: string | undefined): string =>
   stepsOf(one)
-    .flatMap(([f, k, value]) => (k === key ? [`${f === 'r' ? 'r' : 'w'}${listOf(value).join()} `] : []))
+    .flatMap(([f, k, value]) =>
+      k === key ? [`${f === 'r' ? 'r' : 'w'}${valueToStringList(value).join()} `] : [],
+    )
     .join('');
 const matchesSteps = (one: Record, key: string | undefined, pattern: string): boolean =>
   new RegExp(pattern.replaceAll('null', '')).test(stepsTextOf(one, key));
@@ -299,7 +304,7 @@ test.for(['lists', 'registers'] as const)(
     for (let seed = 1; seed <= HISTORIES[on]; seed++) {
       const ops = withFaults(corruptHistory(randomTransactions(seed, on, 6), seed), seed);
       const level = LEVELS[seed % 2 === 0 ? LEVELS.length - 1 : (seed >> 1) % LEVELS.length]!;
-      const checker = new Transactions(level);
+      const checker = new TransactionsChecker(level);
       for (const op of ops) checker.push(op);
       const { verdict, summary, details } = checker.finish();
       if (verdict !== 'invalid') continue;

@@ -9,7 +9,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { identityKey } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
 import type { ViolationText } from '../phrases.ts';
-import { seconds } from '../phrases.ts';
+import { formatNsAsSeconds } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { PayloadMatcher } from '../../messages/payload-matcher.ts';
 import { isService, findMessageLog, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
@@ -87,7 +87,7 @@ export class LostElementExplainer {
       lost.map(({ element }) => [identityKey(element), []]),
     );
     for await (const recorded of readMessages(file)) {
-      const elements = payloadMatcher.elementsIn(recorded.message.body);
+      const elements = payloadMatcher.findCarriedElements(recorded.message.body);
       for (const [element, messages] of found) if (elements.has(element)) messages.push(recorded);
     }
     for (const messages of found.values()) messages.sort((a, b) => a.sent - b.sent);
@@ -101,7 +101,7 @@ export class LostElementExplainer {
     const originText =
       acknowledged === null
         ? 'seen in a read'
-        : `acknowledged by ${acknowledged.node ?? 'a node'} at ${seconds(acknowledged.time)}`;
+        : `acknowledged by ${acknowledged.node ?? 'a node'} at ${formatNsAsSeconds(acknowledged.time)}`;
     const sentenceStart = `${displayValue(element)}, ${originText}, never reached`;
     if (messages === undefined) return [`${sentenceStart} ${missing.join(', ')}.`];
     // Group nodes with the same cause.
@@ -132,9 +132,10 @@ export class LostElementExplainer {
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
       const { message, at } = arrived;
-      const arrival = `it arrived from ${message.src} at ${seconds(at)}`;
+      const arrival = `it arrived from ${message.src} at ${formatNsAsSeconds(at)}`;
       if (at < began) return `${arrival}, ${this.#describeLossOnNode(node, at)}`;
-      const read = at > ended ? `ended at ${seconds(ended)}` : `began at ${seconds(began)}`;
+      const read =
+        at > ended ? `ended at ${formatNsAsSeconds(ended)}` : `began at ${formatNsAsSeconds(began)}`;
       return `${arrival}, after the last read of ${node} ${read}`;
     }
     const last = tries.at(-1);
@@ -142,7 +143,9 @@ export class LostElementExplainer {
     const senders = [...new Set(tries.map(({ message }) => message.src))];
     const timesText = tries.length > senders.length ? ` ${tries.length} times` : '';
     const timeText =
-      tries.length === 1 ? ` at ${seconds(last.sent)}` : `${timesText}, last at ${seconds(last.sent)},`;
+      tries.length === 1
+        ? ` at ${formatNsAsSeconds(last.sent)}`
+        : `${timesText}, last at ${formatNsAsSeconds(last.sent)},`;
     return `${senders.join(' and ')} sent it${timeText} ${this.#describeDelivery(node, last)}, and did not send it again`;
   }
 
@@ -169,7 +172,7 @@ export class LostElementExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(displayedStartTime(stop))}`;
+    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${formatNsAsSeconds(displayedStartTime(stop))}`;
   }
 
   #activeFaults(name: string, time: number): readonly Fault[] {

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ConvergenceChecker } from '../../../checkers/objects/convergence.ts';
-import { judge } from '../../../checkers/testing/judge.ts';
-import { ops } from '../../../checkers/testing/ops.ts';
+import { runCheckerOnHistory } from '../../../checkers/testing/judge.ts';
+import { parseOps } from '../../../checkers/testing/ops.ts';
 import { explainFile } from '../index.ts';
 
 let folder: string;
@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const HISTORY = ops(`
+const HISTORY = parseOps(`
   10  0         invoke add 1
   11  0         ok     add 1 @n0
   15  nemesis-0 invoke partition.start {"about":"n1 | n0 n2"}
@@ -49,7 +49,7 @@ test('the explanation of a lost element traces its path between nodes using only
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
-  const result = judge(new ConvergenceChecker(), HISTORY);
+  const result = runCheckerOnHistory(new ConvergenceChecker(), HISTORY);
   expect(result.summary).toBe('3 of 3 elements lost: 1 never reached n2, …');
   expect(await explainFile(file, [result])).toEqual({
     pattern: 'lost element',
@@ -71,7 +71,7 @@ test.each([
     const file = join(folder, 'history.jsonl');
     writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
     writeFileSync(join(folder, 'messages.jsonl'), message(ms, 'ok', 'n1', 2, 4));
-    const explanation = await explainFile(file, [judge(new ConvergenceChecker(), HISTORY)]);
+    const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), HISTORY)]);
     expect(explanation?.sentences.join('\n')).toContain(sentence);
   },
 );
@@ -81,6 +81,6 @@ test('the explanation names the power loss in which a node lost an element', asy
   const history = HISTORY.map((op) => ({ ...op, f: op.f.replace('crash', 'power-loss') }));
   writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
-  const explanation = await explainFile(file, [judge(new ConvergenceChecker(), history)]);
+  const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), history)]);
   expect(explanation?.sentences[0]).toContain('n2 lost it when it lost power at 0.060 s');
 });

@@ -2,16 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { FinalSum } from '../../../checkers/objects/final-sum.ts';
-import { judge } from '../../../checkers/testing/judge.ts';
-import { ops } from '../../../checkers/testing/ops.ts';
+import { FinalSumChecker } from '../../../checkers/objects/final-sum.ts';
+import { runCheckerOnHistory } from '../../../checkers/testing/judge.ts';
+import { parseOps } from '../../../checkers/testing/ops.ts';
 import { explainFile, type Explanation } from '../index.ts';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'faultline-updates-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const HISTORY = ops(`
+const HISTORY = parseOps(`
   10  0      invoke add 1
   11  1      invoke add 2
   20  0      ok     add 1 @n0
@@ -30,7 +30,9 @@ async function explainMessages(
     JSON.stringify({ sent: ms * 1e6, at: ms * 1e6, fate: 'ok', message: { src, dest, body } }),
   );
   writeFileSync(join(folder, 'messages.jsonl'), lines.join('\n'));
-  return (await explainFile(file, [judge(new FinalSum(), HISTORY)])) satisfies Explanation | undefined;
+  return (await explainFile(file, [runCheckerOnHistory(new FinalSumChecker(), HISTORY)])) satisfies
+    | Explanation
+    | undefined;
 }
 
 test('a counter that is too low is explained by an update that another node overwrote without reading it', async () => {

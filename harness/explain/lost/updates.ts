@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isService, findMessageLog, readMessages } from '../../messages/recorded.ts';
-import { seconds, type ViolationText } from '../phrases.ts';
+import { formatNsAsSeconds, type ViolationText } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 
 /** Maximum number of lost updates to describe. */
@@ -95,7 +95,7 @@ function findLostUpdates(accesses: readonly ServiceAccess[]): readonly string[] 
     )
       continue;
     lost.push(
-      `${node} read ${displayValue(read.value)} from ${displayValue(key)} in ${service} at ${seconds(read.at)} and wrote ${displayValue(value ?? null)} there at ${seconds(at)}: that replaced the ${displayValue(lastAccess.value ?? null)} that ${lastAccess.node} had written at ${seconds(lastAccess.at)}.`,
+      `${node} read ${displayValue(read.value)} from ${displayValue(key)} in ${service} at ${formatNsAsSeconds(read.at)} and wrote ${displayValue(value ?? null)} there at ${formatNsAsSeconds(at)}: that replaced the ${displayValue(lastAccess.value ?? null)} that ${lastAccess.node} had written at ${formatNsAsSeconds(lastAccess.at)}.`,
     );
   }
   return lost;

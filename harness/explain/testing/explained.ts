@@ -1,7 +1,7 @@
 /** Test helpers that check a small history with the real checker and return the explanation. */
 import type { ModelOptions } from 'porcupine-ts';
-import { Linearizable } from '../../../checkers/linearizable/linearizable.ts';
-import { modelNamed } from '../../../checkers/linearizable/models.ts';
+import { LinearizabilityChecker } from '../../../checkers/linearizable/linearizable.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import type { Json, Op, OpType } from '../../../history/op.ts';
 import { Explainer, type Explanation } from '../index.ts';
 
@@ -36,7 +36,7 @@ export async function explainHistory(
   ops: readonly Op[],
   options: ModelOptions = {},
 ): Promise<Explanation | undefined> {
-  const checker = new Linearizable(modelNamed(model, options)!);
+  const checker = new LinearizabilityChecker(createModelByName(model, options)!);
   for (const op of ops) checker.push(op);
   const result = await checker.finish();
   if (result.details === null) return undefined;

@@ -8,7 +8,7 @@ import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { planOnFallbackHost } from '../fallback.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
-import { withOmissions } from '../omissions.ts';
+import { withReducedPlanRetry } from '../omissions.ts';
 import type { SeedOutcome } from '../outcome.ts';
 import { revalidate } from '../revalidate.ts';
 import { buildSpace } from '../space.ts';
@@ -16,7 +16,7 @@ import { drawVariation, planForVariation } from '../variation.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 
-function plansOf(set: readonly string[] = [], count = 150): Plan[] {
+function drawPlans(set: readonly string[] = [], count = 150): Plan[] {
   const text = `
 system:
   nodes: 3
@@ -35,12 +35,15 @@ time: 20s`;
   );
 }
 
-const plans = plansOf();
-const entriesOf = (some: readonly Plan[]): NemesisEntry[] => some.flatMap(({ nemesis }) => nemesis);
-const distinctText = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
-const momentsOf = (some: readonly Plan[]): string =>
-  distinctText(
-    entriesOf(some).flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment.operation : [])),
+const plans = drawPlans();
+const collectNemesisEntries = (some: readonly Plan[]): NemesisEntry[] =>
+  some.flatMap(({ nemesis }) => nemesis);
+const joinDistinctSorted = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
+const formatTriggerOperations = (some: readonly Plan[]): string =>
+  joinDistinctSorted(
+    collectNemesisEntries(some).flatMap(({ timing }) =>
+      timing.kind === 'moment' ? timing.moment.operation : [],
+    ),
   );
 
 test('generated seeds range from one fault to more than one a second, and all end with a fault-free period', () => {
@@ -52,29 +55,35 @@ test('generated seeds range from one fault to more than one a second, and all en
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
-  expect(distinctText(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
+  expect(joinDistinctSorted(collectNemesisEntries(plans).map(({ timing }) => String(timing.until)))).toBe(
+    '15000',
+  );
 });
 
 test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
-  expect(momentsOf(plans)).toBe(
+  expect(formatTriggerOperations(plans)).toBe(
     'accept action connect create remove rename reply role-change sync term-change transfer write',
   );
-  const constant = entriesOf(plans).filter(({ timing }) => timing.kind === 'always');
-  expect(distinctText(constant.map(({ fault }) => fault))).toBe('delay packet');
+  const constant = collectNemesisEntries(plans).filter(({ timing }) => timing.kind === 'always');
+  expect(joinDistinctSorted(constant.map(({ fault }) => fault))).toBe('delay packet');
   expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
-  expect(distinctText(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe('forming preparing');
-  expect(distinctText(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
+  expect(joinDistinctSorted(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe(
+    'forming preparing',
+  );
+  expect(joinDistinctSorted(plans.map(({ workload }) => String(workload.opTimeout)))).toBe(
+    '1000 3000 400 6000',
+  );
 });
 
 test('explore triggers periodic restarts on file operations only if the plan allows power losses', () => {
   const faultsAtFiles = (some: readonly Plan[]): string =>
-    distinctText(
-      entriesOf(some).flatMap(({ fault, timing }) =>
+    joinDistinctSorted(
+      collectNemesisEntries(some).flatMap(({ fault, timing }) =>
         timing.kind === 'moment' && isFileMoment(timing.moment) ? fault : [],
       ),
     );
   expect(faultsAtFiles(plans)).toBe('crash power-loss');
-  expect(faultsAtFiles(plansOf(['explore.faults=[crash]'], 40))).toBe('');
+  expect(faultsAtFiles(drawPlans(['explore.faults=[crash]'], 40))).toBe('');
 });
 
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
@@ -85,32 +94,37 @@ test('every generated plan is valid, also on the host that it falls back to', { 
 
 test('explore generates only disk slowdowns and small clock jumps, unless the plan names those faults', () => {
   const troublesOf = (some: readonly Plan[]): string =>
-    distinctText(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
+    joinDistinctSorted(
+      collectNemesisEntries(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])),
+    );
   expect(troublesOf(plans)).toBe('slow');
-  expect(troublesOf(plansOf(['explore.faults=[disk]'], 20))).toBe('fail full slow');
-  const clocks = entriesOf(plans).filter((entry) => entry.fault === 'clock');
+  expect(troublesOf(drawPlans(['explore.faults=[disk]'], 20))).toBe('fail full slow');
+  const clocks = collectNemesisEntries(plans).filter((entry) => entry.fault === 'clock');
   expect(clocks.length).toBeGreaterThan(0);
   expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);
 });
 
 test('explore adds no clock faults to a plan whose check depends on time, and keeps its timeout', () => {
-  const drawnPlans = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
-  expect(entriesOf(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
-  expect(distinctText(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+  const drawnPlans = drawPlans(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
+  expect(collectNemesisEntries(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
+  expect(joinDistinctSorted(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
 });
 
 test('explore adds no other faults to a plan that names its faults, not even on event triggers or during startup', () => {
-  const drawnPlans = plansOf(['explore.faults=[pause]'], 60);
-  const entries = [...entriesOf(drawnPlans), ...drawnPlans.flatMap(({ startup }) => startup?.forming ?? [])];
-  expect(distinctText(entries.map(({ fault }) => fault))).toBe('pause');
+  const drawnPlans = drawPlans(['explore.faults=[pause]'], 60);
+  const entries = [
+    ...collectNemesisEntries(drawnPlans),
+    ...drawnPlans.flatMap(({ startup }) => startup?.forming ?? []),
+  ];
+  expect(joinDistinctSorted(entries.map(({ fault }) => fault))).toBe('pause');
 });
 
 test('with `dense: false`, seeds have only a few faults, of the kinds that a durable server must survive', () => {
-  const drawnPlans = plansOf(['explore.dense=false'], 60);
-  expect(distinctText(entriesOf(drawnPlans).map(({ fault }) => fault))).toBe(
+  const drawnPlans = drawPlans(['explore.dense=false'], 60);
+  expect(joinDistinctSorted(collectNemesisEntries(drawnPlans).map(({ fault }) => fault))).toBe(
     'crash partition pause power-loss shutdown',
   );
-  expect(momentsOf(drawnPlans)).toBe('reply');
+  expect(formatTriggerOperations(drawnPlans)).toBe('reply');
   expect(drawnPlans.filter(({ startup, workload }) => startup ?? workload.burst)).toEqual([]);
 });
 
@@ -123,7 +137,7 @@ test.each([
 ])(
   'explore reruns a seed without startup faults if a node exits at startup, but not if it segfaults ("%s" gives %j)',
   async (error, expected) => {
-    const run = withOmissions(
+    const run = withReducedPlanRetry(
       async ({ startup }) =>
         startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),
       () => undefined,

@@ -23,28 +23,28 @@ export interface ParentSeed {
   readonly start: number;
 }
 
-const keyOf = ({ kind, name }: Feature): string => `${kind} ${name}`;
+const featureKey = ({ kind, name }: Feature): string => `${kind} ${name}`;
 
 export class Corpus {
-  readonly #counts = new Map<string, number>();
+  readonly #seedCountByFeature = new Map<string, number>();
   /** By feature, the least recently reached first. */
   readonly #parents = new Map<string, readonly ParentSeed[]>();
-  #seeds = 0;
+  #seedCount = 0;
 
   /** The number of seeds that were counted. */
-  get seeds(): number {
-    return this.#seeds;
+  get seedCount(): number {
+    return this.#seedCount;
   }
 
   /** Counts the features of a seed. Returns their novelty: 1 for each new one, and less for each rare one. */
-  count(features: readonly Feature[]): number {
-    this.#seeds++;
+  recordFeatures(features: readonly Feature[]): number {
+    this.#seedCount++;
     let novelty = 0;
     for (const feature of features) {
-      const key = keyOf(feature);
-      const seeds = (this.#counts.get(key) ?? 0) + 1;
-      if (seeds === 1 && this.#counts.size >= MAX_COUNTED_FEATURES) continue;
-      this.#counts.set(key, seeds);
+      const key = featureKey(feature);
+      const seeds = (this.#seedCountByFeature.get(key) ?? 0) + 1;
+      if (seeds === 1 && this.#seedCountByFeature.size >= MAX_COUNTED_FEATURES) continue;
+      this.#seedCountByFeature.set(key, seeds);
       // A run reports few of the blocks that earlier runs have reached, so their counts mean nothing.
       if (seeds === 1 || (feature.kind !== 'block' && this.#isRare(key))) novelty += 1 / seeds;
     }
@@ -55,14 +55,20 @@ export class Corpus {
   /** Keeps a counted seed for the rarest of its features. */
   keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
     const rare = features
-      .filter((feature) => this.#isRare(keyOf(feature)) && (feature.time ?? Infinity) >= seed.start)
-      .sort((a, b) => this.#seedsOf(keyOf(a)) - this.#seedsOf(keyOf(b)));
+      .filter((feature) => this.#isRare(featureKey(feature)) && (feature.time ?? Infinity) >= seed.start)
+      .sort(
+        (a, b) => this.#countSeedsWithFeature(featureKey(a)) - this.#countSeedsWithFeature(featureKey(b)),
+      );
     for (const kind of new Set(rare.map((feature) => feature.kind))) {
       const all = rare.filter((feature) => feature.kind === kind);
-      const rarest = all.filter((feature) => this.#seedsOf(keyOf(feature)) === this.#seedsOf(keyOf(all[0]!)));
+      const rarest = all.filter(
+        (feature) =>
+          this.#countSeedsWithFeature(featureKey(feature)) ===
+          this.#countSeedsWithFeature(featureKey(all[0]!)),
+      );
       // Each mark is a state that somebody found worth a name.
       for (const feature of kind === 'mark' ? all : evenlySpaced(rarest, MAX_FEATURES_PER_KIND)) {
-        const key = keyOf(feature);
+        const key = featureKey(feature);
         const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
         this.#parents.delete(key);
         this.#parents.set(key, parents.slice(-MAX_PARENTS_PER_FEATURE));
@@ -70,7 +76,9 @@ export class Corpus {
     }
     while (this.#parents.size > MAX_KEPT_FEATURES) {
       const keys = [...this.#parents.keys()];
-      this.#parents.delete(keys.reduce((a, b) => (this.#seedsOf(b) > this.#seedsOf(a) ? b : a)));
+      this.#parents.delete(
+        keys.reduce((a, b) => (this.#countSeedsWithFeature(b) > this.#countSeedsWithFeature(a) ? b : a)),
+      );
     }
   }
 
@@ -82,12 +90,12 @@ export class Corpus {
     return eligibleParents.length === 0 ? undefined : pick(pick(eligibleParents, random), random);
   }
 
-  #seedsOf(key: string): number {
-    return this.#counts.get(key) ?? Infinity;
+  #countSeedsWithFeature(key: string): number {
+    return this.#seedCountByFeature.get(key) ?? Infinity;
   }
 
   #isRare(key: string): boolean {
-    return this.#seedsOf(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seeds);
+    return this.#countSeedsWithFeature(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seedCount);
   }
 }
 

@@ -10,17 +10,18 @@ const LINEAGE_SIZE_LIMIT = { seeds: 3, share: 1 / 8 } as const;
 export class Lineages {
   /** The seeds of one lineage share their counter. */
   readonly #sizes = new WeakMap<Candidate, { seeds: number }>();
-  #seeds = 0;
+  #seedCount = 0;
 
   add(candidate: Candidate, parent: Candidate | undefined): void {
     const size = (parent && this.#sizes.get(parent)) ?? { seeds: 0 };
     size.seeds++;
-    this.#seeds++;
+    this.#seedCount++;
     this.#sizes.set(candidate, size);
   }
 
   /** Returns whether `parent` may have another child. Simulations have no limit, because their seeds are cheap. */
   readonly hasRoom = (parent: Candidate): boolean =>
     !parent.space.isProgram ||
-    (this.#sizes.get(parent)?.seeds ?? 0) < LINEAGE_SIZE_LIMIT.seeds + LINEAGE_SIZE_LIMIT.share * this.#seeds;
+    (this.#sizes.get(parent)?.seeds ?? 0) <
+      LINEAGE_SIZE_LIMIT.seeds + LINEAGE_SIZE_LIMIT.share * this.#seedCount;
 }

@@ -10,12 +10,12 @@ import { isRestart } from '../draw-faults.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
 import { findOperationSequences, type RunObservations } from '../observed.ts';
 import type { JudgedSeed } from '../outcome.ts';
-import type { Space } from '../space.ts';
+import type { SearchSpace } from '../space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../swarm.ts';
 import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
-import type { Mutator, Request } from './mutators/mutator.ts';
+import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
@@ -33,7 +33,7 @@ time: 10s
 `;
 
 /** Skips the validation of generated plans, which takes most of the time. */
-function spaceWith(text = '', host: Plan['host'] = 'lockstep'): Space {
+function buildTestSpace(text = '', host: Plan['host'] = 'lockstep'): SearchSpace {
   const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
@@ -43,9 +43,11 @@ function spaceWith(text = '', host: Plan['host'] = 'lockstep'): Space {
   };
 }
 
-type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<RunObservations> };
+type OutcomeOverrides = Omit<Partial<JudgedSeed>, 'observed'> & {
+  readonly observed?: Partial<RunObservations>;
+};
 
-function outcomeWith({ observed, ...overrides }: Answer): JudgedSeed {
+function outcomeWith({ observed, ...overrides }: OutcomeOverrides): JudgedSeed {
   return {
     ...{
       kind: 'judged',
@@ -71,7 +73,7 @@ function outcomeWith({ observed, ...overrides }: Answer): JudgedSeed {
 }
 
 /** Returns the plans of the first `count` seeds. */
-function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer): Plan[] {
+function collectSearchPlans(search: Search, count: number, answer: (plan: Plan) => OutcomeOverrides): Plan[] {
   return Array.from({ length: count }, (_, seed) => {
     const candidate = search.candidateFor(seed);
     search.learn(candidate, outcomeWith(answer(candidate.plan)));
@@ -79,21 +81,25 @@ function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer):
   });
 }
 
-const searchedPlans = (text: string, count: number, answer: (plan: Plan) => Answer): Plan[] =>
-  plansOf(new Search(spaceWith(text), new Set()), count, answer);
+const searchedPlans = (text: string, count: number, answer: (plan: Plan) => OutcomeOverrides): Plan[] =>
+  collectSearchPlans(new Search(buildTestSpace(text), new Set()), count, answer);
 const isRepetition = ({ seeds }: Plan): boolean => seeds.network !== undefined;
 const momentsOf = ({ nemesis }: Plan): Moment[] =>
   nemesis.flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment : []));
 
-function files(...texts: string[]): Answer {
+function observeFileOperations(...texts: string[]): OutcomeOverrides {
   const tracer = new FileTracer();
   for (const text of texts) tracer.add(parseOperation(text)!, 0);
   return { observed: findOperationSequences({ n1: tracer.trace }) };
 }
 
 describe('at-file-operation', () => {
-  const SNAPSHOT = files(...Array<string>(6).fill('sync 1.wal'), 'write 1.wal', 'rename 2.tmp to db');
-  const isHit = (plan: Plan): Answer => ({
+  const SNAPSHOT = observeFileOperations(
+    ...Array<string>(6).fill('sync 1.wal'),
+    'write 1.wal',
+    'rename 2.tmp to db',
+  );
+  const isHit = (plan: Plan): OutcomeOverrides => ({
     observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
   });
 
@@ -131,11 +137,11 @@ describe('at-file-operation', () => {
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
-    const [mutator, space] = [new FileOperationMutator(), spaceWith()];
+    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
     const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
     for (const candidate of [earlier, latest])
       mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });
-    const parentWith = (hasRoom: Request['hasRoom']) =>
+    const parentWith = (hasRoom: ProposalRequest['hasRoom']) =>
       mutator.propose({ space, corpus: new Corpus(), hasRoom, seed: 3, source: 3, random: randomStream(3) })
         ?.parent;
     expect(parentWith(() => true)).toBe(latest);
@@ -169,7 +175,7 @@ describe('at-file-operation', () => {
 
 describe('with coverage', DEEP_TEST_OPTIONS, () => {
   /** Seed 3 alone reaches `loadSnapshot`, at 4 s, and a function of a library. */
-  function covered({ seed }: Plan): Answer {
+  function covered({ seed }: Plan): OutcomeOverrides {
     const entered = (name: string, address: number, isOwn = true) => ({ name, address, time: 4000, isOwn });
     const functions = [
       entered('serve', 1),
@@ -226,7 +232,7 @@ test('explore triggers faults on coverage marks that a program prints, but not o
   expect(new Set(marks)).toEqual(new Set(['compacted']));
 });
 
-test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
+test.each<[string, (isFirst: boolean, seed: number) => OutcomeOverrides]>([
   [
     'reaches more new features',
     (isFirst, seed) => ({ observed: { features: isFirst ? [`log ${seed}`] : [] } }),
@@ -238,7 +244,7 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
 ])(
   'in explore, the plan mutator that %s gets most of the seeds, and the other one still gets some',
   (_, answer) => {
-    const space = spaceWith();
+    const space = buildTestSpace();
     const base = freshCandidate(space, 1);
     const mutators = ['first', 'second'].map((name): Mutator => ({
       name,
@@ -246,7 +252,7 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
       propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
     }));
     const search = new Search(space, new Set(), mutators);
-    plansOf(search, 200, ({ name, seed }) => answer(name === 'first', seed));
+    collectSearchPlans(search, 200, ({ name, seed }) => answer(name === 'first', seed));
     const [first, second] = search.results.map(({ seeds }) => seeds);
     expect(first).toBeGreaterThan(2 * second!);
     expect(second).toBeGreaterThan(10);
@@ -261,12 +267,12 @@ test.each([
   DEEP_TEST_OPTIONS,
   (_, knownSignatures) => {
     const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
-    const lost: Answer = {
+    const lost: OutcomeOverrides = {
       verdict: 'invalid',
       findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
     };
-    const late = (answer: (plan: Plan) => Answer): number =>
-      plansOf(new Search(spaceWith(), new Set(knownSignatures)), 60, answer)
+    const late = (answer: (plan: Plan) => OutcomeOverrides): number =>
+      collectSearchPlans(new Search(buildTestSpace(), new Set(knownSignatures)), 60, answer)
         .slice(20)
         .filter(restarts).length;
     const steered = late((plan) => (restarts(plan) ? lost : {}));
@@ -276,7 +282,7 @@ test.each([
 );
 
 test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
-  const space = spaceWith();
+  const space = buildTestSpace();
   const baseCandidate = freshCandidate(space, 1);
   const mutatorWith = (name: string, nodes: number): Mutator => ({
     name,
@@ -289,9 +295,12 @@ test('in explore, a plan mutator whose plans all lead to a repeated finding stil
     }),
   });
   const search = new Search(space, new Set(), [mutatorWith('safe', 3), mutatorWith('failing', 1)]);
-  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
+  const lost: OutcomeOverrides = {
+    verdict: 'invalid',
+    findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+  };
   let runs = 0;
-  const plans = plansOf(search, 200, ({ system }) => ({
+  const plans = collectSearchPlans(search, 200, ({ system }) => ({
     ...(system.nodes === 1 && lost),
     observed: { features: [`log ${runs++}`] },
   }));
@@ -302,20 +311,20 @@ test(
   'explore rarely repeats the value of an option that causes a repeated finding',
   DEEP_TEST_OPTIONS,
   () => {
-    const space = { ...spaceWith(), options: { mode: ['safe', 'fast'] } };
+    const space = { ...buildTestSpace(), options: { mode: ['safe', 'fast'] } };
     const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
-    const lost: Answer = {
+    const lost: OutcomeOverrides = {
       verdict: 'invalid',
       findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
     };
-    const plans = plansOf(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
+    const plans = collectSearchPlans(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
     expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
   },
 );
 
 test('every plan that explore generates for a program has a write operation, whichever operations it omits', () => {
   const space = {
-    ...spaceWith(),
+    ...buildTestSpace(),
     ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },
   };
   const mixes = Array.from({ length: 40 }, (_, seed) => freshCandidate(space, seed).plan.workload.ops);
@@ -324,10 +333,10 @@ test('every plan that explore generates for a program has a write operation, whi
 });
 
 describe('step limits', () => {
-  const usual: Answer = { virtual: 12_000, observed: { steps: 60_000 } };
+  const usual: OutcomeOverrides = { virtual: 12_000, observed: { steps: 60_000 } };
 
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
-    const storm: Answer = { virtual: 12_000, observed: { steps: 9e6 } };
+    const storm: OutcomeOverrides = { virtual: 12_000, observed: { steps: 9e6 } };
     const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
   });
@@ -344,8 +353,8 @@ describe('step limits', () => {
   });
 
   test('explore sets no limit on scheduler steps for seeds that run in real time', () => {
-    const search = new Search(spaceWith('', 'netns'), new Set());
-    const plans = plansOf(search, 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
+    const search = new Search(buildTestSpace('', 'netns'), new Set());
+    const plans = collectSearchPlans(search, 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
     expect(plans.map(({ host, maxSteps }) => [host, maxSteps])).toEqual(Array(3).fill(['netns', undefined]));
   });
 });
@@ -354,7 +363,7 @@ test(
   'if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it',
   { tags: ['deep'] },
   () => {
-    const search = new Search(spaceWith(), new Set());
+    const search = new Search(buildTestSpace(), new Set());
     const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
     // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
     for (let seed = 0; seed < 100; seed++) {

@@ -9,16 +9,16 @@ import { randomStream, subSeed } from '../../../nemesis/random.ts';
 import { chance, pickWeighted } from '../../faults/draw.ts';
 import { signatureOf } from '../../findings/finding.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
-import { executionOf } from '../../hosts/execution.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { JudgedSeed } from '../outcome.ts';
-import type { Space } from '../space.ts';
+import type { SearchSpace } from '../space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
 import { Corpus } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
-import type { Mutator, Proposal, Request } from './mutators/mutator.ts';
+import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
 import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
@@ -43,7 +43,7 @@ export interface MutatorResult {
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
 export class Search implements Strategy {
-  readonly #space: Space;
+  readonly #space: SearchSpace;
   readonly #knownSignatures: KnownSignatures;
   readonly #mutators: readonly Mutator[];
   readonly #mutatorWeights: MutatorWeights;
@@ -56,7 +56,7 @@ export class Search implements Strategy {
   readonly #results = new Map<string, MutatorResult>();
   #hasRunWithoutFallback = false;
 
-  constructor(space: Space, knownSignatures: KnownSignatures, mutators = mutatorsFor(space)) {
+  constructor(space: SearchSpace, knownSignatures: KnownSignatures, mutators = mutatorsFor(space)) {
     this.#space = space;
     this.#knownSignatures = knownSignatures;
     this.#mutators = mutators;
@@ -93,9 +93,9 @@ export class Search implements Strategy {
     this.#stepLimits.add(candidate, outcome);
 
     const features = featuresOf(outcome);
-    const novelty = this.#corpus.count(features);
+    const novelty = this.#corpus.recordFeatures(features);
     // Everything is new to the first seed, which says nothing about its mutator.
-    const isFirst = this.#corpus.seeds === 1;
+    const isFirst = this.#corpus.seedCount === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
     if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
@@ -107,14 +107,14 @@ export class Search implements Strategy {
     // A child of any other seed would mostly end the same way, or fall back to real time at several times the cost.
     const isParent =
       status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
-    const isRepeatable = fallback === undefined && executionOf(candidate.plan).isDeterministic;
+    const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
     const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
     if (parent !== undefined && !isFirst) this.#corpus.keepSeed(parent, features);
     for (const one of this.#mutators) one.learn?.(outcome, parent);
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
-  #firstProposal(request: Request): MutatorProposal {
+  #firstProposal(request: ProposalRequest): MutatorProposal {
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
     for (const mutator of [...urgent, ...this.#mutatorWeights.inWeightedOrder(request.random)]) {
       const proposal = mutator.propose(request);
@@ -124,7 +124,7 @@ export class Search implements Strategy {
   }
 
   /** All alternatives come from the same mutator, or one that always adds a restart would lose its share of the seeds. */
-  #avoidWastefulProposal(first: MutatorProposal, request: Request): MutatorProposal {
+  #avoidWastefulProposal(first: MutatorProposal, request: ProposalRequest): MutatorProposal {
     const { mutator } = first;
     const proposals = [first];
     for (let nth = 1; nth < PROPOSALS_PER_SEED; nth++) {

@@ -14,21 +14,24 @@ const MAX_SAMPLES = 25;
 
 export class StepLimits {
   /** The steps per virtual ms of recent seeds, for each size of cluster and combination of variants. */
-  readonly #rates = new Map<string, readonly number[]>();
+  readonly #stepRatesByConfiguration = new Map<string, readonly number[]>();
 
   add(candidate: Candidate, { observed, virtual }: JudgedSeed): void {
     if (observed?.steps === undefined || !(virtual > 0)) return;
-    const key = keyOf(candidate);
+    const key = configurationKey(candidate);
     // A seed that its limit ended early must not raise the next limit to the full cost of its storm.
     const rate = observed.steps / Math.max(virtual, candidate.plan.time);
-    this.#rates.set(key, [...(this.#rates.get(key) ?? []), rate].slice(-MAX_SAMPLES));
+    this.#stepRatesByConfiguration.set(
+      key,
+      [...(this.#stepRatesByConfiguration.get(key) ?? []), rate].slice(-MAX_SAMPLES),
+    );
   }
 
   /** Returns the candidate unchanged if the user has set a limit, or if its host does not count steps. */
   apply(candidate: Candidate): Candidate {
     const { space, plan } = candidate;
     if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
-    const rates = this.#rates.get(keyOf(candidate));
+    const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
     if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: INITIAL_STEP_LIMIT } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
     const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
@@ -36,6 +39,6 @@ export class StepLimits {
   }
 }
 
-function keyOf({ space: { variants = [] }, plan }: Candidate): string {
+function configurationKey({ space: { variants = [] }, plan }: Candidate): string {
   return [plan.system.nodes, ...variants].join(' ');
 }

@@ -11,16 +11,16 @@ const MAX_NAMES = 3000;
 const MAX_FINDINGS = 100;
 
 class SampleCounts {
-  #seeds = 0;
+  #seedCount = 0;
   readonly #seedsByTrait = new Map<string, number>();
 
   add(traits: readonly string[]): void {
-    this.#seeds++;
+    this.#seedCount++;
     for (const trait of traits) this.#seedsByTrait.set(trait, (this.#seedsByTrait.get(trait) ?? 0) + 1);
   }
 
   get sample(): TraitSample {
-    return { seeds: this.#seeds, with: sortedRecord(this.#seedsByTrait) };
+    return { seeds: this.#seedCount, with: sortedRecord(this.#seedsByTrait) };
   }
 }
 
@@ -33,7 +33,7 @@ export class TraitCounts {
   readonly #findings = new Map<string, SampleCounts>();
   readonly #firstSeen = new Map<string, number>();
   readonly #coverageGrowth: [seeds: number, blocks: number][] = [];
-  #seeds = 0;
+  #seedCount = 0;
 
   /** `firstSeed` is the campaign's first seed, and `shards` its number of shards. */
   constructor(traitsOf: TraitExtractor, firstSeed: number, shards: number) {
@@ -60,14 +60,14 @@ export class TraitCounts {
 
   /** Call once for each seed with a verdict. `gained` is the number of blocks that no earlier seed reached. */
   addBlocks(gained: number): void {
-    this.#seeds++;
+    this.#seedCount++;
     if (gained > 0)
-      this.#coverageGrowth.push([this.#seeds, (this.#coverageGrowth.at(-1)?.[1] ?? 0) + gained]);
+      this.#coverageGrowth.push([this.#seedCount, (this.#coverageGrowth.at(-1)?.[1] ?? 0) + gained]);
   }
 
   get report(): TraitReport {
     const [seeds, blocks = 0] = this.#coverageGrowth.at(-1) ?? [];
-    const end: [number, number][] = seeds === this.#seeds ? [] : [[this.#seeds, blocks]];
+    const end: [number, number][] = seeds === this.#seedCount ? [] : [[this.#seedCount, blocks]];
     return {
       passing: this.#passingSample.sample,
       failing: this.#failingSample.sample,

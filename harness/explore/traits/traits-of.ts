@@ -5,10 +5,10 @@
 import { formNames, selectForms } from '../../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import type { Plan } from '../../plan/index.ts';
-import { systemOf } from '../../programs/system-of.ts';
+import { loadPlanSystem } from '../../programs/system-of.ts';
 import type { VariationCoverage } from '../variation-coverage.ts';
 import type { JudgedSeed } from '../outcome.ts';
-import type { Space } from '../space.ts';
+import type { SearchSpace } from '../space.ts';
 import type { Candidate } from '../strategy.ts';
 
 export type TraitKind = 'fault' | 'overlap' | 'action' | 'setting' | 'operation' | 'statement' | 'mark';
@@ -31,10 +31,10 @@ export function impliedTraits(trait: string): readonly string[] {
 }
 
 export async function createTraitExtractor(
-  space: Space,
+  space: SearchSpace,
   variationCoverage: VariationCoverage,
 ): Promise<TraitExtractor> {
-  const formsOf = await statementForms(space.base);
+  const formsOf = await createSqlFormExtractor(space.base);
   return ({ plan, space: { variants } }, { faults = [], marks }) => [
     ...new Set([
       ...faults.map((fault) =>
@@ -44,7 +44,10 @@ export async function createTraitExtractor(
         'action',
         plan.nemesis.flatMap((entry) => (entry.fault === 'do' ? String(entry.run) : [])),
       ),
-      ...traitNames('setting', [...variationCoverage.valuesOf(plan, variants), ...listedItems(plan, space)]),
+      ...traitNames('setting', [
+        ...variationCoverage.valuesOf(plan, variants),
+        ...subsetOptionItems(plan, space),
+      ]),
       ...traitNames('operation', Object.keys(plan.workload.ops ?? {})),
       ...traitNames('statement', formsOf(plan)),
       ...traitNames(
@@ -56,7 +59,7 @@ export async function createTraitExtractor(
 }
 
 /** Returns the items of the options that `explore.subsets` varies, which are joined with commas. */
-function listedItems({ system, explore }: Plan, { base }: Space): readonly string[] {
+function subsetOptionItems({ system, explore }: Plan, { base }: SearchSpace): readonly string[] {
   const paths = Object.keys({ ...base.explore?.subsets, ...explore?.subsets });
   return Object.entries(system.options).flatMap(([name, value]) =>
     paths.includes(`system.options.${name}`)
@@ -68,8 +71,8 @@ function listedItems({ system, explore }: Plan, { base }: Space): readonly strin
 }
 
 /** The option `subset` of an SQL system is a seed, so only the system knows which forms a plan uses. */
-async function statementForms(base: Plan): Promise<(plan: Plan) => readonly string[]> {
-  const system = 'subset' in base.system.options ? await systemOf(base.system) : undefined;
+async function createSqlFormExtractor(base: Plan): Promise<(plan: Plan) => readonly string[]> {
+  const system = 'subset' in base.system.options ? await loadPlanSystem(base.system) : undefined;
   if (system === undefined || !isSqlSystem(system)) return () => [];
   const { dialect, settingsOf } = system.sql.client;
   return ({ system: { options } }) => formNames(selectForms(dialect.catalogue, settingsOf(options)));

@@ -7,9 +7,15 @@ import { readAssertionFindings } from '../../seeds/assertion-findings.ts';
 import { describeEnd } from '../../seeds/command-findings.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import { explainHolds } from '../../seeds/explain-holds.ts';
-import { holdsThreads } from '../../seeds/hold-settings.ts';
-import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
-import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
+import { shouldHoldThreads } from '../../seeds/hold-settings.ts';
+import { createTracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
+import {
+  testListingArguments,
+  parseTestList,
+  testArguments,
+  type GoEngine,
+  type EngineOptions,
+} from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { OutputBuffer } from '../output-buffer.ts';
 import { testResult, type ProcessOutcome } from '../test-result.ts';
@@ -48,17 +54,24 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   ];
 
   const timeout = settings.timeout + TIMEOUT_MARGIN_MS;
-  const runs = tracedRuns({ ...settings, timeout }, { parent: scratch, cwd: scratch });
+  const runs = createTracedRuns({ ...settings, timeout }, { parent: scratch, cwd: scratch });
   const execute = (args: readonly string[], seed: number, signal: AbortSignal | undefined) =>
     runs.run([...command, ...args], seed, signal, readRunOutput);
 
   async function listTests(): Promise<readonly string[]> {
-    const argv = [...command, ...listArguments(options)];
-    const { end, output } = await runs.runWith(argv, 1, undefined, goPackage.context.signal, readRunOutput);
+    const argv = [...command, ...testListingArguments(options)];
+    const { end, output } = await runs.runWithHolds(
+      argv,
+      1,
+      undefined,
+      goPackage.context.signal,
+      readRunOutput,
+    );
     if (end.kind === 'unsupported')
       throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
-    if (statusOf(end) !== 'exited') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
-    return listedTests(output);
+    if (tracerEndToStatus(end) !== 'exited')
+      throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
+    return parseTestList(output);
   }
 
   return {
@@ -80,9 +93,13 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
       }
       const output =
         run.output + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
-      return { ...common, output, ...testResult(test, { status: statusOf(end), output, assertions }) };
+      return {
+        ...common,
+        output,
+        ...testResult(test, { status: tracerEndToStatus(end), output, assertions }),
+      };
     },
-    ...(holdsThreads(settings) && {
+    ...(shouldHoldThreads(settings) && {
       holds: {
         notes: runs.notes,
         explain: (testCase, explainOptions) =>
@@ -108,7 +125,7 @@ function tracerSeed({ test, seed }: TestCase): number {
   return createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
 }
 
-function statusOf(end: TracerEnd): ProcessOutcome['status'] {
+function tracerEndToStatus(end: TracerEnd): ProcessOutcome['status'] {
   if (end.kind === 'unsupported') return 'hung';
   return end.kind === 'exited' && end.code === 0 ? 'exited' : 'failed';
 }

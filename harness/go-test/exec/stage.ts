@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import type { GoPackage } from '../go-package.ts';
 import { runGo } from '../toolchain.ts';
 
-export interface Stage {
+export interface StagedBuild {
   /** The copy of the package's root directory. */
   readonly root: string;
   readonly testBinary: string;
@@ -17,7 +17,7 @@ const SKIPPED_FILES = /^(\..*|results|node_modules)$/;
 /** Files above this size are not copied, because they are usually old binaries or logs. */
 const MAX_COPIED_BYTES = 4 * 2 ** 20;
 
-export async function stageTests(goPackage: GoPackage, scratch: string): Promise<Stage> {
+export async function stageTests(goPackage: GoPackage, scratch: string): Promise<StagedBuild> {
   const { root: source, context } = goPackage;
   const buildFlags = [...goPackage.buildFlags, `-overlay=${singleProcessorOverlay(source, scratch)}`];
   const root = join(scratch, 'stage');
@@ -32,7 +32,7 @@ export async function stageTests(goPackage: GoPackage, scratch: string): Promise
   const testBinary = join(scratch, 'package.test');
   await runGo(['test', '-c', '-vet=off', ...buildFlags, '-o', testBinary, '.'], context);
   const hash = createHash('sha256').update(readFileSync(testBinary));
-  for (const { file, output, flags } of programsOf(goPackage)) {
+  for (const { file, output, flags } of findHelperPrograms(goPackage)) {
     await runGo(['build', ...buildFlags, ...flags, '-o', join(root, output), join(source, file)], context);
     hash.update(readFileSync(join(root, output)));
   }
@@ -63,7 +63,7 @@ interface HelperProgram {
 }
 
 /** Returns what the course's Makefile builds before it runs the package's tests. */
-function programsOf({ root, folder }: GoPackage): readonly HelperProgram[] {
+function findHelperPrograms({ root, folder }: GoPackage): readonly HelperProgram[] {
   const matching = (directory: string, pattern: RegExp): string[] =>
     (existsSync(join(root, directory)) ? readdirSync(join(root, directory)) : [])
       .filter((name) => pattern.test(name))

@@ -12,7 +12,7 @@ export function needsGo({ skip }: TestContext): void {
 }
 
 /** Returns a temporary directory for the current test, with a copy of the named fixture in it. */
-export function folderWith(fixture?: 'lab' | 'cases'): string {
+export function createFixtureFolder(fixture?: 'lab' | 'cases'): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-labs-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   if (fixture !== undefined)

@@ -3,7 +3,13 @@ import { createHash } from 'node:crypto';
 import { builtModule } from '../../built.ts';
 import { assertionFindings } from '../../seeds/assertion-findings.ts';
 import { threadPool } from '../../thread-pool.ts';
-import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
+import {
+  testListingArguments,
+  parseTestList,
+  testArguments,
+  type GoEngine,
+  type EngineOptions,
+} from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { testResult } from '../test-result.ts';
 import { GoTestError } from '../toolchain.ts';
@@ -72,14 +78,14 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
 
   try {
     const listing = await execute(
-      { args: listArguments(options), seed: '', throttles: false },
+      { args: testListingArguments(options), seed: '', throttles: false },
       goPackage.context.signal,
     );
     if (listing.exitCode !== 0) throw new GoTestError(`cannot list the tests:\n${listing.output.trim()}`);
     return {
       name: 'wasm',
       build: createHash('sha256').update(binary).digest('hex'),
-      tests: listedTests(listing.output),
+      tests: parseTestList(listing.output),
       async run({ test, seed }, signal) {
         const args = testArguments(test, options);
         const outcome = await execute(

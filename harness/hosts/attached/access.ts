@@ -9,7 +9,9 @@ import { SetupError } from '../prepare.ts';
 import { ENDPOINT_PATTERN, VARIABLE_REFERENCE, type AttachSettings } from '../settings/attach.ts';
 
 /** Returns a function that adds the credentials and certificates to the address of a node that Faultline has started. */
-export function withCredentials(settings: AttachSettings): (address: Address, node: NodeId) => Address {
+export function createCredentialInjector(
+  settings: AttachSettings,
+): (address: Address, node: NodeId) => Address {
   const login = settings.login && credentialsOf(settings.login);
   const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
   return (address, servername) => ({

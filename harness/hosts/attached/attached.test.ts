@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
-import { stateOf } from '../os/process-table.ts';
+import { readProcessState } from '../os/process-table.ts';
 import { pidsWithArgument } from '../os/testing/proc.ts';
-import { TEST_SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
+import { TEST_SECRET, AttachedTestProject, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const STORE_PATH = join(import.meta.dirname, 'fixtures', 'store.mjs');
@@ -25,7 +25,7 @@ const PAUSE_COMMANDS = {
 };
 
 async function startStore() {
-  const site = new Site();
+  const site = new AttachedTestProject();
   const port = await freePort();
   const start = `'${process.execPath}' '${STORE_PATH}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
   execaSync('sh', ['-c', start], { env: { SECRET: TEST_SECRET } });
@@ -159,14 +159,14 @@ test(
       { ...system, faults: { pause: PAUSE_COMMANDS } },
       { nemesis: [singleFault('pause', { for: '5m', every: '10m' })], time: '10m' },
     );
-    const state = (): string | undefined => stateOf(Number(site.read('pid')));
+    const state = (): string | undefined => readProcessState(Number(site.read('pid')));
     await vi.waitUntil(() => state() === 'T', POLL_OPTIONS).finally(() => running.kill('SIGKILL'));
     await expect.poll(state, POLL_OPTIONS).toMatch(/[SR]/);
   },
 );
 
 /** A client program behind a wrapper. It answers `init` and one operation, and then blocks. */
-function stuckClient(site: Site) {
+function stuckClient(site: AttachedTestProject) {
   const mark = join(site.folder, 'stuck');
   const answer = `read -r _; echo '{"id":1,"type":"ok"}'; read -r _; echo '{"id":2,"type":"ok","value":'$$'}'`;
   const program = ['sh', '-c', `${answer}; : > "$0"; sh -c 'sleep 600; :' "$0"; :`, mark];
@@ -178,7 +178,7 @@ test.for(['ends', 'is killed'])(
   'no process of a client program remains when Faultline %s',
   { tags: ['deep'] },
   async (endKind) => {
-    const site = new Site();
+    const site = new AttachedTestProject();
     const { mark, system } = stuckClient(site);
     const workload = { name: 'unique-ids', clients: 1, opTimeout: '1s' };
     const run = site.run(system, { workload, time: endKind === 'ends' ? '1s' : '10m', settle: '1s' });

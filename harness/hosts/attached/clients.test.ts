@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
 import { findCodeBlock } from '../../installed/testing/blocks.ts';
 import { findExecutable } from '../executables.ts';
-import { TEST_SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
+import { TEST_SECRET, AttachedTestProject, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const isInstalled = (name: string): boolean => findExecutable(name, process.env['PATH'] ?? '') !== undefined;
@@ -15,7 +15,7 @@ const POSTGRES_FOLDER = '/usr/lib/postgresql';
 
 /** Runs the workload twice, so that the second run meets the data of the first. Then tries a wrong password. */
 async function checkClient(
-  site: Site,
+  site: AttachedTestProject,
   name: string,
   port: number,
   user: string,
@@ -46,7 +46,7 @@ async function checkClient(
 
 describe('built-in clients', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('etcd'))('the built-in etcd client works against a running server', async () => {
-    const site = new Site();
+    const site = new AttachedTestProject();
     const [port, peer] = [await freePort(), `http://127.0.0.1:${await freePort()}`];
     const url = `https://127.0.0.1:${port}`;
     const flags = `--listen-client-urls ${url} --advertise-client-urls ${url} --listen-peer-urls ${peer} --cert-file cert.pem --key-file key.pem --bcrypt-cost 4`;
@@ -71,7 +71,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('redis-server'))(
     'the built-in Redis client works against a running server',
     async () => {
-      const site = new Site();
+      const site = new AttachedTestProject();
       const port = await freePort();
       const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${TEST_SECRET}`;
       await site.serve(port, ['redis-server', ...flags.split(' ')]);
@@ -82,7 +82,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
   test.runIf(existsSync(POSTGRES_FOLDER))(
     'the built-in PostgreSQL client works against a running server, also with the documented plan',
     async () => {
-      const site = new Site();
+      const site = new AttachedTestProject();
       const port = await freePort();
       const bin = join(POSTGRES_FOLDER, readdirSync(POSTGRES_FOLDER)[0]!, 'bin');
       writeFileSync(join(site.folder, 'password'), TEST_SECRET);
@@ -130,7 +130,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('mariadbd'))(
     'the built-in MySQL client works against a running server',
     async () => {
-      const site = new Site();
+      const site = new AttachedTestProject();
       const port = await freePort();
       const common = ['--no-defaults', '--user=root', `--datadir=${site.folder}/my`];
       execaSync('mariadb-install-db', [...common, '--skip-test-db']);

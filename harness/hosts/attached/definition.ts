@@ -13,9 +13,9 @@ export const attached: HostDefinition = {
   start: {
     kind: 'sandbox',
     async launch(argv) {
-      const { withoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { commandWithoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // Secrets, proxies and the settings of tools such as `kubectl` all come from the user's environment.
-      return { argv: withoutNamespaces(argv), env: sandboxEnvironment() };
+      return { argv: commandWithoutNamespaces(argv), env: sandboxEnvironment() };
     },
     attach: async (options) => (await import('./host.ts')).attachToServers(options),
   },

@@ -3,7 +3,7 @@ import { isList, isObject } from '../../../history/json.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
 
 /** The names of the members of results, such as the events of a stream. */
-const RESULT_MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest'];
+const RESULT_FIELD_NAMES = ['position', 'key', 'value', 'progress', 'ended', 'oldest'];
 
 /**
  * A short password may occur in a value that the workload wrote. Hiding it there would make a correct read look wrong,
@@ -11,8 +11,8 @@ const RESULT_MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest
  */
 export class ResultRedactor {
   readonly #redact: (text: string) => string;
-  readonly #writtenTexts = new Set(RESULT_MEMBERS);
-  #maxWrittenLength = Math.max(...RESULT_MEMBERS.map(({ length }) => length));
+  readonly #writtenTexts = new Set(RESULT_FIELD_NAMES);
+  #maxWrittenLength = Math.max(...RESULT_FIELD_NAMES.map(({ length }) => length));
 
   constructor(redact: (text: string) => string) {
     this.#redact = redact;

@@ -12,7 +12,7 @@ export interface Account {
 export const NOBODY: Account = { uid: 65_534, gid: 65_534, groups: [], home: '/' };
 
 /** Follows Docker's rules for `USER[:GROUP]`. Throws if a name is unknown. */
-export function accountOf(root: string, userSpec: string, moreGroups: readonly string[]): Account {
+export function resolveUserAccount(root: string, userSpec: string, moreGroups: readonly string[]): Account {
   const [name = '', group = ''] = userSpec.split(':');
   const user = name === '' ? '0' : name;
   const groups = readAccountTable(root, '/etc/group');

@@ -72,13 +72,23 @@ export class ContainerFiles {
     const options = `lowerdir=${folder}/image,upperdir=${this.#layer},workdir=${folder}/work`;
     await mount('-t', 'overlay', '-o', options, 'image', base);
     for (const [name, text] of Object.entries(etc)) {
-      const file = join(folderBelow(base, '/etc'), name);
+      const file = join(ensureContainerFolder(base, '/etc'), name);
       rmSync(file, { force: true });
       writeFileSync(file, text, { mode: 0o644 });
     }
-    for (const name of ['dev', 'proc']) await mount('--rbind', join(system, name), folderBelow(base, name));
+    for (const name of ['dev', 'proc'])
+      await mount('--rbind', join(system, name), ensureContainerFolder(base, name));
     // A rootless engine may refuse a new sysfs, and few programs need one.
-    const sysfs = ['mount', '--no-mtab', '-t', 'sysfs', '-o', 'ro', 'sysfs', folderBelow(base, '/sys')];
+    const sysfs = [
+      'mount',
+      '--no-mtab',
+      '-t',
+      'sysfs',
+      '-o',
+      'ro',
+      'sysfs',
+      ensureContainerFolder(base, '/sys'),
+    ];
     await runCommand([...commandPrefix, ...sysfs]).catch(() => undefined);
   }
 
@@ -99,7 +109,7 @@ export class ContainerFiles {
     const points: MountPoint[] = [];
     for (const one of mounts.toSorted((a, b) => a.target.split('/').length - b.target.split('/').length))
       points.push(await this.#prepareMount(one, points.length));
-    folderBelow(root, container.workingDir);
+    ensureContainerFolder(root, container.workingDir);
     onMounted(root, points);
   }
 
@@ -118,11 +128,11 @@ export class ContainerFiles {
 
   async #prepareMount(one: Mount | BindSpec, index: number): Promise<MountPoint> {
     if ('type' in one && one.type === 'tmpfs') {
-      const path = folderBelow(this.root, one.target);
+      const path = ensureContainerFolder(this.root, one.target);
       await mount('-t', 'tmpfs', '-o', ['mode=1777', ...one.options].join(','), 'tmpfs', path);
       return { path, source: null };
     }
-    const { source, isReadOnly } = this.#bindOf(one, index);
+    const { source, isReadOnly } = this.#prepareBindSource(one, index);
     // The source is missing if it is part of a copied folder in which no container has created it.
     if (!existsSync(source)) mkdirSync(source, { recursive: true });
     const path = resolveBelow(this.root, one.target);
@@ -135,7 +145,10 @@ export class ContainerFiles {
     return { path, source };
   }
 
-  #bindOf(one: Exclude<Mount, { type: 'tmpfs' }> | BindSpec, index: number): Omit<BindSpec, 'target'> {
+  #prepareBindSource(
+    one: Exclude<Mount, { type: 'tmpfs' }> | BindSpec,
+    index: number,
+  ): Omit<BindSpec, 'target'> {
     if (!('type' in one)) return one;
     if (one.type !== 'text') return { source: this.#options.sourceOf(one), isReadOnly: one.isReadOnly };
     const source = join(this.#options.folder, `text-${index}`);
@@ -145,7 +158,7 @@ export class ContainerFiles {
 }
 
 /** Creates a folder of the container if necessary, and returns its path on the machine. */
-function folderBelow(root: string, path: string): string {
+function ensureContainerFolder(root: string, path: string): string {
   const folder = resolveBelow(root, path);
   if (!existsSync(folder)) mkdirSync(folder, { recursive: true });
   return folder;

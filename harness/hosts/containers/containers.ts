@@ -106,8 +106,8 @@ export class Containers {
     await container.files.mount();
     const log = join(this.#options.runFolder, 'jobs', `${name}.log`);
     mkdirSync(dirname(log), { recursive: true });
-    const pipe = new OutputPipe(container.pipeOf(JOB_OUTPUT_FILE), log);
-    const { argv, env } = container.wrap(this.#options.jobs[name]!.command);
+    const pipe = new OutputPipe(container.outputPipePath(JOB_OUTPUT_FILE), log);
+    const { argv, env } = container.wrapCommand(this.#options.jobs[name]!.command);
     const child = spawn(argv[0]!, argv.slice(1), {
       env: { ...sandboxEnvironment(), ...env },
       stdio: ['ignore', pipe.writer, pipe.writer],

@@ -1,6 +1,6 @@
 /** Finds the container engine. Faultline uses its command-line client, so `DOCKER_HOST` and contexts apply. */
 import { execa } from 'execa';
-import { memberOf } from '../../../history/json.ts';
+import { getOwnProperty } from '../../../history/json.ts';
 import { outputTail } from '../../words/failure-cause.ts';
 import { findExecutable } from '../executables.ts';
 import { SetupError } from '../prepare.ts';
@@ -27,9 +27,10 @@ export async function findEngine(): Promise<Engine | { readonly why: string }> {
       timeout: INFO_TIMEOUT_MS,
     });
     const info: unknown = stdout.startsWith('{') ? JSON.parse(stdout) : undefined;
-    const kernel = memberOf(info, 'KernelVersion') || memberOf(memberOf(info, 'host'), 'kernel');
+    const kernel =
+      getOwnProperty(info, 'KernelVersion') || getOwnProperty(getOwnProperty(info, 'host'), 'kernel');
     if (typeof kernel === 'string') return (cachedEngine = { client, kernel });
-    const errors = [memberOf(info, 'ServerErrors') ?? []].flat().map(String);
+    const errors = [getOwnProperty(info, 'ServerErrors') ?? []].flat().map(String);
     problems.push(`${client} does not respond: ${errors[0] ?? (stderr.split('\n')[0] || 'no answer')}`);
   }
   return { why: problems.join('; ') || 'neither docker nor podman is installed' };

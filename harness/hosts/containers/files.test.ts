@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Mount } from '../../../systems/container.ts';
-import { accountOf } from './account.ts';
+import { resolveUserAccount } from './account.ts';
 import { removeOriginals } from './bind-copies.ts';
 import { resolveBelow } from './paths.ts';
 import { createStorage, type StorageUser } from './storage.ts';
@@ -40,22 +40,27 @@ test('symbolic links in an image never resolve to a path outside it', () => {
 });
 
 test("users and groups are resolved from the image's files, as Docker does", () => {
-  expect(accountOf(folder, '', [])).toEqual({ uid: 0, gid: 0, groups: [], home: '/' });
+  expect(resolveUserAccount(folder, '', [])).toEqual({ uid: 0, gid: 0, groups: [], home: '/' });
   writeTestFile('etc/passwd', 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n');
   writeTestFile('etc/group', 'db:x:71:\nssl:x:101:other,db\nstaff:x:50:\n');
-  expect(accountOf(folder, 'db', ['staff'])).toEqual({
+  expect(resolveUserAccount(folder, 'db', ['staff'])).toEqual({
     uid: 70,
     gid: 71,
     groups: [101, 50],
     home: '/var/db',
   });
-  expect(accountOf(folder, '70:staff', [])).toEqual({ uid: 70, gid: 50, groups: [], home: '/var/db' });
-  expect(accountOf(folder, '1000', [])).toEqual({ uid: 1000, gid: 0, groups: [], home: '/' });
-  expect(() => accountOf(folder, 'web', [])).toThrow('the image has no user web');
-  expect(() => accountOf(folder, 'db:web', [])).toThrow('the image has no group web');
+  expect(resolveUserAccount(folder, '70:staff', [])).toEqual({
+    uid: 70,
+    gid: 50,
+    groups: [],
+    home: '/var/db',
+  });
+  expect(resolveUserAccount(folder, '1000', [])).toEqual({ uid: 1000, gid: 0, groups: [], home: '/' });
+  expect(() => resolveUserAccount(folder, 'web', [])).toThrow('the image has no user web');
+  expect(() => resolveUserAccount(folder, 'db:web', [])).toThrow('the image has no group web');
 });
 
-function userOf(name: string, mounts: readonly Mount[], isJob = false): StorageUser {
+function createStorageUser(name: string, mounts: readonly Mount[], isJob = false): StorageUser {
   const settings = { image: 'image', imageId: '', env: {}, user: '', groups: [], hosts: [], sysctls: {} };
   const container = { ...settings, root: join(folder, 'image'), workingDir: '/', mounts };
   return { name, container, data: isJob ? undefined : join(folder, name) };
@@ -74,7 +79,7 @@ const bindMount = (path: string, isReadOnly = false): Mount => ({
   isReadOnly,
 });
 
-async function sourcesOf(users: readonly StorageUser[], results: readonly string[] = []) {
+async function resolveMountSources(users: readonly StorageUser[], results: readonly string[] = []) {
   const storage = await createStorage(users, { sharedFolder: join(folder, 'shared'), results });
   const sources = users.map((user) =>
     storage.sourceOf(user, user.container.mounts[0]!).slice(folder.length + 1),
@@ -85,14 +90,14 @@ async function sourcesOf(users: readonly StorageUser[], results: readonly string
 test("a volume is on a node's disk unless several nodes share it, and starts with the image's files", async () => {
   writeTestFile('image/data/seed', 'from the image');
   const users = [
-    userOf('job', [volumeMount('own')], true),
-    userOf('a', [volumeMount('own')]),
-    userOf('b', [volumeMount('common')]),
-    userOf('c', [volumeMount('common')]),
-    userOf('d', [volumeMount()]),
-    userOf('e', [volumeMount()]),
+    createStorageUser('job', [volumeMount('own')], true),
+    createStorageUser('a', [volumeMount('own')]),
+    createStorageUser('b', [volumeMount('common')]),
+    createStorageUser('c', [volumeMount('common')]),
+    createStorageUser('d', [volumeMount()]),
+    createStorageUser('e', [volumeMount()]),
   ];
-  expect(await sourcesOf(users)).toEqual({
+  expect(await resolveMountSources(users)).toEqual({
     sources: [
       'a/volumes/own',
       'a/volumes/own',
@@ -111,11 +116,11 @@ test('a writable bind mount is copied without the results folder, and a missing 
   writeTestFile('project/results/plan/run/history.jsonl');
   writeTestFile('conf/a.conf');
   const users = [
-    userOf('a', [bindMount('project')]),
-    userOf('b', [bindMount('conf', true)]),
-    userOf('c', [bindMount('absent')]),
+    createStorageUser('a', [bindMount('project')]),
+    createStorageUser('b', [bindMount('conf', true)]),
+    createStorageUser('c', [bindMount('absent')]),
   ];
-  const { sources } = await sourcesOf(users, [join(folder, 'project/results')]);
+  const { sources } = await resolveMountSources(users, [join(folder, 'project/results')]);
   expect(sources).toEqual(['a/volumes/project', 'conf', 'c/volumes/absent']);
   expect(readFileSync(join(folder, 'a/volumes/project/app.py'), 'utf8')).toBe('code');
   expect([existsSync(join(folder, 'a/volumes/project/results')), existsSync(join(folder, 'absent'))]).toEqual(
@@ -125,11 +130,11 @@ test('a writable bind mount is copied without the results folder, and a missing 
 
 test("a job's bind mount and the nodes' mounts of its subfolders share one copy", async () => {
   const users = [
-    userOf('job', [bindMount('certs')], true),
-    userOf('a', [bindMount('certs/a', true)]),
-    userOf('b', [bindMount('certs/b')]),
+    createStorageUser('job', [bindMount('certs')], true),
+    createStorageUser('a', [bindMount('certs/a', true)]),
+    createStorageUser('b', [bindMount('certs/b')]),
   ];
-  expect((await sourcesOf(users)).sources).toEqual(
+  expect((await resolveMountSources(users)).sources).toEqual(
     ['', '/a', '/b'].map((part) => `shared/volumes/certs${part}`),
   );
 });

@@ -17,7 +17,7 @@ const MAX_CACHED_IMAGES = 10;
  * Arguments: the folder, the key, a suffix for the draft, and the operation. Only the owner can enter the folder,
  * because images contain setuid programs. An entry appears by a rename, so concurrent runs never see part of an image.
  */
-const OPERATIONS = `set -e
+const CACHE_OPERATIONS_SCRIPT = `set -e
 mkdir -p "$0"; chmod 700 "$0"; cd "$0"
 draft=.$1.$2
 case $3 in
@@ -35,7 +35,7 @@ commit) mv -T "$draft" "$1" 2>/dev/null || rm -rf "$draft"
 esac`;
 
 /**
- * Arguments: the engine's client, the image, and the command that runs `OPERATIONS`. The script runs in its own session,
+ * Arguments: the engine's client, the image, and the command that runs `CACHE_OPERATIONS_SCRIPT`. The script runs in its own session,
  * so it removes the container that it creates even if the harness is killed.
  */
 const UNPACK_SCRIPT = `image=$1; shift
@@ -64,7 +64,15 @@ export async function unpackImage(
   { id, key, name }: { readonly id: string; readonly key: string; readonly name: string },
   onUnpack: () => void,
 ): Promise<string> {
-  const operation = [...commandPrefix, 'sh', '-c', OPERATIONS, folder, key, randomBytes(6).toString('hex')];
+  const operation = [
+    ...commandPrefix,
+    'sh',
+    '-c',
+    CACHE_OPERATIONS_SCRIPT,
+    folder,
+    key,
+    randomBytes(6).toString('hex'),
+  ];
   if ((await runEngine(`opening the image cache ${folder}`, [...operation, 'find'])) !== 'found') {
     onUnpack();
     const { failed, stderr } = await execa('sh', ['-c', UNPACK_SCRIPT, client, id, ...operation], {

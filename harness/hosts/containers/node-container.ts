@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from '../../../systems/program.ts';
 import { runCommand } from '../sandbox/run-command.ts';
-import { accountOf, NOBODY, type Account } from './account.ts';
+import { resolveUserAccount, NOBODY, type Account } from './account.ts';
 import { ContainerFiles, type ContainerFilesOptions } from './container-files.ts';
 import { enterContainerCommand } from './enter.ts';
 
@@ -68,12 +68,12 @@ export class NodeContainer {
   }
 
   /** Returns the FIFO for the output that goes to the log file `output`. */
-  pipeOf(output: string): string {
+  outputPipePath(output: string): string {
     return join(this.#options.folder, output);
   }
 
   /** Returns the command that runs `command` in the container. It must be run in the container's network. */
-  wrap({ argv, env }: Command): ReturnType<typeof enterContainerCommand> {
+  wrapCommand({ argv, env }: Command): ReturnType<typeof enterContainerCommand> {
     const { workingDir, env: own } = this.#options.container;
     const [hostname, account] = [this.#hostname, this.#account];
     return enterContainerCommand(
@@ -85,7 +85,7 @@ export class NodeContainer {
   #findAccount(): Account {
     const { container, user } = this.#options;
     try {
-      return accountOf(this.files.root, user ?? container.user, container.groups);
+      return resolveUserAccount(this.files.root, user ?? container.user, container.groups);
     } catch (error) {
       if (user === undefined) throw error;
       return NOBODY;

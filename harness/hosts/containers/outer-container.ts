@@ -44,7 +44,7 @@ RUN for tool in ip nft perl; do command -v $tool || missing=1; done; [ -z "$miss
 `;
 }
 
-function imageOf({ files }: OuterContainer): string {
+function sandboxImageName({ files }: OuterContainer): string {
   const tag =
     files === 'machine' ? 'empty' : createHash('sha256').update(dockerfileText()).digest('hex').slice(0, 12);
   return `localhost/faultline-sandbox:${tag}`;
@@ -57,7 +57,7 @@ export async function ensureImage(
   signal?: AbortSignal,
 ): Promise<void> {
   const { client } = container.engine;
-  const image = imageOf(container);
+  const image = sandboxImageName(container);
   const description = "building the sandbox's image";
   if (await runEngine(description, [client, 'image', 'inspect', image]).catch(() => false)) return;
   if (container.files === 'machine') {
@@ -72,7 +72,7 @@ export async function ensureImage(
 }
 
 /** Returns the command that runs `argv` in a new container, which the engine removes when `argv` exits. */
-export function inOuterContainer(
+export function buildOuterContainerCommand(
   container: OuterContainer,
   paths: ContainerPaths,
   [program = '', ...args]: readonly string[],
@@ -97,7 +97,7 @@ export function inOuterContainer(
     `--volume=${DATA_MOUNT}`,
     ...mountOptions(files, paths),
     `--entrypoint=${program}`,
-    imageOf(container),
+    sandboxImageName(container),
     ...args,
   ];
 }
@@ -109,7 +109,7 @@ export function nodeExecutableFor({ files }: OuterContainer): string {
 export function containerImageCache(container: OuterContainer): ImageCache {
   return {
     folder: `${CACHE_MOUNT}/unpacked`,
-    commandPrefix: inOuterContainer(container, { readOnly: [] }, ['env']),
+    commandPrefix: buildOuterContainerCommand(container, { readOnly: [] }, ['env']),
   };
 }
 
@@ -117,7 +117,7 @@ export function containerImageCache(container: OuterContainer): ImageCache {
 export async function tryContainer(container: OuterContainer): Promise<SandboxSupport> {
   const read = `require('fs').accessSync(${JSON.stringify(codeFolder())})`;
   const script = '"$0" -e "$1" && exec unshare --net --mount --pid --fork --mount-proc sh -c "$2"';
-  const argv = inOuterContainer(container, { readOnly: [] }, [
+  const argv = buildOuterContainerCommand(container, { readOnly: [] }, [
     'sh',
     '-c',
     script,

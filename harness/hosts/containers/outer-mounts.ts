@@ -51,8 +51,10 @@ export function mountOptions(
     path !== realpathSync(path) && outermost.some((folder) => isBelow(path, folder));
   return [
     ...(outermost.includes('/tmp') ? [] : ['--tmpfs=/tmp:exec,mode=1777']),
-    ...outermost.filter((path) => !results.includes(path)).map((path) => bind(path, path !== '/tmp')),
-    ...results.filter((path) => !isLinked(path)).map((path) => bind(path, false)),
+    ...outermost
+      .filter((path) => !results.includes(path))
+      .map((path) => formatBindMountOption(path, path !== '/tmp')),
+    ...results.filter((path) => !isLinked(path)).map((path) => formatBindMountOption(path, false)),
   ];
 }
 
@@ -74,7 +76,7 @@ function installationFolder(): string {
 }
 
 /** The option's value is a line of CSV. */
-function bind(path: string, isReadOnly: boolean): string {
+function formatBindMountOption(path: string, isReadOnly: boolean): string {
   const fields = ['type=bind', `source=${path}`, `target=${path}`, ...(isReadOnly ? ['readonly'] : [])];
   return `--mount=${fields.map((field) => (/[",]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)).join(',')}`;
 }

@@ -54,7 +54,7 @@ export async function createStorage(
   );
   const groups = new Map<string, StorageUse[]>();
   for (const use of uses) {
-    const key = keyOf(use, uses);
+    const key = sharedStorageKey(use, uses);
     groups.set(key, [...(groups.get(key) ?? []), use]);
   }
   const sources = new Map<StorageUse, string>();
@@ -87,7 +87,7 @@ export async function createStorage(
  * Returns a key that is equal for mounts that share their files. For a bind mount it is the path to copy: the outermost
  * enclosing path that a job can write, or else the innermost that a node can write.
  */
-function keyOf({ user, mount }: StorageUse, storageUses: readonly StorageUse[]): string {
+function sharedStorageKey({ user, mount }: StorageUse, storageUses: readonly StorageUse[]): string {
   if (mount.type === 'volume') return mount.name ?? `${user.name}:${mount.target}`;
   const writers = storageUses
     .flatMap(({ user: { data }, mount: other }) =>

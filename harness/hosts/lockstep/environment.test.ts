@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { variablesMatching, tracedEnvironment } from './environment.ts';
 
-const sizesOf = (env: object): string[] =>
+const listVariableLengths = (env: object): string[] =>
   Object.entries(env).map(([name, value]) => `${name} ${String(value).length}`);
 const CI_ENV = {
   PATH: '/bin',
@@ -32,7 +32,7 @@ test("a replay gets environment variables of the recorded names and lengths, eve
   const replayed = tracedEnvironment(LAPTOP_ENV, { recordedEnvironment: record }).env;
   expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
   expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
-  expect(sizesOf(replayed)).toEqual(sizesOf(env));
+  expect(listVariableLengths(replayed)).toEqual(listVariableLengths(env));
 });
 
 test('a replay in an unchanged environment needs no placeholder values, and can itself be replayed', () => {

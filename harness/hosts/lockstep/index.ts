@@ -4,7 +4,7 @@
  */
 export { OUTPUT_FILE, runInLockstep } from './command.ts';
 export { compareRuns, readSummary, type Comparison } from './comparison.ts';
-export { keepTracers } from './pool.ts';
+export { enableTracerReuse } from './pool.ts';
 export type { TracerEnd, TracerSummary } from './protocol.ts';
 export type { LoggedStep } from './step-log.ts';
 export { lockstepAvailability } from './support.ts';

@@ -8,7 +8,7 @@ const idleLeases = new Set<Lease>();
 let activeCampaigns = 0;
 
 /** Keeps tracers until the returned function is called. Outside such a span, each run has a tracer of its own. */
-export function keepTracers(): () => Promise<void> {
+export function enableTracerReuse(): () => Promise<void> {
   activeCampaigns++;
   let isEnded = false;
   return async () => {

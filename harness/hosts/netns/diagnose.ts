@@ -1,6 +1,6 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
 import { resolveSandboxRuntime } from '../containers/place.ts';
-import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
+import { checkSandboxSupport, type SandboxSupport } from '../sandbox/support.ts';
 import type { Diagnosis } from '../availability.ts';
 
 const CAPABILITY_LABELS: { readonly [more in SandboxSupport['capabilities'][number]]: string } = {
@@ -9,7 +9,7 @@ const CAPABILITY_LABELS: { readonly [more in SandboxSupport['capabilities'][numb
 };
 
 export async function diagnose(): Promise<Diagnosis> {
-  const { isSupported, capabilities, why, hint } = await trySandbox();
+  const { isSupported, capabilities, why, hint } = await checkSandboxSupport();
   if (!isSupported) {
     if (process.platform !== 'linux')
       return { state: 'poor', found: 'runs only compose files and images here, in a container', hint };

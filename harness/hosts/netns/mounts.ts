@@ -40,10 +40,10 @@ export async function addHostNames(run: AddressedNodes, folder: string): Promise
   const file = join(folder, 'hosts');
   const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
   writeFileSync(file, `${lines.join('\n')}\n`);
-  await bind(file, '/etc/hosts');
+  await bindMount(file, '/etc/hosts');
 }
 
 /** Bind-mounts a file or folder. */
-export async function bind(from: string, to: string): Promise<void> {
+export async function bindMount(from: string, to: string): Promise<void> {
   await runSetup(['mount', '--bind', from, to]);
 }

@@ -22,7 +22,7 @@ import {
 import type { TcpTuning } from './setup-script.ts';
 import { namespaceFile, connectNamespaces } from './wiring.ts';
 import {
-  bind,
+  bindMount,
   isSafeToHide,
   addHostNames,
   createPrivateFolder,
@@ -67,7 +67,7 @@ export class NodeNamespaces {
   async shortPathTo(folder: string, node: NodeId): Promise<string> {
     const path = join(this.#folder, node);
     mkdirSync(path);
-    await bind(folder, path);
+    await bindMount(folder, path);
     return path;
   }
 

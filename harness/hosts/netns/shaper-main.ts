@@ -20,9 +20,9 @@ const links = new Map<string, PacketLink>();
 
 const { ready } = serveHost<ShaperCalls>({
   shape(links, shape) {
-    for (const { from, to } of links) linkOf(from, to).shape(shape);
+    for (const { from, to } of links) getOrCreateLink(from, to).shape(shape);
   },
-  mangled: (links) => links.map(({ from, to }) => linkOf(from, to).mangledCount),
+  mangled: (links) => links.map(({ from, to }) => getOrCreateLink(from, to).mangledCount),
 });
 readPackets(Buffer.alloc(65_536));
 ready();
@@ -35,12 +35,12 @@ function readPackets(buffer: Buffer): void {
       endpoints.get(packet.slice(12, 16).join('.')),
       endpoints.get(packet.slice(16, 20).join('.')),
     ];
-    if (from !== undefined && to !== undefined) linkOf(from, to).enqueue(packet);
+    if (from !== undefined && to !== undefined) getOrCreateLink(from, to).enqueue(packet);
     readPackets(buffer);
   });
 }
 
-function linkOf(from: string, to: string): PacketLink {
+function getOrCreateLink(from: string, to: string): PacketLink {
   const key = `${from} ${to}`;
   const link = links.get(key) ?? new PacketLink(from, to, writePacket);
   links.set(key, link);

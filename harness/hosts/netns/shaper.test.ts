@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import type { Link, Shape } from '../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
 import { TestSandbox, worksInSandbox } from '../sandbox/testing/sandbox.ts';
-import { trySandbox } from '../sandbox/support.ts';
+import { checkSandboxSupport } from '../sandbox/support.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
 const canShape = worksInSandbox(
@@ -170,6 +170,6 @@ test('the link shaper reports the requirements that the machine lacks', async ()
 });
 
 test('the link shaping tests are skipped only on a machine that cannot shape links', async () => {
-  const { isSupported, capabilities } = await trySandbox();
+  const { isSupported, capabilities } = await checkSandboxSupport();
   expect(isSupported && canShape).toBe(isSupported && capabilities.includes('links'));
 });

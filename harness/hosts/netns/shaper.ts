@@ -20,7 +20,7 @@ export const SHAPER_DEVICE = 'faultline';
 export const FIREWALL_MARK = '0x666c';
 
 /** Node has no `ioctl`, so Perl creates the TUN device and then executes Node with the device open. */
-const OPEN_DEVICE = `
+const OPEN_TUN_SCRIPT = `
   $^F = 255;
   open(my $tun, '+<', '${TUN_DEVICE}') or die "${TUN_DEVICE}: $!";
   my $request = pack('a16 S x22', '${SHAPER_DEVICE}', 0x1001);
@@ -71,7 +71,7 @@ export class Shaper {
   static async start(addresses: EndpointAddresses, commandPrefix: readonly string[] = []): Promise<Shaper> {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
-    const command = [...commandPrefix, 'perl', '-e', OPEN_DEVICE, ...program];
+    const command = [...commandPrefix, 'perl', '-e', OPEN_TUN_SCRIPT, ...program];
     let helper: HelperProcess<ShaperCalls>;
     try {
       closeSync(openSync(TUN_DEVICE, 'r+')); // check here, because Perl's error message would not be shown
@@ -81,7 +81,7 @@ export class Shaper {
       throw new Error(`${reason}; host proxies supports \`delay\` without them`, { cause: error });
     }
     const shaper = new Shaper(helper, addresses, commandPrefix);
-    await shaper.#run(['sh', '-ec', ROUTING_SCRIPT]);
+    await shaper.#runCommand(['sh', '-ec', ROUTING_SCRIPT]);
     return shaper;
   }
 
@@ -92,7 +92,10 @@ export class Shaper {
       .filter((link) => this.#shapedLinks.has(link) === (shape === null));
     if (changed.length > 0) {
       const change = shape === null ? 'delete' : 'add';
-      await this.#run(['nft', `${change} element ip faultline_shaper shaped { ${changed.join(', ')} }`]);
+      await this.#runCommand([
+        'nft',
+        `${change} element ip faultline_shaper shaped { ${changed.join(', ')} }`,
+      ]);
     }
     for (const link of changed)
       if (shape === null) this.#shapedLinks.delete(link);
@@ -119,7 +122,7 @@ export class Shaper {
     return address;
   }
 
-  #run(command: readonly string[]): Promise<void> {
+  #runCommand(command: readonly string[]): Promise<void> {
     const [program = '', ...args] = [...this.#commandPrefix, ...command];
     return new Promise((resolve, reject) => {
       execFile(program, args, (error, _output, complaint) => {

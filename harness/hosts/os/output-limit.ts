@@ -11,12 +11,12 @@ const TAIL_BYTES = 64 * 1024;
 
 /** Truncates `file` if it is too large. For output that no `OutputLog` follows. */
 export function limitOutput(file: string): void {
-  if (sizeOf(file) > MAX_OUTPUT_BYTES) truncateOutput(file);
+  if (fileSize(file) > MAX_OUTPUT_BYTES) truncateOutput(file);
 }
 
 /** Returns the last lines of `file`. */
 export function readOutputTail(file: string): readonly string[] {
-  const size = sizeOf(file);
+  const size = fileSize(file);
   if (size === 0) return [];
   const tail = Buffer.alloc(Math.min(size, TAIL_BYTES));
   const fd = openSync(file, 'r');
@@ -27,7 +27,7 @@ export function readOutputTail(file: string): readonly string[] {
   }
 }
 
-function sizeOf(file: string): number {
+function fileSize(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 

@@ -7,14 +7,14 @@
  */
 import { closeSync, fstatSync, openSync, readSync, watch, type FSWatcher } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { EndOfTurn } from './end-of-turn.ts';
 import { NodeLog } from './node-log.ts';
 import { truncateOutput, KEPT_OUTPUT_BYTES, MAX_OUTPUT_BYTES } from './output-limit.ts';
 
 const CHUNK_BYTES = 32 * 1024;
 /** The pause between two chunks while behind, in ms. */
-const PAUSE_MS = 20;
+const CHUNK_PAUSE_MS = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
 const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
 /** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
@@ -84,7 +84,7 @@ export class OutputLog {
     if (this.#isClosed) return;
     this.read();
     if (this.#partialLine !== '') this.#splitLines('\n', true);
-    this.#limitFile();
+    this.#truncateIfTooLarge();
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#watcher?.close();
@@ -97,16 +97,16 @@ export class OutputLog {
     if (this.#isClosed) return;
     this.#watcher ??= watch(this.#file, () => this.#followFile());
     const isBehind = this.#readChunk() === CHUNK_BYTES;
-    this.#limitFile();
+    this.#truncateIfTooLarge();
     if (!isBehind) return;
     this.#watcher.close();
     this.#watcher = undefined;
     const { size } = fstatSync(this.#fd);
     if (size - this.#offset > MAX_BACKLOG_BYTES) this.#skipTo(size - CHUNK_BYTES);
-    this.#timer = setTimeout(() => this.#followFile(), PAUSE_MS);
+    this.#timer = setTimeout(() => this.#followFile(), CHUNK_PAUSE_MS);
   }
 
-  #limitFile(): void {
+  #truncateIfTooLarge(): void {
     if (this.#offset <= MAX_OUTPUT_BYTES) return;
     this.#readTail(CHUNK_BYTES);
     this.#offset = KEPT_OUTPUT_BYTES;
@@ -122,7 +122,9 @@ export class OutputLog {
   #skipTo(offset: number): void {
     const skipped = offset - this.#offset;
     if (skipped <= 0) return;
-    this.#log.write(`[faultline: skipped ${count(skipped)} bytes of output that came too fast to follow]`);
+    this.#log.write(
+      `[faultline: skipped ${formatWithCommas(skipped)} bytes of output that came too fast to follow]`,
+    );
     this.#offset += skipped;
     this.#partialLine = '';
     this.#isMidLine = true;

@@ -1,6 +1,6 @@
 /** Sends signals to a process group: its leader and the processes that the leader started. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stateOf, threadStates } from './process-table.ts';
+import { readProcessState, threadStates } from './process-table.ts';
 
 const SIGNAL_TIMEOUT_MS = 5_000;
 
@@ -37,7 +37,7 @@ export class ProcessGroup {
   /** Returns the leader's state from `/proc`, or undefined if `/proc` does not provide it. */
   observe(): 'running' | 'stopped' | 'ended' | undefined {
     if (this.#hasEnded) return 'ended';
-    const state = stateOf(this.#leader);
+    const state = readProcessState(this.#leader);
     if (state === undefined) return undefined;
     if (state === 'Z' || state === 'X') return 'ended';
     return state === 'T' || state === 't' ? 'stopped' : 'running';

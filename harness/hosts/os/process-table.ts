@@ -11,13 +11,13 @@ export function startTime(pid: number): string {
 }
 
 /** Returns a process's state letter (R, S, D, T, Z, …), or undefined if the process or `/proc` does not exist. */
-export function stateOf(pid: number): string | undefined {
+export function readProcessState(pid: number): string | undefined {
   return statFields(`/proc/${pid}/stat`)?.[0];
 }
 
 /** Returns the state letters of a process's threads, or only of the process itself if there is no `/proc`. */
 export async function threadStates(pid: number): Promise<readonly string[]> {
-  if (process.platform !== 'linux') return await statesOfPs(pid);
+  if (process.platform !== 'linux') return await readStatesWithPs(pid);
   try {
     const threads = readdirSync(`/proc/${pid}/task`);
     // A thread that ended meanwhile has no state.
@@ -49,7 +49,7 @@ function statFields(path: string): readonly string[] | undefined {
   }
 }
 
-function statesOfPs(pid: number): Promise<readonly string[]> {
+function readStatesWithPs(pid: number): Promise<readonly string[]> {
   return new Promise((resolve) => {
     execFile('ps', ['-o', 'stat=', '-p', String(pid)], (_error, stdout) => {
       resolve(stdout.split('\n').flatMap((line) => line.trim()[0] ?? []));

@@ -57,13 +57,13 @@ export class Processes {
           `after ${SIGNAL_TIMEOUT_MS} ms ${signal} had no effect on process ${left.join(', ')}`,
         );
       }
-      for (const pid of left) send(pid, signal);
+      for (const pid of left) sendSignal(pid, signal);
       await sleep(1);
     }
   }
 }
 
-function send(pid: number, signal: NodeJS.Signals): void {
+function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {

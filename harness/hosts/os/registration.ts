@@ -10,11 +10,11 @@ export interface Registration {
   readonly started: string;
 }
 
-export function writeRegistration({ group, alive, started }: Registration): string {
+export function formatRegistration({ group, alive, started }: Registration): string {
   return `${alive ? '+' : '-'} ${group} ${started}`;
 }
 
-export function readRegistration(line: string): Registration | undefined {
+export function parseRegistration(line: string): Registration | undefined {
   const match = /^([+-]) ([1-9][0-9]*) ([0-9]*)$/.exec(line);
   const group = Number(match?.[2]);
   // Reject group 1, because kill(-1) would signal every process.
@@ -23,12 +23,12 @@ export function readRegistration(line: string): Registration | undefined {
 }
 
 /** Formats a line that registers a temporary folder for removal after the run. */
-export function writeFolder(path: string): string {
+export function formatFolderLine(path: string): string {
   return `folder ${path}`;
 }
 
 /** Parses a folder line. The folder will be deleted, so only `faultline-*` in the temp directory is accepted. */
-export function readFolder(line: string): string | undefined {
+export function parseFolderLine(line: string): string | undefined {
   const [, path] = /^folder (.+)$/.exec(line) ?? [];
   const isOurs = path !== undefined && dirname(path) === tmpdir() && basename(path).startsWith('faultline-');
   return isOurs ? path : undefined;

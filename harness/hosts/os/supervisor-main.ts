@@ -9,8 +9,8 @@ import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ProcessTree } from './process-tree.ts';
-import { startTime, stateOf } from './process-table.ts';
-import { readFolder, readRegistration } from './registration.ts';
+import { startTime, readProcessState } from './process-table.ts';
+import { parseFolderLine, parseRegistration } from './registration.ts';
 import { RUN_MARKER_VARIABLE } from './run-mark.ts';
 
 /** Time to wait for killed processes, in ms. A process blocked on disk I/O cannot exit immediately. */
@@ -35,7 +35,7 @@ inputLines.on('close', async () => {
   const relatives = tree?.list(left) ?? [];
   for (const group of left) kill(-group);
   for (const pid of relatives) kill(pid);
-  if (tree !== undefined) await endAll(tree);
+  if (tree !== undefined) await killProcessTree(tree);
   for (const folder of foldersToRemove) rmSync(folder, { recursive: true, force: true });
   process.exit(0);
 });
@@ -43,9 +43,9 @@ process.stdout.on('error', () => undefined); // the harness may have died alread
 process.stdout.write('ready\n');
 
 function handleRegistration(line: string): void {
-  const folder = readFolder(line);
+  const folder = parseFolderLine(line);
   if (folder !== undefined) foldersToRemove.push(folder);
-  const registration = readRegistration(line);
+  const registration = parseRegistration(line);
   if (registration === undefined) return;
   if (registration.alive) processGroups.set(registration.group, registration.started);
   else processGroups.delete(registration.group);
@@ -58,10 +58,12 @@ function isSameProcess(group: number, started: string): boolean {
 }
 
 /** Kills the process tree repeatedly, to catch processes forked in the meantime. */
-async function endAll(tree: ProcessTree): Promise<void> {
+async function killProcessTree(tree: ProcessTree): Promise<void> {
   const deadline = performance.now() + EXIT_TIMEOUT_MS;
   while (performance.now() < deadline) {
-    const left = tree.list().filter((pid) => pid !== process.pid && !'ZX'.includes(stateOf(pid) ?? 'X'));
+    const left = tree
+      .list()
+      .filter((pid) => pid !== process.pid && !'ZX'.includes(readProcessState(pid) ?? 'X'));
     if (left.length === 0) return;
     left.forEach(kill);
     await sleep(5);

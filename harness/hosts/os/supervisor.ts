@@ -7,18 +7,18 @@ import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { startTime } from './process-table.ts';
 import type { Registration } from './registration.ts';
-import { writeFolder, writeRegistration } from './registration.ts';
+import { formatFolderLine, formatRegistration } from './registration.ts';
 
 /** Maximum supervisor restarts. More indicate a persistent problem, and the harness must not run unsupervised. */
 const MAX_LAUNCHES = 20;
 
-type Process = ReturnType<typeof launch>;
+type SupervisorProcess = ReturnType<typeof spawnSupervisor>;
 
 export class Supervisor {
   readonly #groups = new Map<number, string>();
   readonly #folders: string[] = [];
-  #process: Process;
-  #launches = 0;
+  #process: SupervisorProcess;
+  #launchCount = 0;
   #isStopping = false;
 
   constructor() {
@@ -48,9 +48,9 @@ export class Supervisor {
   }
 
   /** Registers one of the run's temporary folders for removal when the supervisor ends. */
-  remove(folder: string): void {
+  removeFolderOnExit(folder: string): void {
     this.#folders.push(folder);
-    this.#write(writeFolder(folder));
+    this.#write(formatFolderLine(folder));
   }
 
   /** Ends the supervisor, which kills what is still registered. */
@@ -61,21 +61,24 @@ export class Supervisor {
   }
 
   #sendRegistration(registration: Registration): void {
-    this.#write(writeRegistration(registration));
+    this.#write(formatRegistration(registration));
   }
 
   #write(line: string): void {
     this.#process.stdin.write(`${line}\n`);
   }
 
-  #launch(): Process {
+  #launch(): SupervisorProcess {
     const groups = [...this.#groups].map(([group, started]) => ({ group, alive: true, started }));
-    const started = launch([...groups.map(writeRegistration), ...this.#folders.map(writeFolder)]);
+    const started = spawnSupervisor([
+      ...groups.map(formatRegistration),
+      ...this.#folders.map(formatFolderLine),
+    ]);
     // A write error means that the supervisor has died, which the 'exit' handler below deals with.
     started.stdin.on('error', () => undefined);
     started.once('exit', () => {
       if (this.#isStopping) return;
-      if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process exited too many times');
+      if (++this.#launchCount > MAX_LAUNCHES) throw new Error('the supervisor process exited too many times');
       this.#process = this.#launch();
     });
     return started;
@@ -83,7 +86,7 @@ export class Supervisor {
 }
 
 /** Spawns the supervisor. `registered` is passed as arguments, so those registrations apply from the start. */
-function launch(registered: readonly string[]) {
+function spawnSupervisor(registered: readonly string[]) {
   return execaNode(fileURLToPath(builtModule(import.meta.url, 'supervisor-main')), registered, {
     detached: true,
     cleanup: false,

@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { faults, type FaultName } from '../../../nemesis/faults.ts';
-import { HOSTS, hosts, isSimulator, type HostName } from '../registry.ts';
+import { HOST_NAMES, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';
 import { nodeRows } from './testing/node-rows.ts';
 import { availableHosts, PROBED_HOSTS } from './testing/probe-run.ts';
-import { checkDuring, type Row } from './testing/row.ts';
-import { runRows, type TableRun } from './testing/run-rows.ts';
+import { checkDuring, type FaultTestRow } from './testing/row.ts';
+import { runRows, type FaultTableResult } from './testing/run-rows.ts';
 
 const hostAvailability = await availableHosts();
 
-function rowsOf(name: HostName): readonly Row[] {
+function faultRowsForHost(name: HostName): readonly FaultTestRow[] {
   const host = hosts[name];
   return [...networkRows(host), ...nodeRows, ...diskRows(host)].filter(({ entry }) =>
     host.faults.includes(entry.fault),
@@ -20,8 +20,8 @@ function rowsOf(name: HostName): readonly Row[] {
 }
 
 /** Makes one run per host, all at the same time, and tests each row against the run of its host. */
-function defineRowTests(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
-  const runs = new Map<HostName, Promise<TableRun>>();
+function defineRowTests(plans: readonly (readonly [HostName, readonly FaultTestRow[]])[]): void {
+  const runs = new Map<HostName, Promise<FaultTableResult>>();
   beforeAll(async () => {
     for (const [host, rows] of plans)
       if (hostAvailability.includes(host)) runs.set(host, runRows(host, rows));
@@ -45,17 +45,17 @@ const NETNS_ROW_NAMES = ['partition, reset, out', 'power-loss, unsynced'];
 
 describe('a few faults', () =>
   defineRowTests([
-    ['sim', rowsOf('sim')],
-    ['netns', rowsOf('netns').filter(({ name }) => NETNS_ROW_NAMES.includes(name))],
+    ['sim', faultRowsForHost('sim')],
+    ['netns', faultRowsForHost('netns').filter(({ name }) => NETNS_ROW_NAMES.includes(name))],
   ]));
 
 describe('every fault', { tags: ['deep'] }, () => {
   // PROBE_HOSTS=netns,stdio selects hosts.
-  const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOSTS;
+  const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOST_NAMES;
   defineRowTests(
     PROBED_HOSTS.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
       host,
-      rowsOf(host),
+      faultRowsForHost(host),
     ]),
   );
 });
@@ -67,7 +67,7 @@ test.each(PROBED_HOSTS)(
   'the table of expected fault effects has a row for every fault of host %s',
   (host) => {
     const expected = hosts[host].faults.filter((fault) => !FAULTS_TESTED_ELSEWHERE.includes(fault));
-    expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
+    expect(new Set(faultRowsForHost(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
   },
 );
 
@@ -82,7 +82,7 @@ test('docs/reference/faults.md shows the faults and cut modes of every host', ()
   );
   const namesIn = (cell: string): string[] => cell.replaceAll('`', '').split(', ');
   const columns = header!.slice(1).flatMap(namesIn) as HostName[];
-  expect(columns.toSorted()).toEqual(HOSTS.toSorted());
+  expect(columns.toSorted()).toEqual(HOST_NAMES.toSorted());
   expect(body.flatMap(([names]) => namesIn(names!)).sort()).toEqual(Object.keys(faults).sort());
   for (const [names, ...cells] of body) {
     for (const fault of namesIn(names!) as FaultName[]) {

@@ -38,7 +38,7 @@ export class ClientLink {
   #socket: Socket | undefined;
   #isHandshakeComplete = false;
   #isClosed = false;
-  #requests = 0;
+  #requestCount = 0;
 
   constructor(address: Address, secret: string, endOfTurn: EndOfTurn) {
     this.#secret = secret;
@@ -48,7 +48,7 @@ export class ClientLink {
 
   /** `process` is the logical client's process number in the history. */
   request(process: number, body: Message, timeout: number, onAnswer: (answer: Answer) => void): void {
-    const id = wire.requestId(++this.#requests, process);
+    const id = wire.requestId(++this.#requestCount, process);
     const payload = wire.requestFrame(id, body);
     if (this.#isClosed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUED_BYTES) {
       setImmediate(() => onAnswer({ kind: 'not-sent' }));

@@ -7,14 +7,14 @@
 import { appendFileSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { raftTrio } from './testing/raft-trio.ts';
+import { useRaftTrio } from './testing/raft-trio.ts';
 
-const cluster = raftTrio();
+const cluster = useRaftTrio();
 /** The number of writes, enough to have records before and after the damaged one. */
 const WRITE_COUNT = 20;
 
 /** Returns the path of the node's log, which is its largest file. */
-function logOf(node: string): string {
+function findLogFile(node: string): string {
   const data = join(cluster.directory, node, 'data');
   const files = readdirSync(data).map((name) => join(data, name));
   return files.sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
@@ -24,7 +24,7 @@ test('a node discards an incomplete last record of its log and keeps serving', a
   await cluster.write(WRITE_COUNT);
   await cluster.waitForReplication(WRITE_COUNT);
   await cluster.host.crash('n1');
-  const log = logOf('n1');
+  const log = findLogFile('n1');
   const originalSize = statSync(log).size;
   // Append a torn record: the first 11 of the 12 bytes of a record header.
   appendFileSync(log, readFileSync(log).subarray(0, 11));
@@ -43,7 +43,7 @@ test('a node with a flipped bit in its log halts with the file and offset, and t
   await cluster.write(WRITE_COUNT);
   await cluster.waitForReplication(WRITE_COUNT);
   await cluster.host.crash('n1');
-  const log = logOf('n1');
+  const log = findLogFile('n1');
   const bytes = readFileSync(log);
   const middle = bytes.length >> 1;
   bytes[middle] = bytes[middle]! ^ 0x10;

@@ -41,33 +41,33 @@ export class FileDisk implements Disk {
   }
 
   append(file: string, bytes: Uint8Array): void {
-    this.#fileNamed(file).append(bytes);
+    this.#getOrCreateFile(file).append(bytes);
   }
 
   sync(file: string): DiskToken {
-    this.#fileNamed(file).sync(++this.#lastToken);
+    this.#getOrCreateFile(file).sync(++this.#lastToken);
     return this.#lastToken;
   }
 
   replace(file: string, bytes: Uint8Array): DiskToken {
-    this.#fileNamed(file).replace(bytes, ++this.#lastToken);
+    this.#getOrCreateFile(file).replace(bytes, ++this.#lastToken);
     return this.#lastToken;
   }
 
   truncate(file: string, size: number): void {
     if (!Number.isSafeInteger(size) || size < 0) throw new Error(`cannot truncate a file to ${size} bytes`);
-    this.#fileNamed(file).truncate(size);
+    this.#getOrCreateFile(file).truncate(size);
   }
 
   remove(file: string): void {
-    if (this.#files.has(file)) this.#fileNamed(file).remove();
+    if (this.#files.has(file)) this.#getOrCreateFile(file).remove();
   }
 
   list(): readonly string[] {
     return [...this.#files].flatMap(([name, file]) => (file.exists ? [name] : [])).sort();
   }
 
-  #fileNamed(name: string): StoredFile {
+  #getOrCreateFile(name: string): StoredFile {
     let file = this.#files.get(name);
     if (file === undefined) {
       if (!VALID_FILE_NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);

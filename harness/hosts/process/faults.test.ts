@@ -6,9 +6,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { raftTrio } from './testing/raft-trio.ts';
+import { useRaftTrio } from './testing/raft-trio.ts';
 
-const cluster = raftTrio();
+const cluster = useRaftTrio();
 
 async function findFollower(): Promise<string> {
   const leads = await Promise.all(

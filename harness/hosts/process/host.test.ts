@@ -51,7 +51,7 @@ afterEach(async () => {
 
 const sendRequest = (node: string, body: Message, timeout = REQUEST_TIMEOUT_MS) =>
   new Promise<Answer>((resolve) => clients.request(node, body, timeout, resolve));
-const replyWith = (body: Message): Answer => ({ kind: 'reply', body });
+const createReply = (body: Message): Answer => ({ kind: 'reply', body });
 const readNodeLog = (node: string) =>
   readFileSync(join(directory, node, 'node.log'), 'utf8')
     .split('\n')
@@ -66,15 +66,15 @@ describe('a healthy system', () => {
     await startHost();
     expect(clients.nodes).toEqual(['n1', 'n2', 'n3']);
     expect(await sendRequest('n1', ['echo', { text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }])).toEqual(
-      replyWith({ text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }),
+      createReply({ text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }),
     );
-    expect(await sendRequest('n1', ['relay', 'n2', 'there and back'])).toEqual(replyWith('there and back'));
-    expect(await sendRequest('n3', ['increment'])).toEqual(replyWith(1));
+    expect(await sendRequest('n1', ['relay', 'n2', 'there and back'])).toEqual(createReply('there and back'));
+    expect(await sendRequest('n3', ['increment'])).toEqual(createReply(1));
     const waited = await sendRequest('n1', ['timer', 20.5]);
     expect(waited.kind === 'reply' && Number(waited.body)).toBeGreaterThanOrEqual(20.5);
     const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => (at * at) >> 3);
     expect(await sendRequest('n1', { to: 'n2', bytes })).toEqual(
-      replyWith({ by: 'n2', bytes: bytes.slice().reverse() }),
+      createReply({ by: 'n2', bytes: bytes.slice().reverse() }),
     );
     expect(await host.status('n3', REQUEST_TIMEOUT_MS)).toMatchObject({ role: 'counter', logEnd: 1 });
     expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
@@ -86,13 +86,13 @@ describe('a healthy system', () => {
     const answers = await Promise.all(
       bodies.map((body, i) => sendRequest(`n${1 + (i % 3)}`, ['echo', body])),
     );
-    expect(answers).toEqual(bodies.map(replyWith));
+    expect(answers).toEqual(bodies.map(createReply));
   });
 
   test('a large message is delivered, and one beyond the limit is not sent', { tags: ['deep'] }, async () => {
     await startHost();
     const large = 'x'.repeat(5_000_000);
-    expect(await sendRequest('n1', ['relay', 'n2', large])).toEqual(replyWith(large));
+    expect(await sendRequest('n1', ['relay', 'n2', large])).toEqual(createReply(large));
     expect(await sendRequest('n1', ['echo', 'x'.repeat(MAX_FRAME_BYTES)])).toEqual({ kind: 'not-sent' });
   });
 
@@ -135,10 +135,10 @@ describe('a healthy system', () => {
 describe('crash and restart', () => {
   test("a node's synced counter increments survive a crash, and unsynced ones are lost", async () => {
     await startHost();
-    for (let i = 1; i <= 5; i++) expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(i));
-    expect(await sendRequest('n1', ['increment-unsynced'])).toEqual(replyWith(6));
+    for (let i = 1; i <= 5; i++) expect(await sendRequest('n1', ['increment'])).toEqual(createReply(i));
+    expect(await sendRequest('n1', ['increment-unsynced'])).toEqual(createReply(6));
     // Sync another file, which gives the unsynced write time to reach the disk if the host wrongly wrote it.
-    expect(await sendRequest('n1', ['replicate', 'x'])).toEqual(replyWith(1));
+    expect(await sendRequest('n1', ['replicate', 'x'])).toEqual(createReply(1));
     await host.crash('n1');
     expect(host.state('n1')).toBe('down');
     // Poll, because the first request may be sent on the old connection before its close is noticed, and then has an
@@ -147,8 +147,8 @@ describe('crash and restart', () => {
     expect(await host.status('n1')).toBeUndefined();
     await host.restart('n1');
     expect(host.state('n1')).toBe('up');
-    expect(await sendRequest('n1', ['counts'])).toEqual(replyWith({ now: 5, recovered: 5 }));
-    expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(6));
+    expect(await sendRequest('n1', ['counts'])).toEqual(createReply({ now: 5, recovered: 5 }));
+    expect(await sendRequest('n1', ['increment'])).toEqual(createReply(6));
     expect(events).toEqual([]); // no node exited on its own
   });
 
@@ -159,13 +159,13 @@ describe('crash and restart', () => {
     await host.crash('n1');
     truncateSync(join(directory, 'n1', 'data', 'counter.log'), 'increment;incr'.length);
     await host.restart('n1');
-    expect(await sendRequest('n1', ['counts'])).toEqual(replyWith({ now: 1, recovered: 1 }));
+    expect(await sendRequest('n1', ['counts'])).toEqual(createReply({ now: 1, recovered: 1 }));
     expect(readNodeLog('n1').at(-1)).toMatchObject({ event: 'recovered', data: { bytes: 14 } });
   });
 
   test('requests in flight when a node dies get no response', { tags: ['deep'] }, async () => {
     await startHost();
-    expect(await sendRequest('n1', ['echo', 1])).toEqual(replyWith(1));
+    expect(await sendRequest('n1', ['echo', 1])).toEqual(createReply(1));
     const pending = sendRequest('n1', ['never answered']);
     await sendRequest('n1', ['echo', 2]);
     await host.crash('n1');
@@ -174,11 +174,11 @@ describe('crash and restart', () => {
 
   test('the other nodes reconnect to a restarted node', { tags: ['deep'] }, async () => {
     await startHost();
-    expect(await sendRequest('n2', ['relay', 'n1', 1])).toEqual(replyWith(1));
+    expect(await sendRequest('n2', ['relay', 'n1', 1])).toEqual(createReply(1));
     await host.crash('n1');
     await sendRequest('n2', ['tell', 'n1', 'lost']);
     await host.restart('n1');
-    await expect.poll(() => sendRequest('n2', ['relay', 'n1', 2], 200)).toEqual(replyWith(2));
+    await expect.poll(() => sendRequest('n2', ['relay', 'n1', 2], 200)).toEqual(createReply(2));
   });
 
   test(
@@ -192,7 +192,7 @@ describe('crash and restart', () => {
       await expect(host.pause('n1')).rejects.toThrow('n1 is down');
       await expect(host.resume('n1')).rejects.toThrow('n1 is down');
       await Promise.all(host.nodes.map((node) => host.restart(node)));
-      expect(await sendRequest('n1', ['relay', 'n3', 'again'])).toEqual(replyWith('again'));
+      expect(await sendRequest('n1', ['relay', 'n3', 'again'])).toEqual(createReply('again'));
       await expect(host.crash('n9')).rejects.toThrow('no node is named "n9"');
     },
   );
@@ -235,10 +235,10 @@ describe('pause and resume', { tags: ['deep'] }, () => {
     expect(await host.status('n1')).toBeUndefined();
     const lateRequest = sendRequest('n1', ['echo', 'late']);
     expect(await sendRequest('n1', ['echo', 2], 50)).toEqual({ kind: 'no-answer', why: 'timeout' });
-    expect(await sendRequest('n2', ['echo', 3])).toEqual(replyWith(3));
+    expect(await sendRequest('n2', ['echo', 3])).toEqual(createReply(3));
     await host.resume('n1');
     expect(host.state('n1')).toBe('up');
-    expect(await lateRequest).toEqual(replyWith('late'));
+    expect(await lateRequest).toEqual(createReply('late'));
     expect(await host.status('n1', REQUEST_TIMEOUT_MS)).toMatchObject({ role: 'counter' });
   });
 
@@ -247,7 +247,7 @@ describe('pause and resume', { tags: ['deep'] }, () => {
     await host.pause('n1');
     expect(await sendRequest('n1', ['echo', 1], 50)).toEqual({ kind: 'not-sent' });
     await host.resume('n1');
-    expect(await sendRequest('n1', ['echo', 2])).toEqual(replyWith(2));
+    expect(await sendRequest('n1', ['echo', 2])).toEqual(createReply(2));
   });
 
   test('pausing is idempotent, and a paused node can be crashed and restarted', async () => {
@@ -258,7 +258,7 @@ describe('pause and resume', { tags: ['deep'] }, () => {
     expect(host.state('n1')).toBe('down');
     await host.restart('n1');
     await host.resume('n1');
-    expect(await sendRequest('n1', ['echo', 1])).toEqual(replyWith(1));
+    expect(await sendRequest('n1', ['echo', 1])).toEqual(createReply(1));
   });
 
   test.runIf(process.platform === 'linux')(
@@ -288,12 +288,12 @@ describe('links', { tags: ['deep'] }, () => {
     ).toMatchObject({
       kind: 'no-answer',
     });
-    expect(await sendRequest('n1', ['relay', 'n3', 'elsewhere'])).toEqual(replyWith('elsewhere'));
+    expect(await sendRequest('n1', ['relay', 'n3', 'elsewhere'])).toEqual(createReply('elsewhere'));
     const during = await host.counters([link]);
     expect(during[0]!.delivered).toBe(before[0]!.delivered);
     expect(during[0]!.offered).toBeGreaterThan(before[0]!.offered);
     await host.heal([link]);
-    expect(await lateRequest).toEqual(replyWith('late'));
+    expect(await lateRequest).toEqual(createReply('late'));
   });
 
   test('clients that are cut off from a node get no outcome until the heal', async () => {
@@ -303,7 +303,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await sendRequest('n1', ['increment'], 50)).toEqual({ kind: 'no-answer', why: 'timeout' });
     await host.heal([{ from: CLIENTS, to: 'n1' }]);
     // The timed-out increment took effect after the heal, ahead of this one on the same connection.
-    expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(2));
+    expect(await sendRequest('n1', ['increment'])).toEqual(createReply(2));
   });
 
   test('if only responses are cut off, a request takes effect although its client gets no answer', async () => {
@@ -313,7 +313,7 @@ describe('links', { tags: ['deep'] }, () => {
     await host.cut([replyLink], 'discard');
     expect(await sendRequest('n1', ['increment'], 100)).toEqual({ kind: 'no-answer', why: 'timeout' });
     await host.heal([replyLink]);
-    expect(await sendRequest('n1', ['increment'])).toEqual(replyWith(2));
+    expect(await sendRequest('n1', ['increment'])).toEqual(createReply(2));
   });
 
   test('a link that is cut by a reset closes its connection, rejects sends, and recovers after the heal', async () => {
@@ -325,7 +325,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await pending).toEqual({ kind: 'no-answer', why: 'closed' });
     expect(await sendRequest('n1', ['echo', 3])).toEqual({ kind: 'not-sent' });
     await host.heal([{ from: CLIENTS, to: 'n1' }]);
-    expect(await sendRequest('n1', ['echo', 4])).toEqual(replyWith(4));
+    expect(await sendRequest('n1', ['echo', 4])).toEqual(createReply(4));
   });
 
   test('a delay fault slows messages until it is healed', async () => {
@@ -357,8 +357,8 @@ describe('links', { tags: ['deep'] }, () => {
       expect(readNodeLog('n1').at(-1)?.event).toBe('peer-queue-full');
       await host.heal([link]);
       // Messages stay in order, so once this request is answered, all held messages have arrived.
-      await expect.poll(() => sendRequest('n1', ['relay', 'n2', 2], 500)).toEqual(replyWith(2));
-      expect(await sendRequest('n1', ['relay', 'n2', 3])).toEqual(replyWith(3)); // the queue is empty again
+      await expect.poll(() => sendRequest('n1', ['relay', 'n2', 2], 500)).toEqual(createReply(2));
+      expect(await sendRequest('n1', ['relay', 'n2', 3])).toEqual(createReply(3)); // the queue is empty again
       const dropped = Number(
         readNodeLog('n1').find(({ event }) => event === 'peer-messages-dropped')?.data?.['count'],
       );
@@ -382,7 +382,7 @@ describe('links', { tags: ['deep'] }, () => {
     await expect.poll(async () => (await host.counters([link]))[0]!.offered).toBeGreaterThan(before.offered);
     await host.heal([link]);
     await sendRequest('n1', ['tell', 'n2', 'kept']);
-    await expect.poll(() => sendRequest('n2', ['received'])).toEqual(replyWith(['kept']));
+    await expect.poll(() => sendRequest('n2', ['received'])).toEqual(createReply(['kept']));
   });
 });
 
@@ -395,7 +395,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     expect(readNodeLog('n1').at(-1)).toMatchObject({ event: 'halted', data: { reason: 'asked to halt' } });
     await host.crash('n1');
     await host.restart('n1');
-    expect(await sendRequest('n1', ['echo', 'back'])).toEqual(replyWith('back'));
+    expect(await sendRequest('n1', ['echo', 'back'])).toEqual(createReply('back'));
   });
 
   test('a node that throws is reported as exited, with the stack in its log', async () => {
@@ -404,7 +404,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     await expect.poll(() => events).toMatchObject([{ node: 'n1', state: 'exited' }]);
     expect(events[0]?.reason).toMatch(/^Error: asked to throw\n {4}at CounterNode/);
     expect(readNodeLog('n1').at(-1)).toMatchObject({ event: 'failed', data: { reason: events[0]?.reason } });
-    expect(await sendRequest('n2', ['echo', 'unharmed'])).toEqual(replyWith('unharmed'));
+    expect(await sendRequest('n2', ['echo', 'unharmed'])).toEqual(createReply('unharmed'));
   });
 
   test('a node whose data folder is deleted halts with ENOENT at its next write', async () => {
@@ -512,7 +512,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
       socket.write(bytes);
       await new Promise((resolve) => socket.once('close', resolve));
       await expect.poll(refused, { message: name }).toBe(index + 1);
-      expect(await sendRequest('n1', ['relay', 'n2', name]), name).toEqual(replyWith(name));
+      expect(await sendRequest('n1', ['relay', 'n2', name]), name).toEqual(createReply(name));
     }
     expect((await pending).kind).toBe('reply'); // the existing connection is unaffected
     expect(events).toEqual([]);
@@ -527,7 +527,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
     socket.write(frames(wire.helloFrame(CLIENTS, 'guessed'), wire.requestFrame(1, ['halt'])));
     await new Promise((resolve) => socket.once('close', resolve));
     await expect.poll(() => strangers).toEqual(['n1']);
-    expect(await sendRequest('n1', ['relay', 'n2', 'still there'])).toEqual(replyWith('still there'));
+    expect(await sendRequest('n1', ['relay', 'n2', 'still there'])).toEqual(createReply('still there'));
     expect(events).toEqual([]);
   });
 
@@ -538,7 +538,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
     socket.end(Buffer.from([0, 0, 1, 0, 91]));
     socket.resume();
     await new Promise((resolve) => socket.once('close', resolve));
-    expect(await sendRequest('n1', ['echo', 1])).toEqual(replyWith(1));
+    expect(await sendRequest('n1', ['echo', 1])).toEqual(createReply(1));
   });
 });
 

@@ -20,11 +20,11 @@ import type { Host, HostOptions, ObservedMessage } from '../host.ts';
 import { startOrCleanUp } from '../start-host.ts';
 import { runAction } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
-import { absoluteSystem, loadModuleSystem } from '../system.ts';
+import { resolveSystemPath, loadModuleSystem } from '../system.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
 import type { FlippedBit } from '../os/flip-bit.ts';
-import { loopback } from '../os/loopback.ts';
+import { loopbackAddress } from '../os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
@@ -32,14 +32,14 @@ import { Supervisor } from '../os/supervisor.ts';
 /** Timeout for a node's clock or disk report, in ms. */
 const REPORT_TIMEOUT_MS = 2000;
 /** Process number for requests that are not part of the history. */
-const UNRECORDED_PROCESS = 99_999;
+const UNRECORDED_PROCESS_NUMBER = 99_999;
 /** Node names are also used as directory names. */
-const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
+const NODE_NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
 /** Starts every node of a system and resolves when all accept connections. Stops everything before rejecting. */
 export async function startProcessHost(options: HostOptions): Promise<Host> {
   for (const node of options.nodes) {
-    if (!NODE_NAME.test(node) || node === CLIENTS)
+    if (!NODE_NAME_PATTERN.test(node) || node === CLIENTS)
       throw new Error(`invalid node name: ${JSON.stringify(node)}`);
   }
   if (new Set(options.nodes).size !== options.nodes.length) throw new Error('two nodes have the same name');
@@ -54,7 +54,7 @@ class ProcessHost implements Host {
   readonly #secret: string;
   readonly #system: string;
   readonly #marks = new MarkWaiters((kind, watch) => {
-    for (const node of this.#nodes.values()) node.watch(kind, watch);
+    for (const node of this.#nodes.values()) node.updateMarkWatch(kind, watch);
   });
   readonly #stopController = new AbortController();
   #clients: Clients | undefined;
@@ -78,18 +78,18 @@ class ProcessHost implements Host {
         config: {
           id,
           nodes: options.nodes,
-          system: absoluteSystem(options.system, process.cwd()),
+          system: resolveSystemPath(options.system, process.cwd()),
           bugs: options.bugs,
           options: options.options,
           seed: options.seed,
           directory: resolve(options.directory, id),
-          host: loopback(index),
+          host: loopbackAddress(index),
         },
         secret,
         supervisor: this.#supervisor,
         peers: () => this.#proxy.entrances(id),
         watches: () => this.#marks.watches,
-        publish: (address) => this.#proxy.sendCommand({ kind: 'address', node: id, address }),
+        publishAddress: (address) => this.#proxy.sendCommand({ kind: 'address', node: id, address }),
         onReached: (watch) => this.#marks.settle(watch, id),
         onForeignConnection: () => options.onForeignConnection?.(id),
         onEnd: (end) => options.onEvent({ node: id, ...end }),
@@ -117,7 +117,7 @@ class ProcessHost implements Host {
     await Promise.all(listening.map(({ node, address }) => node.startNode(address)));
   }
 
-  clientEnv(seed: number, _client?: number, process = UNRECORDED_PROCESS): ClientEnv {
+  clientEnv(seed: number, _client?: number, process = UNRECORDED_PROCESS_NUMBER): ClientEnv {
     if (this.#clients === undefined) throw new Error('the host has not started');
     return this.#clients.env(seed, process);
   }

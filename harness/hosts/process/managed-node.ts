@@ -19,7 +19,7 @@ export interface ManagedNodeOptions {
   readonly peers: () => { readonly [id: NodeId]: Address };
   readonly watches: () => readonly MarkWait[];
   /** Sends the node's address to the proxy (null if down). Settles once the change is in effect. */
-  readonly publish: (address: Address | null) => Promise<unknown>;
+  readonly publishAddress: (address: Address | null) => Promise<unknown>;
   readonly onReached: (watch: number) => void;
   readonly onForeignConnection: () => void;
   readonly onEnd: (end: NodeEnd) => void;
@@ -75,13 +75,13 @@ export class ManagedNode {
 
   /** Starts the node in a launched process. Resolves when the node accepts connections. */
   async startNode(address: Address): Promise<void> {
-    const { peers, watches, publish } = this.#options;
+    const { peers, watches, publishAddress } = this.#options;
     await this.#lifecycle.process?.start({
       peers: peers(),
       watches: watches(),
       conditions: this.#conditions,
     });
-    await publish(address);
+    await publishAddress(address);
   }
 
   pause(): Promise<void> {
@@ -111,7 +111,7 @@ export class ManagedNode {
   /** Returns disk counters since the start of the run, using the last reported values if the node is silent. */
   async diskCounters(timeout: number): Promise<DiskCounters> {
     await this.fetchReport(timeout);
-    return sum(this.#previousDiskCounters, this.#currentDiskCounters);
+    return addDiskCounters(this.#previousDiskCounters, this.#currentDiskCounters);
   }
 
   flipBit(relativePosition: number): Promise<FlippedBit | undefined> {
@@ -127,7 +127,7 @@ export class ManagedNode {
     return this.#lifecycle.enqueueChange(async () => {
       if (this.#lifecycle.process === undefined) return;
       await this.#lifecycle.kill();
-      await this.#options.publish(null);
+      await this.#options.publishAddress(null);
     });
   }
 
@@ -151,7 +151,7 @@ export class ManagedNode {
     return report;
   }
 
-  watch(kind: 'watch' | 'unwatch', watch: MarkWait): void {
+  updateMarkWatch(kind: 'watch' | 'unwatch', watch: MarkWait): void {
     void this.#lifecycle.process?.peer.emit(kind, watch);
   }
 
@@ -177,11 +177,11 @@ export class ManagedNode {
   }
 
   #forgetProcess(): void {
-    this.#previousDiskCounters = sum(this.#previousDiskCounters, this.#currentDiskCounters);
+    this.#previousDiskCounters = addDiskCounters(this.#previousDiskCounters, this.#currentDiskCounters);
     this.#currentDiskCounters = ZERO_COUNTERS;
     this.#pendingReport = undefined;
     if (this.#lifecycle.isStopped) return;
-    this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
+    this.#options.publishAddress(null).catch(() => undefined); // a proxy failure is reported elsewhere
   }
 }
 
@@ -191,7 +191,7 @@ function latestCounters(one: DiskCounters, other: DiskCounters): DiskCounters {
   return total(one) > total(other) ? one : other;
 }
 
-function sum(one: DiskCounters, other: DiskCounters): DiskCounters {
+function addDiskCounters(one: DiskCounters, other: DiskCounters): DiskCounters {
   return {
     syncs: one.syncs + other.syncs,
     slowed: one.slowed + other.slowed,

@@ -23,13 +23,13 @@ const config = JSON.parse(process.argv[2] ?? '') as NodeConfig;
 const endOfTurn = new EndOfTurn();
 const log = new NodeLog(`${config.directory}/node.log`, config.incarnation, endOfTurn);
 /** The connection to the host, opened once the system is loaded. Until then, Node.js queues the host's messages. */
-let host: Peer<NodeOwner> | undefined;
+let hostPeer: Peer<NodeOwner> | undefined;
 
 const runtime = await loadRuntime().catch(failToStart);
 process.on('uncaughtException', (error) => runtime.fail(error));
 const whenStarted = deferred<true>();
 
-host = connect<NodeOwner, NodeApi>(process, {
+hostPeer = connect<NodeOwner, NodeApi>(process, {
   calls: {
     listen: () => runtime.server.listen(config.host).catch(failToStart),
     async start({ peers, watches, conditions }) {
@@ -60,9 +60,9 @@ async function loadRuntime(): Promise<NodeRuntime> {
     log,
     endOfTurn,
     onEnd: reportAndExit,
-    onReached: (watches) => void host?.emit('reached', watches),
-    onForeignConnection: () => void host?.emit('stranger'),
-    onDiskHit: (disk) => void host?.emit('disk', disk),
+    onReached: (watches) => void hostPeer?.emit('reached', watches),
+    onForeignConnection: () => void hostPeer?.emit('stranger'),
+    onDiskHit: (disk) => void hostPeer?.emit('disk', disk),
   });
 }
 
@@ -79,7 +79,7 @@ function reportAndExit(kind: 'halted' | 'failed', reason: string): void {
   process.exitCode = NODE_EXIT_CODES[kind];
   const exit = () => process.exit(NODE_EXIT_CODES[kind]);
   // A system that failed to load has no connection yet.
-  host ??= connect<NodeOwner>(process, { calls: { listen: () => NEVER_RESOLVES } });
-  void host.emit('ending', { state: kind === 'halted' ? 'halted' : 'exited', reason }).then(exit);
+  hostPeer ??= connect<NodeOwner>(process, { calls: { listen: () => NEVER_RESOLVES } });
+  void hostPeer.emit('ending', { state: kind === 'halted' ? 'halted' : 'exited', reason }).then(exit);
   setTimeout(exit, 500);
 }

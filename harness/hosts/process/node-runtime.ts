@@ -58,7 +58,7 @@ export class NodeRuntime implements Env {
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #timers = new Map<TimerId, () => void>();
   readonly #nextRandom: () => number;
-  #lastTimer: TimerId = 0;
+  #lastTimerId: TimerId = 0;
   #node: Node | undefined;
   #hasEnded = false;
 
@@ -71,7 +71,7 @@ export class NodeRuntime implements Env {
     this.marks = new Marks(options.onReached);
     this.diskHealth = new DiskHealth(options.onDiskHit);
     this.disk = new FileDisk(`${config.directory}/data`, endOfTurn, this.diskHealth, (completion) => {
-      this.#run((node) => node.onDisk(completion));
+      this.#runHandler((node) => node.onDisk(completion));
     });
     this.server = new NodeServer({
       peers: this.peers,
@@ -79,8 +79,8 @@ export class NodeRuntime implements Env {
       onForeignConnection: options.onForeignConnection,
       endOfTurn,
       log,
-      onMessage: (from, message) => this.#run((node) => node.onMessage(from, message)),
-      onRequest: (request, body) => this.#run((node) => node.onRequest(request, body)),
+      onMessage: (from, message) => this.#runHandler((node) => node.onMessage(from, message)),
+      onRequest: (request, body) => this.#runHandler((node) => node.onRequest(request, body)),
     });
   }
 
@@ -110,7 +110,7 @@ export class NodeRuntime implements Env {
 
   /** Returns undefined if the node has ended. */
   status(): NodeStatus | undefined {
-    return this.#run((node) => node.status());
+    return this.#runHandler((node) => node.status());
   }
 
   now(): number {
@@ -118,10 +118,10 @@ export class NodeRuntime implements Env {
   }
 
   setTimer(delay: number): TimerId {
-    const timer = ++this.#lastTimer;
+    const timer = ++this.#lastTimerId;
     const cancel = setTimer(delay, () => {
       this.#timers.delete(timer);
-      this.#run((node) => node.onTimer(timer));
+      this.#runHandler((node) => node.onTimer(timer));
     });
     this.#timers.set(timer, cancel);
     return timer;
@@ -163,7 +163,7 @@ export class NodeRuntime implements Env {
     this.#endNode('failed', error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
 
-  #run<T>(handler: (node: Node) => T): T | undefined {
+  #runHandler<T>(handler: (node: Node) => T): T | undefined {
     const node = this.#node;
     return node === undefined ? undefined : this.#runGuarded(() => handler(node));
   }

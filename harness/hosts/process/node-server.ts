@@ -41,7 +41,7 @@ export class NodeServer {
   readonly #server = createServer({ noDelay: true }, (socket) => this.#acceptConnection(socket));
   readonly #connections = new Set<Connection>();
   readonly #pendingRequests = new Map<RequestId, PendingRequest>();
-  #lastRequest: RequestId = 0;
+  #lastRequestId: RequestId = 0;
   #isClosed = false;
 
   constructor(options: ServerOptions) {
@@ -133,7 +133,7 @@ export class NodeServer {
   }
 
   #handleRequest(connection: Connection, id: number, body: Message): void {
-    const request = ++this.#lastRequest;
+    const request = ++this.#lastRequestId;
     this.#pendingRequests.set(request, { connection, id });
     if (this.#pendingRequests.size > MAX_REQUESTS) {
       const oldest = this.#pendingRequests.keys().next();

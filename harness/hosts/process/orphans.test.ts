@@ -12,7 +12,12 @@ import {
   socketsStillListening,
   pidsWithArgument,
 } from '../os/testing/proc.ts';
-import { readFolder, readRegistration, writeFolder, writeRegistration } from '../os/registration.ts';
+import {
+  parseFolderLine,
+  parseRegistration,
+  formatFolderLine,
+  formatRegistration,
+} from '../os/registration.ts';
 
 const builtPathOf = (path: string) =>
   fileURLToPath(new URL(`../../../dist/harness/hosts/process/${path}`, import.meta.url));
@@ -105,19 +110,19 @@ describe('a registration with the supervisor', () => {
     { group: 4711, alive: true, started: '12345' },
     { group: 4711, alive: false, started: '' },
   ])('the cleanup registration %j round-trips through its encoding', (registration) => {
-    expect(readRegistration(writeRegistration(registration))).toEqual(registration);
+    expect(parseRegistration(formatRegistration(registration))).toEqual(registration);
   });
 
   test.each(['', '+', '+ ', '+ 1 2', '+ 0 2', '+ -5 2', '+ 12', '* 12 3', '+ 12 3 4', '+ 12 x', '+ 1e3 1'])(
     'the malformed cleanup registration %j is ignored',
-    (line) => expect(readRegistration(line)).toBeUndefined(),
+    (line) => expect(parseRegistration(line)).toBeUndefined(),
   );
 });
 
 describe('a folder to be removed', () => {
   test('a folder registered for removal round-trips through its encoding', () => {
     const ours = join(tmpdir(), 'faultline-x y');
-    expect(readFolder(writeFolder(ours))).toBe(ours);
+    expect(parseFolderLine(formatFolderLine(ours))).toBe(ours);
   });
 
   test.each([
@@ -128,6 +133,6 @@ describe('a folder to be removed', () => {
     join(tmpdir(), 'faultline-1/..'),
     join(tmpdir(), 'a/faultline-1'),
   ])('cleanup does not remove a folder that no run could have created: %s', (path) =>
-    expect(readFolder(writeFolder(path))).toBeUndefined(),
+    expect(parseFolderLine(formatFolderLine(path))).toBeUndefined(),
   );
 });

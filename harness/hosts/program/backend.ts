@@ -26,7 +26,7 @@ export interface NodeDisk extends Pick<Disk, Exclude<keyof Disk, 'watch'>> {
 export type MomentWatch = ReturnType<Disk['watch']>;
 
 /** Stops threads where they enter a function or use a connection. */
-export interface NodeFunctions {
+export interface NodeFunctionWatcher {
   /** `reached` resolves only if a thread reaches the moment, and then with null. */
   watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
   /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
@@ -77,7 +77,7 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   /** Defined if a power loss can restart the node's machine. Called for nodes that have a disk. */
   boot?(node: NodeId): Promise<NodeBoot>;
   sandboxOf(node: NodeId): NodeSandbox;
-  readonly functions?: NodeFunctions | undefined;
+  readonly functions?: NodeFunctionWatcher | undefined;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
   /** Returns how many steps the nodes have run. Defined only in lockstep. */

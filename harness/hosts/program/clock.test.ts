@@ -41,7 +41,7 @@ const startBash = (print = 'echo $EPOCHREALTIME') =>
 const startNode = () =>
   startProgram(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
 
-function clockOf(processes: () => readonly number[]): ProgramClock {
+function createProgramClock(processes: () => readonly number[]): ProgramClock {
   const clock = new ProgramClock(processes);
   clocks.push(clock);
   return clock;
@@ -55,7 +55,7 @@ const expectInRange = ([min, max]: readonly [number, number], expected: number):
 describe.runIf(isSupported)('a program’s clock', () => {
   test('a clock fault applies the requested offset to a fraction of a second, and can be reset', async () => {
     const programs = [startBash(), startNode()];
-    const clock = clockOf(() => programs.map(({ pid }) => pid));
+    const clock = createProgramClock(() => programs.map(({ pid }) => pid));
     for (const { error } of programs) expectInRange(await error(), 0);
     expect(await clock.error()).toBe(0);
     for (const offset of [-7500, 250, 90_000.5, -1]) {
@@ -70,14 +70,14 @@ describe.runIf(isSupported)('a program’s clock', () => {
 
   test('a clock fault also affects programs that read whole seconds', async () => {
     const { pid, error } = startBash("printf '%(%s)T\\n' -1");
-    await clockOf(() => [pid]).set({ offset: -100_000, rate: 1 });
+    await createProgramClock(() => [pid]).set({ offset: -100_000, rate: 1 });
     const [min, max] = await error();
     expectInRange([min, max + 1000], -100_000);
   });
 
   test('a clock drift starts at the moment of the request', async () => {
     const { pid, error } = startBash();
-    const clock = clockOf(() => [pid]);
+    const clock = createProgramClock(() => [pid]);
     for (const rate of [3, 0.25]) {
       const before = Date.now();
       await clock.set({ offset: 1000, rate });
@@ -97,7 +97,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
       '-e',
       'process.stdin.on("data", () => console.log(Number(process.hrtime.bigint()) / 1e9))',
     );
-    await clockOf(() => [pid]).set({ offset: 1e7, rate: 2 });
+    await createProgramClock(() => [pid]).set({ offset: 1e7, rate: 2 });
     const now = (): number => Number(process.hrtime.bigint()) / 1e6;
     const [before, wall, after] = [now(), Date.now(), now()];
     const [min, max] = await error();
@@ -112,7 +112,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
       '-c',
       'read; echo 0; exec bash --norc -c "while read; do echo \\$EPOCHREALTIME; done"',
     );
-    const clock = clockOf(() => [forks.pid, executes.pid]);
+    const clock = createProgramClock(() => [forks.pid, executes.pid]);
     await clock.set({ offset: -3_600_000, rate: 1 });
     expectInRange(await forks.error(), -3_600_000);
     await executes.error();
@@ -125,7 +125,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
       { length: 12 },
       () => startProgram('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
     );
-    const clock = clockOf(() => busy);
+    const clock = createProgramClock(() => busy);
     await clock.set({ offset: 1, rate: 1 });
     await clock.set({ offset: 2, rate: 1 });
     expect(await clock.error()).toBe(2);

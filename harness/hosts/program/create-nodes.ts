@@ -9,10 +9,10 @@ import { rethrowAsSetupError } from '../prepare.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { ProgramNode } from './program-node.ts';
-import { releasesOf, type Release } from './release.ts';
+import { resolveRunReleases, type Release } from './release.ts';
 import { SdkOutput } from './sdk-output.ts';
 import { createStartSpacer } from './start-spacing.ts';
-import { userFor, type User } from './user.ts';
+import { resolveUser, type User } from './user.ts';
 
 export interface NodeListeners {
   /** Called for each node at once, so that the host can stop it even if a later node cannot be created. */
@@ -43,7 +43,7 @@ export async function createNodes(
     const nodeProgram = kind === undefined ? program : program.kinds![kind]!;
     // The same user can have another ID on each machine.
     if (!users.has(kind) || sandbox.machine !== undefined)
-      users.set(kind, await userFor(hostOptions.user ?? nodeProgram.user, sandbox.machine));
+      users.set(kind, await resolveUser(hostOptions.user ?? nodeProgram.user, sandbox.machine));
     const user = nodeProgram.container === undefined ? users.get(kind) : undefined;
     const logs = join(directory, id);
     mkdirSync(join(logs, 'data'), { recursive: true });
@@ -85,7 +85,7 @@ async function setUpBackend(
 ): Promise<{ readonly releases: readonly Release[]; readonly upgrades: UpgradeReleases }> {
   const { system, nodes, bin, executable, onPrograms } = options;
   if (backend.releaseOf === undefined) {
-    const { first, upgrades } = await releasesOf(system.program, options);
+    const { first, upgrades } = await resolveRunReleases(system.program, options);
     onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
     await rethrowAsSetupError(backend.setUp());
     return { releases: nodes.map(() => first), upgrades };

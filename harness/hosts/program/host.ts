@@ -179,17 +179,17 @@ class ProgramHost implements Host {
   }
 
   async pause(id: NodeId): Promise<void> {
-    const { node, process } = this.#splitId(id);
+    const { node, process } = this.#resolveNodeAndProcess(id);
     await (process === undefined ? node.pause() : node.pauseProcess(process));
   }
 
   async resume(id: NodeId): Promise<void> {
-    const { node, process } = this.#splitId(id);
+    const { node, process } = this.#resolveNodeAndProcess(id);
     await (process === undefined ? node.resume() : node.releaseProcess(process));
   }
 
   async crash(id: NodeId): Promise<DataLoss> {
-    const { node, process } = this.#splitId(id);
+    const { node, process } = this.#resolveNodeAndProcess(id);
     if (process === undefined)
       return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
     await node.endProcess(process, 'kill');
@@ -204,7 +204,7 @@ class ProgramHost implements Host {
   }
 
   shutdown(id: NodeId): Promise<ShutdownResult> {
-    const { node, process } = this.#splitId(id);
+    const { node, process } = this.#resolveNodeAndProcess(id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
 
@@ -225,7 +225,7 @@ class ProgramHost implements Host {
   }
 
   async restart(id: NodeId): Promise<void> {
-    const { node, process } = this.#splitId(id);
+    const { node, process } = this.#resolveNodeAndProcess(id);
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
     this.#restartingNodes.add(node.id);
@@ -266,13 +266,13 @@ class ProgramHost implements Host {
   }
 
   state(id: NodeId): NodeState {
-    const { node, process } = this.#splitId(id);
-    return process === undefined ? node.state : node.stateOf(process);
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    return process === undefined ? node.state : node.processState(process);
   }
 
   /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
   async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
-    const { node } = this.#splitId(id);
+    const { node } = this.#resolveNodeAndProcess(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     const { incarnation } = node;
     if (node.program.status === undefined && node.program.statusIn !== undefined)
@@ -378,7 +378,7 @@ class ProgramHost implements Host {
   }
 
   /** Splits the ID of a node or of one of its processes. */
-  #splitId(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
+  #resolveNodeAndProcess(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
     const [node = '', process] = id.split('.');
     return { node: this.#node(node), process };
   }

@@ -9,7 +9,7 @@ import { Containers, type ContainerNode } from '../containers/containers.ts';
 import type { Backend } from './backend.ts';
 import type { DiskPlan } from './disk/disk-plan.ts';
 import type { ProgramNode } from './program-node.ts';
-import { SDK_OUTPUT } from './sdk-output.ts';
+import { SDK_OUTPUT_FOLDER } from './sdk-output.ts';
 
 /** The number of folders that a notice lists. */
 const MAX_LISTED_FOLDERS = 5;
@@ -47,7 +47,7 @@ export class NodeContainers {
             data: description.data,
             address: description.address,
             commandPrefix: backend.sandboxOf(id).commandPrefix,
-            sdkOutput: join(directory, id, SDK_OUTPUT),
+            sdkOutput: join(directory, id, SDK_OUTPUT_FOLDER),
             outputs: ['output.log', ...others.map((name) => `output.${name}.log`)],
           },
         ];

@@ -1,5 +1,5 @@
 /** One incarnation of a node that consists of several processes, which faults can also hit one by one. */
-import { perRun } from '../../../systems/programs/kit/run-state.ts';
+import { definePerRunState } from '../../../systems/programs/kit/run-state.ts';
 import type { ShutdownResult } from '../../../nemesis/host.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { Processes } from '../os/processes.ts';
@@ -9,15 +9,15 @@ import type { NodeProcess } from './machine.ts';
 
 const PROCESS_MARKER_VARIABLE = 'FAULTLINE_PROCESS';
 /** A mark is unique without being random, because random bytes would depend on the earlier runs of this process. */
-const marks = perRun(() => ({ count: 0 }));
+const markerCounter = definePerRunState(() => ({ count: 0 }));
 
 /** The processes that a fault has killed or paused individually. They stay that way even if the whole node restarts. */
-export type ProcessHolds = Map<string, 'down' | 'paused'>;
+export type ProcessFaultStates = Map<string, 'down' | 'paused'>;
 
 export interface ProcessSetOptions {
   readonly names: readonly string[];
   readonly sandbox: NodeSandbox;
-  readonly holds: ProcessHolds;
+  readonly holds: ProcessFaultStates;
   /** Starts one process in `sandbox`, which covers only that process and its descendants. */
   readonly spawn: (
     name: string,
@@ -127,7 +127,7 @@ export class ProcessSet {
   /** Returns what confines signals to one new process and its descendants. */
   #localSandbox(): Pick<NodeSandbox, 'processes' | 'env' | 'onSpawned'> {
     const { sandbox } = this.#options;
-    const mark = `${process.pid}-${process.hrtime.bigint()}-${++marks().count}`;
+    const mark = `${process.pid}-${process.hrtime.bigint()}-${++markerCounter().count}`;
     const descendants = new ProcessTree(`${PROCESS_MARKER_VARIABLE}=${mark}`);
     const mains: number[] = [];
     return {

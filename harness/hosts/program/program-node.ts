@@ -11,7 +11,7 @@ import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { SetupError } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
-import { ProcessSet, type ProcessHolds } from './process-set.ts';
+import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
 import { parseVersion, VERSION_TIMEOUT_MS, type Release } from './release.ts';
 import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
@@ -63,7 +63,7 @@ export class ProgramNode {
   /** Set before the first command if the node runs from an image. */
   container: NodeContainer | undefined;
   readonly clockAndDisk: ClockAndDisk;
-  readonly #holds: ProcessHolds = new Map();
+  readonly #processFaultStates: ProcessFaultStates = new Map();
   readonly #options: ProgramNodeOptions;
   readonly #sdkOutput: SdkOutput;
   readonly #lifecycle: NodeLifecycle<NodeProcess | ProcessSet>;
@@ -131,7 +131,7 @@ export class ProgramNode {
   }
 
   get hasHeldProcess(): boolean {
-    return this.#holds.size > 0;
+    return this.#processFaultStates.size > 0;
   }
 
   async setUp(): Promise<void> {
@@ -162,7 +162,7 @@ export class ProgramNode {
           ended(
             reason === undefined
               ? undefined
-              : { state: this.#stateAfterExit(), reason: this.#withHint(redact?.(reason) ?? reason) },
+              : { state: this.#stateAfterExit(), reason: this.#appendJobsHint(redact?.(reason) ?? reason) },
           );
         const { sandbox } = this.#options;
         const { processes } = program;
@@ -173,7 +173,7 @@ export class ProgramNode {
         return new ProcessSet({
           names,
           sandbox,
-          holds: this.#holds,
+          holds: this.#processFaultStates,
           onEnd,
           spawn: (name, processSandbox, onProcessEnd) => {
             const command = processes[name]!(started.has(name) ? this.description : description);
@@ -188,14 +188,14 @@ export class ProgramNode {
           },
         });
       });
-      for (const name of this.#holds.keys()) await this.#processSet?.applyPauseState(name);
+      for (const name of this.#processFaultStates.keys()) await this.#processSet?.applyPauseState(name);
     });
   }
 
   /** Returns the state of one process. Ignores faults on the whole node, which are held and released separately. */
-  stateOf(name: string): NodeState {
+  processState(name: string): NodeState {
     if (this.state === 'exited') return 'exited';
-    const hold = this.#holds.get(name);
+    const hold = this.#processFaultStates.get(name);
     const observed = this.#processSet?.member(name)?.observe();
     if (hold === undefined) return 'up';
     return observed === undefined ? hold : observed === 'stopped' ? 'paused' : 'up';
@@ -204,7 +204,7 @@ export class ProgramNode {
   /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
   endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
     return this.#lifecycle.enqueueChange(async () => {
-      this.#holds.set(name, 'down');
+      this.#processFaultStates.set(name, 'down');
       const process = this.#processSet?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
       if (how === 'shutdown') return this.#shutDown(process);
@@ -216,7 +216,7 @@ export class ProgramNode {
   /** Pauses one process until `releaseProcess`. */
   pauseProcess(name: string): Promise<void> {
     return this.#lifecycle.enqueueChange(async () => {
-      this.#holds.set(name, 'paused');
+      this.#processFaultStates.set(name, 'paused');
       await Promise.all([this.#processSet?.applyPauseState(name), this.#options.disk?.releaseHolds()]);
     });
   }
@@ -224,7 +224,7 @@ export class ProgramNode {
   /** Restarts or resumes one process, unless the whole node is down or paused. */
   releaseProcess(name: string): Promise<void> {
     return this.#lifecycle.enqueueChange(async () => {
-      this.#holds.delete(name);
+      this.#processFaultStates.delete(name);
       if (this.#processSet !== undefined && this.#processSet.member(name) === undefined) {
         this.#startedAt = performance.now();
         this.#processSet.start(name);
@@ -339,7 +339,7 @@ export class ProgramNode {
     this.#spawnCount++;
     return (options.sandbox.machine ?? localMachine).spawn({
       ...options,
-      fifo: this.container?.pipeOf(options.output ?? 'output.log'),
+      fifo: this.container?.outputPipePath(options.output ?? 'output.log'),
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: description.data,
@@ -352,14 +352,14 @@ export class ProgramNode {
   }
 
   #commandInNode(command: Command, place = this.#options.sandbox): Required<Omit<Command, 'timeout'>> {
-    const { argv, env = {} } = this.container?.wrap(command) ?? command;
+    const { argv, env = {} } = this.container?.wrapCommand(command) ?? command;
     const { user, boot } = this.#options;
     const [program = '', ...args] = argv;
     return {
       argv: [
         ...(boot?.wrapper(this.container?.files.root) ?? []),
         ...place.commandPrefix,
-        ...(user?.prefix ?? []),
+        ...(user?.commandPrefix ?? []),
         this.release.executables.get(program) ?? program,
         ...args,
       ],
@@ -383,7 +383,7 @@ export class ProgramNode {
   }
 
   /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
-  #withHint(reason: string): string {
+  #appendJobsHint(reason: string): string {
     const mayBeJob =
       this.container !== undefined && this.kind !== undefined && reason.includes('with code 0');
     return mayBeJob

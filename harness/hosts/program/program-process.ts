@@ -7,7 +7,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { OutputPipe } from '../containers/output-pipe.ts';
-import { stateOf } from '../os/process-table.ts';
+import { readProcessState } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import { OutputLog, type LineListener } from '../os/output-log.ts';
@@ -87,7 +87,7 @@ export class ProgramProcess {
 
   /** Returns the state of the main process, from `/proc`. */
   observe(): 'running' | 'stopped' | 'ended' {
-    const state = this.#ended ? 'X' : stateOf(this.#child.pid ?? 0);
+    const state = this.#ended ? 'X' : readProcessState(this.#child.pid ?? 0);
     if (state === undefined || state === 'Z' || state === 'X') return 'ended';
     const isPaused = this.#processes.isPaused?.() ?? (state === 'T' || state === 't');
     return isPaused ? 'stopped' : 'running';

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { isAtLeast } from '../../../systems/programs/kit/version.ts';
-import { releaseOf, parseVersion } from './release.ts';
+import { resolveRelease, parseVersion } from './release.ts';
 
 /** Returns a folder with the given shell scripts. */
-function folderWith(scripts: { readonly [path: string]: string }): string {
+function createScriptFolder(scripts: { readonly [path: string]: string }): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-release-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [path, body] of Object.entries(scripts)) {
@@ -39,12 +39,12 @@ test('versions are compared numerically, and an unknown version counts as the ne
 test.each(['', 'bin'])(
   'executables and their aliases are looked up in the release folder %j',
   async (subfolder) => {
-    const prefix = folderWith({ 'bin/fork': 'echo fork 2.1.0' });
+    const prefix = createScriptFolder({ 'bin/fork': 'echo fork 2.1.0' });
     const needs = [
       { name: 'server', aliases: ['fork'], version: ['-v'] },
       { name: 'sh', isTool: true },
     ];
-    const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, subfolder) });
+    const { programs, version, env } = await resolveRelease(needs, { bin: join(prefix, subfolder) });
     expect(programs).toEqual([{ name: 'fork', path: join(prefix, 'bin/fork'), version: '2.1.0' }]);
     expect(version).toBe('2.1.0');
     expect(env['PATH']?.split(':')[0]).toBe(join(prefix, 'bin'));
@@ -52,16 +52,16 @@ test.each(['', 'bin'])(
 );
 
 test('an executable that is missing from the release is never taken from PATH', async () => {
-  const bin = folderWith({ server: '' });
-  await expect(releaseOf([{ name: 'server' }, { name: 'ls' }], { bin })).rejects.toThrow(
+  const bin = createScriptFolder({ server: '' });
+  await expect(resolveRelease([{ name: 'server' }, { name: 'ls' }], { bin })).rejects.toThrow(
     `${bin} has no executable ls`,
   );
-  await expect(releaseOf([], { bin: join(bin, 'server') })).rejects.toThrow('is not a folder');
+  await expect(resolveRelease([], { bin: join(bin, 'server') })).rejects.toThrow('is not a folder');
 });
 
 test('the version of a script is its digest, and the script is not run', async () => {
-  const bin = folderWith({ server: 'touch "$0.ran"; echo 1.0' });
-  const { programs, version } = await releaseOf([{ name: 'server' }], { bin });
+  const bin = createScriptFolder({ server: 'touch "$0.ran"; echo 1.0' });
+  const { programs, version } = await resolveRelease([{ name: 'server' }], { bin });
   expect(programs[0]?.version).toMatch(/^sha256:[0-9a-f]{12}$/);
   expect(version).toBeUndefined();
   expect(existsSync(join(bin, 'server.ran'))).toBe(false);

@@ -32,7 +32,7 @@ export interface ReleaseChoice {
 }
 
 /** Resolves the release that a run starts on, and those that it upgrades to, by folder. Rejects with `SetupError`. */
-export async function releasesOf(
+export async function resolveRunReleases(
   program: Program,
   choice: {
     readonly bin?: string | undefined;
@@ -40,10 +40,10 @@ export async function releasesOf(
     readonly upgrades?: readonly string[];
   },
 ): Promise<{ readonly first: Release; readonly upgrades: ReadonlyMap<string, Release> }> {
-  const first = await releaseOf(program.needs, { bin: choice.bin, program: choice.executable });
+  const first = await resolveRelease(program.needs, { bin: choice.bin, program: choice.executable });
   const upgrades = new Map<string, Release>();
   for (const bin of new Set(choice.upgrades)) {
-    const release = await releaseOf(program.needs, { bin });
+    const release = await resolveRelease(program.needs, { bin });
     const [from, to] = [first.version, release.version];
     const reason = from === undefined || to === undefined ? undefined : program.cannotUpgrade?.(from, to);
     if (reason !== undefined) throw new SetupError(`cannot upgrade from ${from} to ${to}: ${reason}`);
@@ -53,7 +53,7 @@ export async function releasesOf(
 }
 
 /** Rejects with `SetupError` if an executable is missing. */
-export async function releaseOf(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
+export async function resolveRelease(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
   const { bin, program } = choice;
   const [first] = needs;
   const folders = bin === undefined ? [] : executableFolders(bin);
@@ -67,7 +67,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
     ...locateExecutables(
       namedExecutables
         .filter((need) => !inRelease.includes(need))
-        .map((need) => withReleaseFolders(need, bin)),
+        .map((need) => addReleaseFolders(need, bin)),
       path,
     ),
     ...files.map(({ name }) => [name, findInRelease(folders, name)] as const),
@@ -92,7 +92,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
 }
 
 /** `bin` may be the installation prefix or its `bin` folder. */
-function withReleaseFolders(need: Executable, bin: string | undefined): Executable {
+function addReleaseFolders(need: Executable, bin: string | undefined): Executable {
   if (bin === undefined || need.inRelease === undefined) return need;
   const folders = need.inRelease.flatMap((folder) => [join(bin, folder), join(bin, '..', folder)]);
   return { ...need, first: [...folders, ...(need.first ?? [])] };

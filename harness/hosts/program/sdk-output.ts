@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import type { User } from './user.ts';
 
 /** The folder of these files, beside the node's logs. In the data folder, a power loss would undo them. */
-export const SDK_OUTPUT = 'assertions';
+export const SDK_OUTPUT_FOLDER = 'assertions';
 
 export class SdkOutput {
   readonly #folder: string;
@@ -13,7 +13,7 @@ export class SdkOutput {
 
   /** `linkTo` returns the path at which the node sees a folder. */
   constructor(logs: string, linkTo: (folder: string) => string | undefined) {
-    this.#folder = join(logs, SDK_OUTPUT);
+    this.#folder = join(logs, SDK_OUTPUT_FOLDER);
     this.#aliasPath = linkTo(resolve(this.#folder)) ?? this.#folder;
   }
 

@@ -6,14 +6,14 @@ const FALLBACK_USER = 'nobody';
 
 export interface User {
   /** Arguments to put before a command to run it as this user. */
-  readonly prefix: readonly string[];
+  readonly commandPrefix: readonly string[];
   readonly env: { readonly [name: string]: string };
   /** Recursively makes this user the owner of `paths`. */
   takeOwnership(paths: readonly string[]): Promise<void>;
 }
 
 /** Returns the user `name`, or `nobody` if there is no such user. Returns undefined without a name or root. */
-export async function userFor(
+export async function resolveUser(
   name: string | undefined,
   machine: NodeMachine = localMachine,
 ): Promise<User | undefined> {
@@ -22,7 +22,7 @@ export async function userFor(
     Promise.all([machine.run(['id', '-u', user]), machine.run(['id', '-g', user])]);
   const [uid, gid] = await ids(name).catch(() => ids(FALLBACK_USER));
   return {
-    prefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
+    commandPrefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
     env: { USER: name, LOGNAME: name },
     takeOwnership: async (paths) => void (await machine.run(['chown', '-R', `${uid}:${gid}`, ...paths])),
   };

@@ -13,7 +13,7 @@ export const proxies: HostDefinition = {
   available: async () => (await import('../sandbox/support.ts')).linuxAvailability(),
   start: {
     kind: 'sandbox',
-    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).withoutNamespaces(argv) }),
+    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).commandWithoutNamespaces(argv) }),
     async backend({ nodes, seeds }, { ports, onForeignConnection }) {
       const { Proxies } = await import('./proxies.ts');
       return new Proxies({ nodes, seed: seeds.nodes, ports, onForeignConnection });

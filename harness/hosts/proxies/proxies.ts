@@ -13,7 +13,7 @@ import type { Backend, NodeSandbox } from '../program/backend.ts';
 import { Processes } from '../os/processes.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
 import { ProcessTree } from '../os/process-tree.ts';
-import { loopback } from '../os/loopback.ts';
+import { loopbackAddress } from '../os/loopback.ts';
 import { RUN_MARKER_VARIABLE } from '../os/run-mark.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
@@ -74,7 +74,7 @@ export class Proxies implements Backend {
     if (folder.length <= MAX_PATH_LENGTH) return folder;
     if (this.#folder === undefined) {
       this.#folder = mkdtempSync(join(tmpdir(), 'faultline-'));
-      this.#supervisor?.remove(this.#folder);
+      this.#supervisor?.removeFolderOnExit(this.#folder);
     }
     const path = join(this.#folder, node);
     symlinkSync(folder, path);
@@ -142,12 +142,12 @@ export class Proxies implements Backend {
 
   /** Returns the address that a node's program listens on. */
   #listenAddress(node: NodeId): string {
-    return loopback(this.#options.nodes.indexOf(node));
+    return loopbackAddress(this.#options.nodes.indexOf(node));
   }
 
   /** Returns the proxy address through which others reach a node. */
   #proxyAddress(node: NodeId): string {
-    return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
+    return loopbackAddress(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
 
   get #startedProxy(): LinkProxy {
@@ -157,4 +157,4 @@ export class Proxies implements Backend {
 }
 
 /** Source address of the harness's status requests. */
-const STATUS_SOURCE_ADDRESS = loopback(2 * MAX_PROXIED_NODES);
+const STATUS_SOURCE_ADDRESS = loopbackAddress(2 * MAX_PROXIED_NODES);

@@ -37,13 +37,13 @@ export class ConnectionOwners {
 
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
   findConnectingEndpoint(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
-    const recent = this.#sockets.recentPeer(socket);
+    const recent = this.#sockets.findCachedPeerSocket(socket);
     const knownOwner = recent === undefined ? undefined : this.#findKnownOwner(recent);
     if (knownOwner !== undefined) return knownOwner;
-    const name = this.#sockets.peer(socket);
+    const name = this.#sockets.findPeerSocket(socket);
     if (name === undefined) return undefined;
     const found = this.#findKnownOwner(name) ?? this.#findSocketOwner(name, this.#refreshProcesses());
-    return found ?? (this.#sockets.peer(socket) === name ? FOREIGN_PEER : undefined);
+    return found ?? (this.#sockets.findPeerSocket(socket) === name ? FOREIGN_PEER : undefined);
   }
 
   /** Searches the harness and the processes that were found before. */
@@ -62,11 +62,11 @@ export class ConnectionOwners {
   #refreshProcesses(): readonly number[] {
     for (const party of this.#processesByNode.values())
       party.processes = party.tree.list([...party.mainPids]);
-    return this.#clients.list([process.pid]);
+    return this.#harnessProcessTree.list([process.pid]);
   }
 
   /** The harness and its descendants. Nodes are searched first, so any remaining match is a client. */
-  readonly #clients = new ProcessTree();
+  readonly #harnessProcessTree = new ProcessTree();
 }
 
 function hasOpenFile(pid: number, name: string): boolean {

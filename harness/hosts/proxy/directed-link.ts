@@ -1,6 +1,6 @@
 /** One directed link of the proxy: its cut mode, traffic shape, counters and connections. */
 import { CLIENTS, type CutMode, type Endpoint, type Shape } from '../../../nemesis/host.ts';
-import type { Fate } from '../host.ts';
+import type { DeliveryOutcome } from '../host.ts';
 import type { MessageRecorder } from './kept-messages.ts';
 
 /** One direction of a connection, notified when its link changes. */
@@ -43,11 +43,11 @@ export class DirectedLink {
     this.to = to;
     this.#random = random;
     this.#messageRecorder = messageRecorder;
-    this.#linkId = messageRecorder?.add(this) ?? 0;
+    this.#linkId = messageRecorder?.registerLink(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
-  recordOutcome(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
+  recordOutcome(fate: DeliveryOutcome, sent: number, at: number, frames: readonly Buffer[]): void {
     this.#messageRecorder?.record(this.#linkId, fate, sent, at, frames);
   }
 
@@ -66,10 +66,10 @@ export class DirectedLink {
   scheduleDeliveries(now: number): readonly ScheduledDelivery[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, isDuplicated, isReordered] = [
-      this.#withProbability(loss),
+      this.#drawChance(loss),
       // Never duplicate a client request: requests must be delivered at most once.
-      this.from !== CLIENTS && this.#withProbability(duplicate),
-      this.#withProbability(reorder),
+      this.from !== CLIENTS && this.#drawChance(duplicate),
+      this.#drawChance(reorder),
     ];
     if (lost || isDuplicated || isReordered) this.mangledCount++;
     if (lost) return [];
@@ -81,7 +81,7 @@ export class DirectedLink {
     return isDuplicated ? [copy, copy] : [copy];
   }
 
-  #withProbability(probability: number): boolean {
+  #drawChance(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 

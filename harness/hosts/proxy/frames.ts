@@ -158,11 +158,11 @@ export class FrameAssembler {
 
   /** Returns the frames that `chunk` completes, headers included; empty if there are none. */
   push(chunk: Buffer): Buffer {
-    return concatenateFrames(this.pieces(chunk));
+    return concatenateFrames(this.pushWithoutJoining(chunk));
   }
 
   /** Like `push`, but returns the pieces without concatenating them. */
-  pieces(chunk: Buffer): readonly Buffer[] {
+  pushWithoutJoining(chunk: Buffer): readonly Buffer[] {
     if (this.#heldBytes + chunk.length < this.#neededBytes || this.#isMalformed) {
       this.#bufferPartial(chunk);
       return [];
@@ -226,7 +226,7 @@ export function frameEnd(run: Buffer, start: number): number {
 }
 
 /** Returns the end offset of a frame's text, which precedes any binary data. */
-function textEnd(run: Buffer, start: number, end: number): number {
+function textEndOffset(run: Buffer, start: number, end: number): number {
   const content = start + HEADER_SIZE;
   if (end - content < PREAMBLE_SIZE || run[content] !== BINARY_FRAME_MARKER) return end;
   return Math.min(end, content + PREAMBLE_SIZE + run.readUInt32BE(content + 1));
@@ -238,7 +238,7 @@ export function stripBinaryData(pieces: readonly Buffer[]): readonly Buffer[] {
   if (pieces.length <= 1) return frameTexts(first, 0);
   // Only the first frame spans several pieces. Avoid copying a large payload just to get its short text.
   const end = frameEnd(first, 0);
-  const text = first.length < HEADER_SIZE + PREAMBLE_SIZE ? end : textEnd(first, 0, end);
+  const text = first.length < HEADER_SIZE + PREAMBLE_SIZE ? end : textEndOffset(first, 0, end);
   if (text === end || text > first.length) return frameTexts(Buffer.concat(pieces), 0);
   const last = pieces.at(-1)!;
   const before = pieces.reduce((sum, { length }) => sum + length, -last.length);
@@ -250,7 +250,7 @@ function frameTexts(run: Buffer, from: number): Buffer[] {
   let begin = from;
   for (let start = from; start < run.length;) {
     const end = frameEnd(run, start);
-    const text = textEnd(run, start, end);
+    const text = textEndOffset(run, start, end);
     if (text < end) {
       texts.push(run.subarray(begin, text));
       begin = end;
@@ -267,7 +267,7 @@ export function readStrippedFrame(
   start: number,
 ): { readonly text: string; readonly bytes: number | undefined; readonly nextOffset: number } {
   const end = frameEnd(run, start);
-  const text = textEnd(run, start, end);
+  const text = textEndOffset(run, start, end);
   const isText = run[start + HEADER_SIZE] !== BINARY_FRAME_MARKER;
   const from = start + HEADER_SIZE + (isText ? 0 : PREAMBLE_SIZE);
   return { text: run.toString('utf8', from, text), bytes: isText ? undefined : end - text, nextOffset: text };

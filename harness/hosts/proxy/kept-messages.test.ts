@@ -20,7 +20,7 @@ test('messages are recorded with their endpoints, delivery status and times, but
     { from: 'clients', to: 'n1' },
     { from: 'n1', to: 'clients' },
     { from: 'n1', to: 'n2' },
-  ].map((link) => messageRecorder.add(link)) as [number, number, number];
+  ].map((link) => messageRecorder.registerLink(link)) as [number, number, number];
   messageRecorder.record(requestLink, 'ok', 1, 2, [
     encodeFrames(wire.helloFrame('clients', 'x'), wire.requestFrame(wire.requestId(5, 3), 'a')),
   ]);
@@ -55,7 +55,7 @@ test.each([1_000_000, 70_000, 6])(
       { f: 'long', text: 'x'.repeat(100_000) },
     ];
     const messageRecorder = new MessageRecorder();
-    const link = messageRecorder.add({ from: 'n1', to: 'n2' });
+    const link = messageRecorder.registerLink({ from: 'n1', to: 'n2' });
     const [large, ...others] = bodies.map((body) => encodeFrames(wire.messageFrame(body)));
     // Pass the frames as the proxy does: only the first frame spans several buffers.
     const pieces = splitIntoChunks(large!, size);
@@ -73,7 +73,7 @@ test.each([1_000_000, 70_000, 6])(
 
 test('the message log keeps only the latest messages, up to its limit', () => {
   const messageRecorder = new MessageRecorder();
-  const link = messageRecorder.add({ from: 'n1', to: 'n2' });
+  const link = messageRecorder.registerLink({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);
   for (let number = 0; number < 400; number++)
     messageRecorder.record(link, 'ok', 0, 0, [encodeFrames(wire.messageFrame([number, text]))]);

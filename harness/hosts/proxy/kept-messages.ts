@@ -3,7 +3,7 @@
  * are only copied during the run and are parsed afterwards.
  */
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
-import type { Fate, ObservedMessage } from '../host.ts';
+import type { DeliveryOutcome, ObservedMessage } from '../host.ts';
 import { readStrippedFrame, stripBinaryData } from './frames.ts';
 import { frameBody } from './wire.ts';
 
@@ -14,7 +14,7 @@ const BUFFER_BYTES = 8 * 1024 * 1024;
  * and the time of delivery or loss.
  */
 const HEADER_SIZE = 4 + 2 + 2 + 8 + 8;
-const FATE_CODES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
+const FATE_CODES: readonly DeliveryOutcome[] = ['ok', 'cut', 'lost', 'down'];
 
 /** Recorded messages as transferred from the proxy thread to the host thread. */
 export interface EncodedMessageLog {
@@ -44,7 +44,7 @@ export class MessageRecorder {
   #newerBuffer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
 
   /** Registers a link and returns its number. */
-  add({ from, to }: Link): number {
+  registerLink({ from, to }: Link): number {
     return this.#links.push({ from, to }) - 1;
   }
 
@@ -52,7 +52,7 @@ export class MessageRecorder {
    * Records complete frames that were sent at the time `sent`, and delivered or dropped (`fate`) at the time `at`. Both
    * times are `performance.now()` values.
    */
-  record(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
+  record(link: number, fate: DeliveryOutcome, sent: number, at: number, frames: readonly Buffer[]): void {
     const pieces = stripBinaryData(frames);
     let length = 0;
     for (const piece of pieces) length += piece.length;

@@ -13,10 +13,10 @@
  * When the queue exceeds its limit, the pipe stops reading and back-pressure reaches the sender.
  */
 import type { Socket } from 'node:net';
-import type { Fate } from '../host.ts';
+import type { DeliveryOutcome } from '../host.ts';
 import type { DirectedLink } from './directed-link.ts';
 import { FrameAssembler, frameEnd, concatenateFrames, writeAll } from './frames.ts';
-import { reset } from './reset.ts';
+import { resetSocket } from './reset.ts';
 
 /** Bytes to queue on a stalled link before reading stops. */
 const MAX_STALLED_BYTES = 256 * 1024;
@@ -70,7 +70,7 @@ export class Pipe {
     source.on('data', (chunk) => this.#onData(chunk));
     source.on('end', () => {
       this.#sawEnd = true;
-      this.#enqueue('end');
+      this.#queueClose('end');
     });
     source.on('error', () => undefined); // ignore: a 'close' event always follows an error
     source.on('close', (failed) => {
@@ -84,21 +84,21 @@ export class Pipe {
     this.#sink = sink;
     sink.on('drain', () => {
       this.#isSinkFull = false;
-      this.#release();
+      this.#deliverDueItems();
     });
     sink.on('close', () => this.finish());
-    this.#release();
+    this.#deliverDueItems();
   }
 
   /** Queues a reset, because the source closed without a FIN. */
   fail(): void {
-    this.#enqueue('reset');
+    this.#queueClose('reset');
   }
 
   /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
     this.#isDone = true;
-    this.#recordQueued(this.#link.mode === 'open' ? 'down' : 'cut');
+    this.#recordQueuedOutcomes(this.#link.mode === 'open' ? 'down' : 'cut');
     this.#queue = [];
     this.#head = 0;
     this.#queuedBytes = 0;
@@ -113,19 +113,19 @@ export class Pipe {
       return;
     }
     if (this.#link.mode === 'discard') this.#discardQueue();
-    this.#release();
+    this.#deliverDueItems();
   }
 
   capDeliveryTime(latest: number): void {
     for (const queued of this.#queue) queued.dueTime = Math.min(queued.dueTime, latest);
-    this.#release();
+    this.#deliverDueItems();
   }
 
   #onData(chunk: Buffer): void {
     if (this.#isDone) return;
     this.#link.offeredBytes += chunk.length;
     this.#hasUsedLink = true;
-    const pieces = this.#assembler.pieces(chunk);
+    const pieces = this.#assembler.pushWithoutJoining(chunk);
     if (pieces.length > 0) this.#forwardOrQueue(pieces);
     if (this.#assembler.isMalformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);
     if (this.#link.mode === 'reset') this.#resetConnection();
@@ -148,17 +148,18 @@ export class Pipe {
       if (this.#assembler.isMalformed) this.#resetConnection();
       else {
         this.#link.recordOutcome('cut', now, now, [run]);
-        if (!this.#sawHandshake) this.#queueItem(this.#itemFor(run.subarray(0, frameEnd(run, 0))), now);
+        if (!this.#sawHandshake)
+          this.#queueItem(this.#createDataItem(run.subarray(0, frameEnd(run, 0))), now);
       }
     } else if (this.#assembler.isMalformed) {
-      this.#queueItem(this.#itemFor(run), this.#link.deliveryTime(now));
-      this.#release();
+      this.#queueItem(this.#createDataItem(run), this.#link.deliveryTime(now));
+      this.#deliverDueItems();
     } else {
       // Queue each message separately: each has its own delay, and a later discard may drop any of them.
       for (let start = 0; start < run.length;) {
         const end = frameEnd(run, start);
         const isHandshake = !this.#sawHandshake;
-        const item = this.#itemFor(run.subarray(start, end));
+        const item = this.#createDataItem(run.subarray(start, end));
         const copies = isHandshake
           ? [{ dueTime: this.#link.deliveryTime(now), mayBeOvertaken: false }]
           : this.#link.scheduleDeliveries(now);
@@ -166,17 +167,17 @@ export class Pipe {
         for (const { dueTime, mayBeOvertaken } of copies) this.#queueItem(item, dueTime, mayBeOvertaken);
         start = end;
       }
-      this.#release();
+      this.#deliverDueItems();
     }
   }
 
-  #itemFor(bytes: Buffer): PipeItem {
+  #createDataItem(bytes: Buffer): PipeItem {
     const handshake = !this.#sawHandshake;
     this.#sawHandshake = true;
     return { bytes, handshake };
   }
 
-  #enqueue(end: 'end' | 'reset'): void {
+  #queueClose(end: 'end' | 'reset'): void {
     if (this.#isDone) return;
     if (this.#link.mode === 'reset') {
       this.#resetConnection();
@@ -185,7 +186,7 @@ export class Pipe {
     // The close must also follow messages held back for reordering.
     const last = this.#queue.at(-1)?.dueTime ?? 0;
     this.#queueItem(end, Math.max(last, this.#link.deliveryTime(performance.now())));
-    this.#release();
+    this.#deliverDueItems();
   }
 
   /** Queues an item in order, but ahead of held-back items that are due later. */
@@ -202,7 +203,7 @@ export class Pipe {
   }
 
   /** Delivers the items that are due and schedules a timer for the rest. */
-  #release(): void {
+  #deliverDueItems(): void {
     clearTimeout(this.#timer);
     const now = performance.now();
     this.#sink?.cork();
@@ -210,7 +211,7 @@ export class Pipe {
       const next = this.#queue[this.#head];
       if (next === undefined) break;
       if (next.dueTime > now) {
-        this.#timer = setTimeout(() => this.#release(), Math.ceil(next.dueTime - now));
+        this.#timer = setTimeout(() => this.#deliverDueItems(), Math.ceil(next.dueTime - now));
         break;
       }
       this.#head++;
@@ -227,7 +228,7 @@ export class Pipe {
   #deliver({ item, sentAt }: QueuedItem): void {
     if (item === 'end') this.#sink?.end();
     else if (item === 'reset') {
-      if (this.#sink !== undefined) reset(this.#sink);
+      if (this.#sink !== undefined) resetSocket(this.#sink);
     } else {
       this.#queuedBytes -= item.bytes.length;
       this.#write([item.bytes], sentAt);
@@ -244,7 +245,7 @@ export class Pipe {
     this.#isSinkFull = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
-  #recordQueued(fate: Fate): void {
+  #recordQueuedOutcomes(fate: DeliveryOutcome): void {
     if (this.#assembler.isMalformed) return;
     const now = performance.now();
     for (const { item, sentAt } of this.#queue.slice(this.#head))
@@ -252,7 +253,7 @@ export class Pipe {
   }
 
   #discardQueue(): void {
-    this.#recordQueued('cut');
+    this.#recordQueuedOutcomes('cut');
     this.#queue = this.#queue
       .slice(this.#head)
       .filter(({ item }) => typeof item === 'string' || item.handshake);

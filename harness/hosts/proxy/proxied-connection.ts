@@ -8,14 +8,14 @@ import type { Address } from '../../../systems/program.ts';
 import type { DirectedLink } from './directed-link.ts';
 import { FrameAssembler } from './frames.ts';
 import { Pipe } from './pipe.ts';
-import { reset } from './reset.ts';
+import { resetSocket } from './reset.ts';
 
 export class ProxiedConnection {
   readonly #clientSocket: Socket;
   readonly #link: DirectedLink;
   readonly #target: () => Address | undefined;
-  readonly #toServer: Pipe;
-  readonly #toClient: Pipe;
+  readonly #pipeToServer: Pipe;
+  readonly #pipeToClient: Pipe;
   #serverSocket: Socket | undefined;
   #isClosed = false;
   readonly #isRaw: boolean;
@@ -31,10 +31,10 @@ export class ProxiedConnection {
     this.#link = link;
     this.#target = target;
     this.#isRaw = isRaw;
-    this.#toServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
-    this.#toClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
-    this.#toServer.readFrom(clientSocket);
-    this.#toClient.writeTo(clientSocket);
+    this.#pipeToServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
+    this.#pipeToClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
+    this.#pipeToServer.readFrom(clientSocket);
+    this.#pipeToClient.writeTo(clientSocket);
   }
 
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
@@ -50,16 +50,16 @@ export class ProxiedConnection {
 
   reset(): void {
     this.#isClosed = true;
-    this.#toServer.finish();
-    this.#toClient.finish();
-    reset(this.#clientSocket);
-    if (this.#serverSocket !== undefined) reset(this.#serverSocket);
+    this.#pipeToServer.finish();
+    this.#pipeToClient.finish();
+    resetSocket(this.#clientSocket);
+    if (this.#serverSocket !== undefined) resetSocket(this.#serverSocket);
   }
 
   #refuse(): void {
-    this.#toServer.finish();
+    this.#pipeToServer.finish();
     if (!this.#isRaw) this.#recordRefused();
-    this.#toClient.fail();
+    this.#pipeToClient.fail();
   }
 
   /** Records the messages already received as sent to a node that is down. */
@@ -67,14 +67,14 @@ export class ProxiedConnection {
     const bufferedData = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
     if (bufferedData !== null)
-      this.#link.recordOutcome('down', now, now, new FrameAssembler().pieces(bufferedData));
+      this.#link.recordOutcome('down', now, now, new FrameAssembler().pushWithoutJoining(bufferedData));
   }
 
   #connect(address: Address): void {
     const serverSocket = connect({ ...address, noDelay: true, allowHalfOpen: true });
     this.#serverSocket = serverSocket;
-    this.#toClient.readFrom(serverSocket);
-    serverSocket.on('connect', () => this.#toServer.writeTo(serverSocket));
-    serverSocket.on('close', () => this.#toServer.finish());
+    this.#pipeToClient.readFrom(serverSocket);
+    serverSocket.on('connect', () => this.#pipeToServer.writeTo(serverSocket));
+    serverSocket.on('close', () => this.#pipeToServer.finish());
   }
 }

@@ -5,8 +5,11 @@ import type { ProxyApi, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
 import { ProxyServer } from './switchboard.ts';
 
 if (parentPort === null) throw new Error('the proxy runs in a worker thread');
-const proxyServer = new ProxyServer(workerData as ProxyOptions, (node) => void host.emit('stranger', node));
-const host = connect<ProxyOwner, ProxyApi>(parentPort, {
+const proxyServer = new ProxyServer(
+  workerData as ProxyOptions,
+  (node) => void hostPeer.emit('stranger', node),
+);
+const hostPeer = connect<ProxyOwner, ProxyApi>(parentPort, {
   calls: {
     listen: () => proxyServer.listen(),
     apply: (command) => proxyServer.execute(command),

@@ -6,7 +6,7 @@
  */
 import type { Socket } from 'node:net';
 
-export function reset(socket: Socket): void {
+export function resetSocket(socket: Socket): void {
   if (socket.writableEnded && !socket.writableFinished) socket.destroy();
   else socket.resetAndDestroy();
 }

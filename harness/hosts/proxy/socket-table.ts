@@ -23,7 +23,7 @@ export class SocketTable {
   readonly #snapshots = new Map<string, TableSnapshot>();
 
   /** Returns the other end as `/proc/PID/fd` names it, or undefined if its process has closed it. */
-  peer(socket: Socket): string | undefined {
+  findPeerSocket(socket: Socket): string | undefined {
     return findSocketInode(socket, (file) => {
       const reading = { inodes: readInodes(file), time: performance.now() };
       this.#snapshots.set(file, reading);
@@ -31,8 +31,8 @@ export class SocketTable {
     });
   }
 
-  /** Like `peer`, but only consults recent readings, which may lack the connection. */
-  recentPeer(socket: Socket): string | undefined {
+  /** Like `findPeerSocket`, but only consults recent readings, which may lack the connection. */
+  findCachedPeerSocket(socket: Socket): string | undefined {
     return findSocketInode(socket, (file) => {
       const reading = this.#snapshots.get(file);
       return reading !== undefined && performance.now() - reading.time < MAX_SNAPSHOT_AGE_MS

@@ -44,13 +44,13 @@ export function requestId(count: number, process: number): number {
   return count * MAX_CLIENT_PROCESSES + (process % MAX_CLIENT_PROCESSES);
 }
 
-const FRAME_PREFIX = /^\["(?:message"|(?:request|reply)",(\d+)),/;
+const FRAME_PREFIX_PATTERN = /^\["(?:message"|(?:request|reply)",(\d+)),/;
 
 /** Returns a frame's body as JSON text and its client process number, if any. Returns undefined for handshakes. */
 export function frameBody(
   text: string,
 ): { readonly process: number | undefined; readonly body: string } | undefined {
-  const found = FRAME_PREFIX.exec(text);
+  const found = FRAME_PREFIX_PATTERN.exec(text);
   if (found === null) return undefined;
   const [head, id] = found;
   const process = id === undefined ? undefined : Number(id) % MAX_CLIENT_PROCESSES;
@@ -83,14 +83,14 @@ export class FrameReader {
       const end = frameEnd(run, start);
       const parts = splitPayload(run.subarray(start + HEADER_SIZE, end));
       if (parts === undefined) throw new WireError('a frame with a truncated text');
-      if (!onFrame(parse(parts.text, parts.bytes))) return;
+      if (!onFrame(parseFrame(parts.text, parts.bytes))) return;
       start = end;
     }
     if (this.#assembler.isMalformed) throw new WireError(`a frame longer than ${MAX_FRAME_BYTES} bytes`);
   }
 }
 
-function parse(text: string, bytes: Uint8Array | undefined): Frame {
+function parseFrame(text: string, bytes: Uint8Array | undefined): Frame {
   let frame: unknown;
   try {
     frame = JSON.parse(text);

@@ -28,7 +28,7 @@ export const SANDBOX_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfi
 /** Returns the command that runs `argv` in a sandbox. Non-root users also get a user namespace. */
 export function sandboxCommand(argv: readonly string[]): readonly string[] {
   const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
-  return ['unshare', ...asUser, ...NAMESPACE_FLAGS, ...withoutNamespaces(argv)];
+  return ['unshare', ...asUser, ...NAMESPACE_FLAGS, ...commandWithoutNamespaces(argv)];
 }
 
 /** Returns whether this process is in a sandbox. Check before changing mounts or routes, to protect the machine's. */
@@ -37,7 +37,7 @@ export function isInSandbox(): boolean {
 }
 
 /** Like `sandboxCommand`, but without namespaces: only `argv` itself is killed when the parent ends. */
-export function withoutNamespaces(argv: readonly string[]): readonly string[] {
+export function commandWithoutNamespaces(argv: readonly string[]): readonly string[] {
   return ['sh', '-c', INIT_SCRIPT, 'faultline', ...argv];
 }
 

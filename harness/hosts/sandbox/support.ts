@@ -36,14 +36,14 @@ export function linuxAvailability(): Availability {
 export async function sandboxAvailability(): Promise<Availability> {
   const linux = linuxAvailability();
   if (!linux.available) return linux;
-  const { isSupported, why, hint } = await trySandbox();
+  const { isSupported, why, hint } = await checkSandboxSupport();
   return isSupported ? { available: true } : { available: false, why: `${why} (${hint})` };
 }
 
 let cachedSupport: Promise<SandboxSupport> | undefined;
 
 /** Tests whether sandboxes work. Concurrent calls share one attempt. */
-export function trySandbox(): Promise<SandboxSupport> {
+export function checkSandboxSupport(): Promise<SandboxSupport> {
   return (cachedSupport ??= probeSandbox().finally(() => (cachedSupport = undefined)));
 }
 
@@ -69,7 +69,7 @@ export function parseTrialOutput(output: string, complaint: string): SandboxSupp
     };
   }
   const reason = complaint.trim().split('\n')[0] || 'the namespaces are not usable';
-  return { isSupported, capabilities, why: reason, hint: hintFor() };
+  return { isSupported, capabilities, why: reason, hint: namespacesDeniedHint() };
 }
 
 function runInSandbox(
@@ -91,7 +91,7 @@ function runInSandbox(
 }
 
 /** Returns a hint based on the common reasons why namespaces are denied. */
-function hintFor(): string {
+function namespacesDeniedHint(): string {
   if (process.platform !== 'linux') return LINUX_REQUIRED_MESSAGE;
   const restricted = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
   if (process.getuid?.() !== 0 && existsSync(restricted) && readFileSync(restricted, 'utf8').trim() === '1') {

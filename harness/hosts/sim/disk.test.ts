@@ -164,9 +164,9 @@ test('a bit flip changes one bit at the sampled position', () => {
   disk.sync('a');
   disk.sync('b');
   queue.run(20);
-  expect(disk.flip(0)).toEqual({ file: 'a', offset: 0 });
-  expect(disk.flip(0.25)).toEqual({ file: 'b', offset: 0 });
-  expect(disk.flip(0.9999)).toEqual({ file: 'b', offset: 29 });
+  expect(disk.flipBitAtFraction(0)).toEqual({ file: 'a', offset: 0 });
+  expect(disk.flipBitAtFraction(0.25)).toEqual({ file: 'b', offset: 0 });
+  expect(disk.flipBitAtFraction(0.9999)).toEqual({ file: 'b', offset: 29 });
   expect([...disk.read('a')!]).toEqual([1, ...new Array<number>(9).fill(0)]);
   expect(disk.read('b')![29]).toBe(128);
 });
@@ -186,5 +186,5 @@ test('a bit flip at a given byte applies only if that byte is durable', () => {
 test('a bit flip on an empty disk has no effect', () => {
   const { disk } = setUpDisk();
   disk.append('log', bytesOf('not durable'));
-  expect(disk.flip(0.5)).toBeUndefined();
+  expect(disk.flipBitAtFraction(0.5)).toBeUndefined();
 });

@@ -48,7 +48,7 @@ export interface DiskOptions {
 export class SimDisk implements Disk {
   readonly #options: DiskOptions;
   readonly #files = new Map<string, SimFile>();
-  #tokens = 0;
+  #lastToken = 0;
   #fault: DiskFault | undefined;
   #counters = { syncs: 0, slowed: 0, failed: 0 };
 
@@ -119,7 +119,9 @@ export class SimDisk implements Disk {
   }
 
   /** Flips the durable bit at fraction `relativePosition`, in [0, 1), of all files concatenated in name order. */
-  flip(relativePosition: number): { readonly file: string; readonly offset: number } | undefined {
+  flipBitAtFraction(
+    relativePosition: number,
+  ): { readonly file: string; readonly offset: number } | undefined {
     const files = [...this.#files].flatMap(([name, { durableContent }]) =>
       durableContent === undefined || durableContent.length === 0 ? [] : [{ name, durable: durableContent }],
     );
@@ -145,13 +147,13 @@ export class SimDisk implements Disk {
   }
 
   #finishLater(name: string, kind: 'sync' | 'replace'): DiskToken {
-    const token = ++this.#tokens;
+    const token = ++this.#lastToken;
     const file = this.#openFile(name);
     const upTo = file.durableCount + file.pendingOperations.length;
     const diskFault = this.#fault;
     const { now, duration, schedule, complete, fail } = this.#options;
     this.#counters.syncs++;
-    const error = this.#errorOf(kind, file);
+    const error = this.#injectedError(kind, file);
     if (error !== undefined) {
       // A failed replace stays pending. Dropping it would change the histories of systems that continue after an error.
       this.#counters.failed++;
@@ -169,7 +171,7 @@ export class SimDisk implements Disk {
   }
 
   /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
-  #errorOf(kind: 'sync' | 'replace', { pendingOperations }: SimFile): string | undefined {
+  #injectedError(kind: 'sync' | 'replace', { pendingOperations }: SimFile): string | undefined {
     switch (this.#fault?.kind) {
       case 'fail':
         return 'EIO: i/o error';

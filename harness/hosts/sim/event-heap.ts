@@ -19,8 +19,8 @@ export class EventHeap {
   #endOffset = 0;
   /** Events indexed by slot. The slots of entries past the end of the heap are free. */
   readonly #events: (SimEvent | undefined)[] = [];
-  #first = 0;
-  #last = 0;
+  #frontSequenceNumber = 0;
+  #nextSequenceNumber = 0;
   #cancelledCount = 0;
 
   /** Time of the first entry, which may be a cancelled event. Infinity if the heap is empty. */
@@ -30,12 +30,12 @@ export class EventHeap {
 
   /** Adds an event after all others with the same time. */
   add(event: SimEvent): void {
-    this.#siftUp(event, this.#last++);
+    this.#siftUp(event, this.#nextSequenceNumber++);
   }
 
   /** Adds an event before all others with the same time. */
   addFirst(event: SimEvent): void {
-    this.#siftUp(event, --this.#first);
+    this.#siftUp(event, --this.#frontSequenceNumber);
   }
 
   /** Removes and returns the earliest event that is not cancelled. */

@@ -19,7 +19,7 @@ export class NondeterminismError extends Error {
 let runningNode: string | undefined;
 /** The first violation, saved because the node may catch the thrown error. */
 let pendingViolation: NondeterminismError | undefined;
-let isWrapped = false;
+let areGlobalsWrapped = false;
 
 /** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
 export function runAsNode<A>(node: string, code: (firstArg: A) => unknown, firstArg: A): void;
@@ -37,7 +37,7 @@ export function runAsNode<A, B, C>(
   secondArg?: B,
   last?: C,
 ): void {
-  if (!isWrapped) wrapGlobals();
+  if (!areGlobalsWrapped) wrapGlobals();
   const outer = runningNode;
   runningNode = node;
   pendingViolation = undefined;
@@ -85,7 +85,7 @@ function isThenable(value: unknown): boolean {
 }
 
 function wrapGlobals(): void {
-  isWrapped = true;
+  areGlobalsWrapped = true;
   const clock = 'use env.now()';
   const timers = 'use env.setTimer(ms)';
   const random = 'use env.random(label)';
@@ -120,7 +120,7 @@ function guardFunction<K extends PropertyKey>(
 ): void {
   const original = owner[name];
   if (typeof original !== 'function') return;
-  guard(owner, name, (current) => {
+  guardProperty(owner, name, (current) => {
     if (typeof current !== 'function') return current;
     return new Proxy(current, { apply: () => reportViolation(apiName, advice) });
   });
@@ -144,7 +144,7 @@ function wrapThen(): void {
 
 /** `new Date()` reads the clock, `new Date(ms)` does not. */
 function wrapDate(advice: string): void {
-  guard(globalThis, 'Date', (current) => {
+  guardProperty(globalThis, 'Date', (current) => {
     return new Proxy(current as DateConstructor, {
       construct(target, args, newTarget) {
         if (args.length === 0) reportViolation('new Date()', advice);
@@ -156,7 +156,7 @@ function wrapDate(advice: string): void {
 }
 
 /** Defines an accessor that returns `inNode(current)` to node code and the current value to all other code. */
-function guard<K extends PropertyKey>(
+function guardProperty<K extends PropertyKey>(
   owner: Record<K, unknown>,
   name: K,
   inNode: (current: unknown) => unknown,

@@ -2,7 +2,7 @@
  * The simulated host. Nodes, clients, network and disks run in one thread on a virtual clock, without real processes,
  * files or sockets. A run is fully determined by the seeds and the calls made to the host.
  */
-import { branchingOf, type Branch, type Branching } from '../../../nemesis/branching.ts';
+import { createBranching, type Branch, type Branching } from '../../../nemesis/branching.ts';
 import {
   CLIENTS,
   type CutMode,
@@ -83,7 +83,7 @@ export class SimHost implements Host {
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
   readonly #marks = new Marks(() => this.queue.now);
-  readonly #crashes: RandomDraw;
+  readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
   #isStopped = false;
 
@@ -94,8 +94,15 @@ export class SimHost implements Host {
     this.nodes = nodes;
     this.queue = new EventQueue(trace);
     this.timeline = new VirtualTimeline(this.queue);
-    const branching = (this.#branching = branchingOf(options.branches, () => this.queue.now));
-    this.network = new Network(this.queue, settings, linksOf(nodes), seeds.network, trace, branching);
+    const branching = (this.#branching = createBranching(options.branches, () => this.queue.now));
+    this.network = new Network(
+      this.queue,
+      settings,
+      allDirectedLinks(nodes),
+      seeds.network,
+      trace,
+      branching,
+    );
     const { onFate } = options;
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
@@ -105,7 +112,7 @@ export class SimHost implements Host {
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
       };
     }
-    this.#crashes = createRandomDraw(seeds.disks, 'crashes', trace, branching);
+    this.#crashRandomDraw = createRandomDraw(seeds.disks, 'crashes', trace, branching);
     const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
     for (const [id, routes] of allWays) {
       const disk = createRandomDraw(seeds.disks, id, trace, branching);
@@ -204,7 +211,10 @@ export class SimHost implements Host {
 
   /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
-    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL_UNSYNCED : this.#randomSurvival);
+    this.crashNow(
+      node,
+      this.#crashRandomDraw(`${node} loses all`) < 0.5 ? LOSE_ALL_UNSYNCED : this.#randomSurvival,
+    );
   }
 
   crashNow(node: NodeId, survival: CrashSurvival): void {
@@ -257,7 +267,7 @@ export class SimHost implements Host {
     node: NodeId,
     relativePosition: number,
   ): Promise<{ readonly file: string; readonly offset: number } | undefined> {
-    return this.getNode(node).disk.flip(relativePosition);
+    return this.getNode(node).disk.flipBitAtFraction(relativePosition);
   }
 
   act(node: NodeId, name: string): Promise<Json> {
@@ -274,8 +284,8 @@ export class SimHost implements Host {
   }
 
   readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
-    operations: Math.floor(this.#crashes('operations that survive') * (pending + 1)),
-    tornBytes: Math.floor(this.#crashes('torn bytes') * nextAppend),
+    operations: Math.floor(this.#crashRandomDraw('operations that survive') * (pending + 1)),
+    tornBytes: Math.floor(this.#crashRandomDraw('torn bytes') * nextAppend),
   });
 
   #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
@@ -296,7 +306,7 @@ function internString(text: string): string {
 }
 
 /** Returns links for every directed pair of nodes, and in both directions between the clients and each node. */
-function linksOf(nodes: readonly NodeId[]): Link[] {
+function allDirectedLinks(nodes: readonly NodeId[]): Link[] {
   return nodes.flatMap((from) => [
     { from: CLIENTS, to: from },
     { from, to: CLIENTS },

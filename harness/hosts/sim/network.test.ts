@@ -75,7 +75,7 @@ test.each(['discard', 'reset'] as const)(
 test('a message that the simulated network holds back arrives when released, unless its link is cut by then', () => {
   const { queue, network, arrived, send } = setUpNetwork();
   const waiting: (() => void)[] = [];
-  network.interceptArrival = (link, parcel) => waiting.push(() => network.admit(link, parcel));
+  network.interceptArrival = (link, parcel) => waiting.push(() => network.deliverUnlessCut(link, parcel));
   for (let i = 0; i < 3; i++) send();
   queue.run(100);
   expect(arrived).toEqual([]);

@@ -62,7 +62,7 @@ export class LinkState implements Link {
   constructor(link: Link, draw: RandomDraw) {
     this.from = link.from;
     this.to = link.to;
-    this.name = keyOf(link);
+    this.name = linkKey(link);
     this.draw = draw;
     this.latencyFraction = MIN_LATENCY_FRACTION + (1 - MIN_LATENCY_FRACTION) * draw('length');
   }
@@ -75,7 +75,7 @@ export class Network {
   readonly #links = new Map<string, Map<string, LinkState>>();
   /**
    * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
-   * `admit` immediately, later or never.
+   * `deliverUnlessCut` immediately, later or never.
    */
   interceptArrival: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
   listener: FateCallback | undefined;
@@ -96,7 +96,7 @@ export class Network {
     for (const link of links) {
       const from = this.#links.get(link.from) ?? new Map<string, LinkState>();
       this.#links.set(link.from, from);
-      from.set(link.to, new LinkState(link, createRandomDraw(seed, keyOf(link), trace, branching)));
+      from.set(link.to, new LinkState(link, createRandomDraw(seed, linkKey(link), trace, branching)));
     }
   }
 
@@ -129,19 +129,19 @@ export class Network {
       client,
     );
     if (shape === undefined && loss + duplicate + reorder === 0) return this.#dispatch(link, parcel, false);
-    if (this.#withProbability(link, 'loss', loss, shape?.loss)) {
+    if (this.#drawChance(link, 'loss', loss, shape?.loss)) {
       this.listener?.('lost', link, parcel);
       return;
     }
-    this.#dispatch(link, parcel, this.#withProbability(link, 'reorder', reorder, shape?.reorder));
-    if (!isAtMostOnce && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
+    this.#dispatch(link, parcel, this.#drawChance(link, 'reorder', reorder, shape?.reorder));
+    if (!isAtMostOnce && this.#drawChance(link, 'duplicate', duplicate, shape?.duplicate)) {
       const copy = serialise(message.json);
       this.#dispatch(link, this.#createMessage(link, copy, parcel.deliver, argument, sent, client), true);
     }
   }
 
   /** Delivers a message that has reached the end of its link, unless the link is cut. */
-  admit(link: LinkState, parcel: MessageInFlight): void {
+  deliverUnlessCut(link: LinkState, parcel: MessageInFlight): void {
     const { json, size } = parcel.message;
     if (link.cutMode !== undefined) {
       if (link.cutMode !== 'stall' || link.heldBytes + size > MAX_STALLED_BYTES) {
@@ -162,11 +162,11 @@ export class Network {
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
-    for (const link of this.#statesOf(links)) link.cutMode = mode;
+    for (const link of this.#getLinkStates(links)) link.cutMode = mode;
   }
 
   heal(links: readonly Link[]): void {
-    for (const link of this.#statesOf(links)) {
+    for (const link of this.#getLinkStates(links)) {
       link.cutMode = undefined;
       const heldMessages = link.heldMessages.splice(0);
       link.heldBytes = 0;
@@ -181,7 +181,7 @@ export class Network {
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
-    for (const link of this.#statesOf(links)) link.shape = shape ?? undefined;
+    for (const link of this.#getLinkStates(links)) link.shape = shape ?? undefined;
   }
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */
@@ -194,7 +194,7 @@ export class Network {
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return this.#statesOf(links).map(({ offeredBytes, deliveredBytes, mangledCount }) => ({
+    return this.#getLinkStates(links).map(({ offeredBytes, deliveredBytes, mangledCount }) => ({
       offered: offeredBytes,
       delivered: deliveredBytes,
       mangled: mangledCount,
@@ -241,7 +241,7 @@ export class Network {
   /** Shared by all messages, to avoid a closure for each. */
   readonly #onArrival = (link: LinkState, parcel: MessageInFlight): void => {
     link.inFlightCount--;
-    if (this.interceptArrival === undefined) this.admit(link, parcel);
+    if (this.interceptArrival === undefined) this.deliverUnlessCut(link, parcel);
     else this.interceptArrival(link, parcel);
   };
 
@@ -263,7 +263,7 @@ export class Network {
    * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`baseProbability`)
    * and that of a fault (`shaped`). Draws no random number if both are 0.
    */
-  #withProbability(
+  #drawChance(
     link: LinkState,
     purpose: string,
     baseProbability: number,
@@ -276,11 +276,11 @@ export class Network {
     return true;
   }
 
-  #statesOf(links: readonly Link[]): LinkState[] {
+  #getLinkStates(links: readonly Link[]): LinkState[] {
     return links.map(({ from, to }) => this.link(from, to));
   }
 }
 
-function keyOf({ from, to }: Link): string {
+function linkKey({ from, to }: Link): string {
   return `${from}→${to}`;
 }

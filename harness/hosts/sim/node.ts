@@ -66,11 +66,11 @@ export class SimNode {
    */
   #generation = 0;
   #timers = new Map<TimerId, Timer>();
-  #lastTimer = 0;
+  #lastTimerId = 0;
   /** Events queued while paused, to run on resume. */
   #deferredEvents: (() => void)[] = [];
   /** Disk requests of the running handler that failed. */
-  #failures: DiskCompletion[] = [];
+  #pendingDiskFailures: DiskCompletion[] = [];
   #isDeliveringFailure = false;
   #skew: { readonly offset: number; readonly rate: number; readonly startTime: number } | undefined;
 
@@ -86,7 +86,7 @@ export class SimNode {
       schedule: (time, finish) =>
         void queue.scheduleAt(time, label, this.#finishDiskOperation, finish, this.#generation),
       complete: (completion) => this.runOnNode(callOnDisk, completion),
-      fail: (completion) => this.#failures.push(completion),
+      fail: (completion) => this.#pendingDiskFailures.push(completion),
     });
   }
 
@@ -220,7 +220,7 @@ export class SimNode {
       if (error instanceof NondeterminismError) throw error;
       if (this.#generation === generation) this.#fail(error);
     }
-    if (this.#failures.length > 0) this.#deliverDiskFailures();
+    if (this.#pendingDiskFailures.length > 0) this.#deliverDiskFailures();
   }
 
   /**
@@ -229,8 +229,8 @@ export class SimNode {
    * forever.
    */
   #deliverDiskFailures(): void {
-    const failures = this.#failures;
-    this.#failures = [];
+    const failures = this.#pendingDiskFailures;
+    this.#pendingDiskFailures = [];
     for (const failure of failures) {
       if (this.#isDeliveringFailure) {
         const generation = this.#generation;
@@ -259,7 +259,7 @@ export class SimNode {
     this.#state = state;
     this.#generation++;
     this.#deferredEvents = [];
-    this.#failures = [];
+    this.#pendingDiskFailures = [];
     for (const { event } of this.#timers.values()) if (event !== undefined) this.#queue.cancel(event);
     this.#timers.clear();
   }
@@ -287,7 +287,7 @@ export class SimNode {
       now: () => this.now(),
       setTimer: (delay) => {
         mustBeHandler('setTimer');
-        const timer = ++this.#lastTimer;
+        const timer = ++this.#lastTimerId;
         const dueTime = this.#queue.now + Math.max(0, delay);
         const event = hasManualTimers
           ? undefined

@@ -53,7 +53,7 @@ export class Requests {
   #firstRequestId: RequestId = 1;
   /** All requests before this index have finished. */
   #finishedCount = 0;
-  #clients = 0;
+  #clientCount = 0;
 
   constructor(queue: EventQueue, network: Network, nodes: ReadonlyMap<NodeId, SimNode>) {
     this.#queue = queue;
@@ -73,7 +73,7 @@ export class Requests {
   }
 
   clientEnv(draw: RandomDraw): ClientEnv {
-    const client = `c${++this.#clients}`;
+    const client = `c${++this.#clientCount}`;
     return {
       nodes: this.#nodes,
       now: () => this.#queue.now,

@@ -19,7 +19,7 @@ export function tagShellCommand(tag: string): string {
   return `{ ulimit -x ${tag} || ulimit -w ${tag}; } 2>/dev/null`;
 }
 
-const FUNCTIONS = String.raw`
+const SHELL_FUNCTIONS = String.raw`
 # members TAG_PATTERN: prints the tagged processes and their descendants.
 members() {
   { grep -sH "^Max file locks  *$1 " /proc/[0-9]*/limits; grep -sH '' /proc/[0-9]*/stat; } | awk -F/ '
@@ -130,7 +130,10 @@ trap - USR1
 /** `ports` are those that the run claims. An empty list claims the whole machine. */
 export function agentScript(run: string, ports: readonly number[]): string {
   const variables = `run=${run} base=${BASE_FOLDER}/faultline claimed_ports='${ports.join(' ')}'; folder=$base-$run`;
-  return [variables, `tag_helper() { ${tagShellCommand(run + HELPER_TAG)}; }`, FUNCTIONS, START_SCRIPT].join(
-    '\n',
-  );
+  return [
+    variables,
+    `tag_helper() { ${tagShellCommand(run + HELPER_TAG)}; }`,
+    SHELL_FUNCTIONS,
+    START_SCRIPT,
+  ].join('\n');
 }

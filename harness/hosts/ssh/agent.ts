@@ -40,7 +40,7 @@ export class Agent {
   /** The run's folder on the machine, which is the working directory of requests. */
   readonly folder: string;
   readonly #options: AgentOptions;
-  readonly #control: Session;
+  readonly #controlSession: Session;
   readonly #sessions = new Set<Session>();
   readonly #pendingCalls = new Map<number, PendingCall>();
   readonly #heartbeat: NodeJS.Timeout;
@@ -54,7 +54,7 @@ export class Agent {
     this.run = options.run;
     this.folder = `${BASE_FOLDER}/faultline-${options.run}`;
     this.#options = options;
-    this.#control = control;
+    this.#controlSession = control;
     createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
     void control.whenClosed.then((reason) => this.giveUp(reason ?? 'the shell exited'));
     this.#heartbeat = setInterval(() => this.#sendHeartbeat(), HEARTBEAT_INTERVAL_MS);
@@ -113,8 +113,8 @@ export class Agent {
   /** Resolves when the machine has cleaned up. Never rejects. */
   async close(): Promise<void> {
     this.#failPending(new Error(`the connection to ${this.name} is closed`));
-    this.#control.input.end();
-    await withTimeout(CLOSE_TIMEOUT_MS, this.#control.whenClosed);
+    this.#controlSession.input.end();
+    await withTimeout(CLOSE_TIMEOUT_MS, this.#controlSession.whenClosed);
     this.#kill();
   }
 
@@ -126,20 +126,20 @@ export class Agent {
   }
 
   #kill(): void {
-    for (const session of [this.#control, ...this.#sessions]) session.kill();
+    for (const session of [this.#controlSession, ...this.#sessions]) session.kill();
   }
 
   /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
   #sendHeartbeat(): void {
     if (++this.#unansweredHeartbeats * HEARTBEAT_INTERVAL_MS > LEASE_SECONDS * 1000)
       this.giveUp(`no response for ${LEASE_SECONDS} s`);
-    else this.#control.input.write('beat\n');
+    else this.#controlSession.input.write('beat\n');
   }
 
   #send(commandFor: (id: number) => string, onPid?: (pid: number) => void): Promise<CommandReply> {
     if (this.#endReason !== undefined) return Promise.reject(this.#endReason);
     const id = ++this.#requestCount;
-    this.#control.input.write(`${commandFor(id)}\n`);
+    this.#controlSession.input.write(`${commandFor(id)}\n`);
     return new Promise((resolve, reject) =>
       this.#pendingCalls.set(id, { parts: {}, onPid, resolve, reject }),
     );

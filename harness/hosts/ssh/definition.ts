@@ -25,9 +25,9 @@ export const ssh: HostDefinition = {
   start: {
     kind: 'sandbox',
     async launch(argv) {
-      const { withoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { commandWithoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // The SSH agent and proxy commands depend on the user's whole environment.
-      return { argv: withoutNamespaces(argv), env: sandboxEnvironment() };
+      return { argv: commandWithoutNamespaces(argv), env: sandboxEnvironment() };
     },
     async backend(run, options) {
       const { Machines } = await import('./machines.ts');

@@ -55,7 +55,7 @@ export class Delays {
       ...this.#receivers.flatMap((receiver, index) => [
         `class add ${dev} parent ${QDISC_HANDLE} classid ${QDISC_HANDLE}${index + 1} htb rate 100gbit burst 1m cburst 1m quantum 65536`,
         `qdisc add ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM_OPTIONS}`,
-        ...(machines.find(({ node }) => node === receiver)?.sources ?? []).map((address) =>
+        ...(machines.find(({ node }) => node === receiver)?.sourceAddresses ?? []).map((address) =>
           trafficFilter(dev, 2, `dst ${address}/32`, index + 1),
         ),
       ]),

@@ -13,7 +13,7 @@ import type { Machine } from './survey.ts';
 const RENEWAL_INTERVAL_MS = 1500;
 const PROTOCOLS = ['icmp', 'tcp', 'udp', 'sctp'];
 /** The sets of each link. `reverse_reset` is filled while the opposite direction is reset. */
-const LINK_SETS = ['stall', 'reset', 'reverse_reset'] as const;
+const LINK_NFT_SET_NAMES = ['stall', 'reset', 'reverse_reset'] as const;
 
 export interface FirewallOptions {
   readonly machine: Machine;
@@ -30,7 +30,7 @@ export class Firewall {
   /** The links that this machine cuts. The link at index N has the chain `linkN`. */
   readonly #links: readonly Link[];
   #updateQueue: Promise<unknown> = Promise.resolve();
-  #renewal: NodeJS.Timeout | undefined;
+  #renewalTimer: NodeJS.Timeout | undefined;
 
   constructor(options: FirewallOptions) {
     const { node, agent } = options.machine;
@@ -91,16 +91,19 @@ export class Firewall {
 
   async #apply(): Promise<void> {
     const { machine, modeOf, ports } = this.#options;
-    clearTimeout(this.#renewal);
+    clearTimeout(this.#renewalTimer);
     const sets = this.#links.flatMap(({ from, to }, index) => {
       const [mode, reverse] = [modeOf({ from, to }), modeOf({ from: to, to: from })];
       const isOn = { stall: mode === 'stall', reset: mode === 'reset', reverse_reset: reverse === 'reset' };
-      return LINK_SETS.map((state) => ({ name: `link${index}_${state}`, isOn: isOn[state] }));
+      return LINK_NFT_SET_NAMES.map((state) => ({ name: `link${index}_${state}`, isOn: isOn[state] }));
     });
     const hasCuts = sets.some(({ isOn }) => isOn);
     // If a renewal fails, the cut expires, and the counters show that the fault was not in effect.
     if (hasCuts)
-      this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL_MS).unref();
+      this.#renewalTimer = setTimeout(
+        () => this.update().catch(() => undefined),
+        RENEWAL_INTERVAL_MS,
+      ).unref();
     const spared = hasCuts ? (await findOtherRuns(machine.agent)).flatMap((other) => other.ports) : [];
     const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE_SECONDS}s`);
     await this.#runNft([
@@ -131,7 +134,7 @@ export class Firewall {
     const sshPorts = `{ ${[...new Set(this.#options.machines.map(({ sshPort }) => sshPort))].join(', ')} }`;
     const passSsh = `tcp dport ${sshPorts} return; tcp sport ${sshPorts} return`;
     const forTcpAndUdp = (match: string): string => `tcp ${match}; udp ${match}`;
-    const peers = this.#peers.map(({ sources }) => `{ ${sources.join(', ')} }`);
+    const peers = this.#peers.map(({ sourceAddresses }) => `{ ${sourceAddresses.join(', ')} }`);
     return `table ${this.#table} {
       set ports { type inet_service; }
       set spared { type inet_service; }
@@ -155,8 +158,8 @@ export class Firewall {
 
 /** A cut in mode `reset` rejects packets with TCP RST packets, so those must pass in both directions and are not counted. */
 function linkRules(link: string): string {
-  const [stall, reset, reverseReset] = LINK_SETS.map((state) => `meta l4proto @${link}_${state}`);
-  return `${LINK_SETS.map((state) => `set ${link}_${state} { type inet_proto; flags timeout; }`).join('\n')}
+  const [stall, reset, reverseReset] = LINK_NFT_SET_NAMES.map((state) => `meta l4proto @${link}_${state}`);
+  return `${LINK_NFT_SET_NAMES.map((state) => `set ${link}_${state} { type inet_proto; flags timeout; }`).join('\n')}
     counter ${link}_offered { }
     counter ${link}_delivered { }
     chain ${link} {

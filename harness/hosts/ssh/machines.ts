@@ -22,7 +22,7 @@ import { download, upload } from './transfer.ts';
 
 export class Machines implements Backend {
   readonly whenControlLost: Promise<string>;
-  readonly #run: SandboxRun;
+  readonly #sandboxRun: SandboxRun;
   readonly #directory: string;
   readonly #settings: SshSettings;
   readonly #uploads: readonly string[];
@@ -34,7 +34,7 @@ export class Machines implements Backend {
   #onLost!: (reason: string) => void;
 
   constructor(run: SandboxRun, { ports, settings, directory }: BackendOptions) {
-    this.#run = run;
+    this.#sandboxRun = run;
     this.#directory = directory;
     this.#settings = settings!;
     this.#uploads = (settings!.upload ?? []).map((path) => resolve(settings!.folder, path));
@@ -43,7 +43,7 @@ export class Machines implements Backend {
   }
 
   async setUp(): Promise<void> {
-    const has = (name: string): boolean => this.#run.faults.some(({ fault }) => fault === name);
+    const has = (name: string): boolean => this.#sandboxRun.faults.some(({ fault }) => fault === name);
     const ports = [...this.#ports];
     // A network device has only one queueing discipline, so a run with delays needs the machines to itself.
     const claimedPorts = has('delay') ? [] : ports;
@@ -152,7 +152,7 @@ export class Machines implements Backend {
       return { node, agent, settings };
     };
     const machines = machinesOf(this.#settings);
-    const attempts = this.#run.nodes.map((node, index) => connect(node, machines[index]!, index));
+    const attempts = this.#sandboxRun.nodes.map((node, index) => connect(node, machines[index]!, index));
     await Promise.allSettled(attempts);
     return Promise.all(attempts);
   }

@@ -24,7 +24,7 @@ interface MachineFacts extends ConnectedMachine {
 
 export interface Machine extends MachineFacts {
   /** Every address from which the machine sends to the other machines. */
-  readonly sources: readonly string[];
+  readonly sourceAddresses: readonly string[];
   /** The network devices that lead to the other machines and to the harness. */
   readonly devices: readonly string[];
 }
@@ -44,9 +44,9 @@ export async function surveyMachines(
         );
     }
   }
-  const machines = await Promise.all(all.map((machine) => withRoutes(machine, all)));
+  const machines = await Promise.all(all.map((machine) => surveyRoutes(machine, all)));
   for (const { agent, client } of machines) {
-    const origin = machines.find(({ sources }) => sources.includes(client));
+    const origin = machines.find(({ sourceAddresses }) => sourceAddresses.includes(client));
     if (origin !== undefined)
       throw new Error(
         `the SSH connection to ${agent.name} comes from ${origin.agent.name} (${client}); run Faultline and any jump host on a machine that is not a node`,
@@ -76,7 +76,7 @@ async function fetchMachineFacts(connectedMachine: ConnectedMachine): Promise<Ma
   return { ...connectedMachine, address, client, sshPort: Number(port), isRoot: uid === '0', path, identity };
 }
 
-async function withRoutes(machine: MachineFacts, machineFacts: readonly MachineFacts[]): Promise<Machine> {
+async function surveyRoutes(machine: MachineFacts, machineFacts: readonly MachineFacts[]): Promise<Machine> {
   const { agent, address, client } = machine;
   const peers = machineFacts.filter((other) => other !== machine).map((other) => other.address);
   const routes = await agent
@@ -89,7 +89,7 @@ async function withRoutes(machine: MachineFacts, machineFacts: readonly MachineF
     [...text.matchAll(new RegExp(` ${word} (\\S+)`, 'g'))].map(([, value]) => value!);
   return {
     ...machine,
-    sources: [...new Set([address, ...valuesOf('src', routes)])],
+    sourceAddresses: [...new Set([address, ...valuesOf('src', routes)])],
     devices: [...new Set(valuesOf('dev', `${routes}\n${returnRoute}`))].filter((device) => device !== 'lo'),
   };
 }

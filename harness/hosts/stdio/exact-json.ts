@@ -5,14 +5,14 @@ import type { Json } from '../../../history/op.ts';
 const INEXACT_NUMBER = /\d{16}|\d[.eE]|-0/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 /** Numbers with a larger exponent stay in scientific notation. */
-const MAX_ZEROS = 400;
+const MAX_EXPANDED_EXPONENT = 400;
 
 /**
  * Returns equal values for equal numbers, in the form that histories store: `1.0` is 1, and a number that a double cannot
  * hold is `{"#int": "…"}` or `{"#decimal": "…"}`.
  */
 export function parseExact(text: string): Json {
-  return parseWith(text, (token) => {
+  return parseRewritingNumbers(text, (token) => {
     const digits = canonicalDecimal(token);
     const value = Number(token);
     const isInteger = !/[.e]/.test(digits);
@@ -25,10 +25,12 @@ export function parseExact(text: string): Json {
 
 /** Keeps the spelling of every number, so that a node that stores `1.0` reads a float back. */
 export function parseVerbatim(text: string): Json {
-  return parseWith(text, (token) => (String(Number(token)) === token ? token : `{"#decimal":"${token}"}`));
+  return parseRewritingNumbers(text, (token) =>
+    String(Number(token)) === token ? token : `{"#decimal":"${token}"}`,
+  );
 }
 
-function parseWith(text: string, rewrite: (number: string) => string): Json {
+function parseRewritingNumbers(text: string, rewrite: (number: string) => string): Json {
   if (!INEXACT_NUMBER.test(text)) return JSON.parse(text) as Json;
   const rewritten = text.replace(STRING_OR_NUMBER, (token) =>
     token.startsWith('"') || !INEXACT_NUMBER.test(token) ? token : rewrite(token),
@@ -47,7 +49,7 @@ function canonicalDecimal(token: string): string {
   const digits = padded.slice(0, end);
   const power = BigInt(exponent) + BigInt(padded.length - end - fraction.length);
   const zeros = Number(power);
-  if (Math.abs(zeros) > MAX_ZEROS) return `${sign}${digits}e${power}`;
+  if (Math.abs(zeros) > MAX_EXPANDED_EXPONENT) return `${sign}${digits}e${power}`;
   if (zeros >= 0) return `${sign}${digits}${'0'.repeat(zeros)}`;
   const paddedDigits = digits.padStart(1 - zeros, '0');
   return `${sign}${paddedDigits.slice(0, zeros)}.${paddedDigits.slice(zeros)}`;

@@ -19,10 +19,10 @@ import { Supervisor } from '../os/supervisor.ts';
 import { Clients } from './clients.ts';
 import { CLERKS_PROCESS, LabRpc, STATUS_DESTINATION, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
-import { verbatimMessage, withId, type MessageBody, type Message } from './message.ts';
+import { verbatimMessage, addMessageId, type MessageBody, type Message } from './message.ts';
 import { INIT_CLIENT, Network, type NetworkOptions } from './network.ts';
 import { Node } from './node.ts';
-import { services } from './services.ts';
+import { createServices } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
 import { buildTopology, type TopologyName } from './topologies.ts';
 
@@ -153,10 +153,10 @@ class StdioHost implements Host {
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
         lockstep?.markBusy(node);
-        return node.writeLine(withId(this.#deliveredCount++, message, line));
+        return node.writeLine(addMessageId(this.#deliveredCount++, message, line));
       });
     }
-    for (const [name, service] of services((name) => uniformRandom(subSeed(seed, name), branching))) {
+    for (const [name, service] of createServices((name) => uniformRandom(subSeed(seed, name), branching))) {
       this.#network.attach(name, (_, line) => {
         const { src, body } = verbatimMessage(line);
         const answer = { ...service(src, body), in_reply_to: body['msg_id'] ?? null };

@@ -5,7 +5,7 @@
  */
 import type { Link } from '../../../nemesis/host.ts';
 import type { Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
-import type { Fate } from '../host.ts';
+import type { DeliveryOutcome } from '../host.ts';
 import type { Message } from './message.ts';
 
 /** The process that runs all clerks. No fault targets it, but its messages are lost and delayed like a node's. */
@@ -40,7 +40,7 @@ export class LabRpc {
   }
 
   /** Call when a message is delivered or lost. */
-  onFate(fate: Fate, { src, dest, body }: Message): void {
+  onFate(fate: DeliveryOutcome, { src, dest, body }: Message): void {
     const { msg_id: id, in_reply_to: repliedTo } = body;
     const isReply = repliedTo !== undefined;
     const call = isReply
@@ -49,8 +49,8 @@ export class LabRpc {
     if (/^c\d+$/.test(call.caller) || call.id === null) return;
     if (fate !== 'ok')
       this.#fail(call, fate === 'lost' ? MAX_FAILURE_DELAY_MS.lost : MAX_FAILURE_DELAY_MS.unreachable);
-    else if (isReply) this.#pendingCalls.delete(keyOf(call));
-    else this.#pendingCalls.set(keyOf(call), call);
+    else if (isReply) this.#pendingCalls.delete(pendingCallKey(call));
+    else this.#pendingCalls.set(pendingCallKey(call), call);
   }
 
   onCut(links: readonly Link[]): void {
@@ -79,10 +79,10 @@ export class LabRpc {
   }
 
   #fail(call: PendingCall, longestDelay: number): void {
-    this.#pendingCalls.delete(keyOf(call));
+    this.#pendingCalls.delete(pendingCallKey(call));
     const body = { type: 'error', in_reply_to: call.id };
     this.#notify({ src: call.server, dest: call.caller, body }, this.#random() * longestDelay);
   }
 }
 
-const keyOf = ({ caller, id }: PendingCall): string => `${caller} ${JSON.stringify(id)}`;
+const pendingCallKey = ({ caller, id }: PendingCall): string => `${caller} ${JSON.stringify(id)}`;

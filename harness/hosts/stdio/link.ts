@@ -25,16 +25,16 @@ export class Link {
    * Returns the delay of each copy of a message, in ms; empty if the message is lost. The link's shape does not delay
    * the message beyond `longest` ms.
    */
-  delays(
+  drawDeliveryDelays(
     { latency, spread, loss, duplicate, reorder }: NetworkSettings,
     longest = Infinity,
   ): readonly number[] {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
       return [this.#drawLatency(latency, spread)];
-    const isLost = this.#withProbability(probabilityOfEither(loss, shape?.loss));
-    const isTwice = this.#withProbability(probabilityOfEither(duplicate, shape?.duplicate));
-    const isLate = this.#withProbability(probabilityOfEither(reorder, shape?.reorder));
+    const isLost = this.#drawChance(probabilityOfEither(loss, shape?.loss));
+    const isTwice = this.#drawChance(probabilityOfEither(duplicate, shape?.duplicate));
+    const isLate = this.#drawChance(probabilityOfEither(reorder, shape?.reorder));
     if (isLost || isTwice || isLate) this.mangledCount++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
@@ -54,7 +54,7 @@ export class Link {
     return average * (spread === 'uniform' ? 2 * draw : -Math.log(1 - draw));
   }
 
-  #withProbability(probability: number): boolean {
+  #drawChance(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 }

@@ -6,7 +6,7 @@
  * faster than real time, so that nodes can retransmit lost messages before the final check.
  */
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
-import { milliseconds } from '../../words/text.ts';
+import { formatMilliseconds } from '../../words/text.ts';
 import { SetupError } from '../prepare.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { VirtualTimeline } from '../sim/timeline.ts';
@@ -118,7 +118,7 @@ export class Lockstep {
     }
     // Sort, because nodes and their threads may have written in any order.
     const receivedMessages = this.#receivedMessages.sort(
-      (a, b) => compare(a.from, b.from) || compare(a.message.dest, b.message.dest),
+      (a, b) => compareStrings(a.from, b.from) || compareStrings(a.message.dest, b.message.dest),
     );
     this.#receivedMessages = [];
     for (const one of receivedMessages) this.#routeMessage(one);
@@ -143,9 +143,9 @@ export class Lockstep {
 
 /** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
 function slowRunError(virtual: number, real: number): string {
-  return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lockstep; at that speed, nodes with their own timers send more and more retries. Lower the rate, or run it without lockstep`;
+  return `${formatMilliseconds(virtual)} of the run took ${formatMilliseconds(real)} in lockstep; at that speed, nodes with their own timers send more and more retries. Lower the rate, or run it without lockstep`;
 }
 
-function compare(one: string, other: string): number {
+function compareStrings(one: string, other: string): number {
   return one < other ? -1 : one > other ? 1 : 0;
 }

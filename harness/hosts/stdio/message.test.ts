@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { JsonReader } from '../../../history/formats/json-reader.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import { parseExact, parseVerbatim } from './exact-json.ts';
-import { readMessage, splitObjects, withId, type Message } from './message.ts';
+import { readMessage, splitObjects, addMessageId, type Message } from './message.ts';
 
 test.each([
   ['9007199254740991', 9007199254740991],
@@ -34,7 +34,7 @@ test('any number in a message is serialized with its original text, and can be s
 test.each(['', '"id":3,'])('a delivered message gets a new id, whether or not it had one (%j)', (id) => {
   const rest = '"src":"n0","dest":"n1","body":{"n":18446744073709551615}}';
   const line = `{${id}${rest}`;
-  expect(withId(9, readMessage(line) as Message, line)).toBe(`{"id":9,${rest}`);
+  expect(addMessageId(9, readMessage(line) as Message, line)).toBe(`{"id":9,${rest}`);
 });
 
 test('a line with several JSON objects is split into messages', () => {

@@ -37,7 +37,7 @@ export function verbatimMessage(line: string): Message {
 }
 
 /** Returns the line that a node receives: Maelstrom gives every message an `id` that is unique in the run. */
-export function withId(id: number, message: Message, line: string): string {
+export function addMessageId(id: number, message: Message, line: string): string {
   if (!Object.hasOwn(message, 'id')) return `{"id":${id},${line.slice(1)}`;
   const { src, dest, body } = verbatimMessage(line);
   return jsonText({ id, src, dest, body });

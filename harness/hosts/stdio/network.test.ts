@@ -1,12 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
 import { readMessage } from './message.ts';
-import type { Fate } from '../host.ts';
+import type { DeliveryOutcome } from '../host.ts';
 import { Network } from './network.ts';
 import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 import { buildTopology } from './topologies.ts';
 
 const setUpNetwork = (settings: Partial<NetworkSettings> = {}) => {
-  const fates: Fate[] = [];
+  const fates: DeliveryOutcome[] = [];
   const receivedNumbers: number[] = [];
   const network = new Network({
     nodes: ['n0', 'n1', 'cat'],

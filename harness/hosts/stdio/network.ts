@@ -14,7 +14,7 @@ import { jsonText } from '../../../history/numbers.ts';
 import type { Branching } from '../../../nemesis/branching.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import type { Fate } from '../host.ts';
+import type { DeliveryOutcome } from '../host.ts';
 import { uniformRandom } from '../os/random.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { CLERKS_PROCESS } from './labrpc.ts';
@@ -45,7 +45,7 @@ export interface NetworkOptions {
   readonly onSend?: ((line: string) => void) | undefined;
   /** Called when a message is delivered or finally lost. Times are in ms. */
   readonly onFate?:
-    | ((fate: Fate, sent: number, at: number, message: Message, line: string) => void)
+    | ((fate: DeliveryOutcome, sent: number, at: number, message: Message, line: string) => void)
     | undefined;
 }
 
@@ -101,7 +101,7 @@ export class Network {
     const { schedule, isDeliveredAtOnce } = this.#options;
     if (schedule !== undefined && (isDeliveredAtOnce?.(src) === true || isDeliveredAtOnce?.(dest) === true))
       return this.#onArrival(link, sent, message, line);
-    const delays = link.delays(
+    const delays = link.drawDeliveryDelays(
       isNear ? PERFECT_NETWORK : this.#settings,
       this.#options.longestDelay?.(message),
     );

@@ -60,7 +60,7 @@ export class NodeProcess {
     this.#endOfTurn = endOfTurn;
     this.#file = `${logs}/output.log`;
     const fd = openSync(this.#file, 'a');
-    if (incarnation === 0) linkLog(this.#file, `${logs}/node.log`);
+    if (incarnation === 0) linkLogToOutput(this.#file, `${logs}/node.log`);
     const log = { from: fstatSync(fd).size, log: `${logs}/${TIMESTAMPED_OUTPUT_FILE}`, incarnation, now };
     const [program = '', ...args] = command.argv;
     const child = spawn(program, args, {
@@ -162,7 +162,7 @@ export class NodeProcess {
  * Makes the node's log a link to its raw output, because Maelstrom's users expect the log to hold exactly what the node
  * printed.
  */
-function linkLog(output: string, log: string): void {
+function linkLogToOutput(output: string, log: string): void {
   try {
     linkSync(output, log);
   } catch {

@@ -4,10 +4,10 @@ import { jsonText } from '../../../history/numbers.ts';
 import { uniformRandom } from '../os/random.ts';
 import { parseVerbatim } from './exact-json.ts';
 import type { MessageBody } from './message.ts';
-import { services } from './services.ts';
+import { createServices } from './services.ts';
 
 const serviceClientOf = (name: string, seed = 1) => {
-  const service = services((stream) => uniformRandom(seed + stream.length)).get(name)!;
+  const service = createServices((stream) => uniformRandom(seed + stream.length)).get(name)!;
   return (request: MessageBody, from = 'n0') => service(from, request);
 };
 

@@ -101,7 +101,7 @@ interface Replica {
 const REPLICA_COUNT = 5;
 
 /** Each request merges two random replicas and goes to a third. In a merge, the later write wins. */
-function lastWriteWins(random: () => number): Service {
+function lastWriteWinsStore(random: () => number): Service {
   const replicas = Array.from({ length: REPLICA_COUNT }, (): Replica => ({ clock: 0, values: new Map() }));
   const any = (): Replica => replicas[Math.floor(random() * REPLICA_COUNT)]!;
   return (_, request) => {
@@ -139,11 +139,11 @@ function timestampOracle(): Service {
 }
 
 /** Returns the services by name. `random` returns a separate stream for each. */
-export function services(random: (name: string) => () => number): ReadonlyMap<string, Service> {
+export function createServices(random: (name: string) => () => number): ReadonlyMap<string, Service> {
   return new Map([
     ['lin-kv', linearizableStore()],
     ['seq-kv', sequentialStore(random('seq-kv'))],
-    ['lww-kv', lastWriteWins(random('lww-kv'))],
+    ['lww-kv', lastWriteWinsStore(random('lww-kv'))],
     ['lin-tso', timestampOracle()],
   ]);
 }

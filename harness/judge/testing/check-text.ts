@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
-import { checkLines } from '../../report/terminal/verdict.ts';
+import { formatCheckResults } from '../../report/terminal/verdict.ts';
 import { firstCheckCrash } from '../failed-check.ts';
-import { prepare, type CheckRequest } from '../prepare.ts';
+import { prepareHistory, type CheckRequest } from '../prepare.ts';
 import { judgePreparedHistory } from '../judged.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 
@@ -30,7 +30,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     ...(names && { map: new Map(names) }),
   };
   try {
-    const prepared = await prepare(file, checkRequest, false, SILENT_PROGRESS);
+    const prepared = await prepareHistory(file, checkRequest, false, SILENT_PROGRESS);
     const { judged, explanation, otherChoice } = await judgePreparedHistory(
       prepared,
       checkRequest,
@@ -39,7 +39,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     const checks = judged.checks as readonly CheckResult[];
     const crash = firstCheckCrash(checks);
     if (crash !== undefined) throw crash;
-    const lines = checkLines(judged.verdict, checks, explanation);
+    const lines = formatCheckResults(judged.verdict, checks, explanation);
     return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');
   } catch (error) {
     if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)

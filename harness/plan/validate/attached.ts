@@ -3,9 +3,9 @@ import type { SystemEntry } from '../../fields/catalogue.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
 import { hasImages } from '../../programs/container-fields.ts';
-import { definesClient, describesProgram, FUNCTIONS } from '../../programs/fields.ts';
-import { optionValue } from '../option-value.ts';
-import { checkPlaceholders, entriesOf } from '../placeholders.ts';
+import { definesClient, describesProgram, HTTP_OPERATION_FIELDS } from '../../programs/fields.ts';
+import { convertOptionValue } from '../option-value.ts';
+import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
 const STARTUP_FIELDS =
   'command processes kinds names args program bin files setup stop user version ports marks protocol'.split(
@@ -34,7 +34,7 @@ export function checkAttached(data: unknown, namedEntry: SystemEntry | undefined
       ),
     );
   return [
-    ...(entriesOf(ownProperty(system, 'at')).length === 0
+    ...(mappingEntries(ownProperty(system, 'at')).length === 0
       ? diagnosticAt(['system', 'at'], '`at` names no node')
       : []),
     ...presentFields(STARTUP_FIELDS).flatMap((field) =>
@@ -63,14 +63,14 @@ function checkBuiltInSystem(system: unknown, { attach, nodes, options }: SystemE
       `system ${inBackticks(String(ownProperty(system, 'name')))} cannot connect to running nodes`,
       'remove `name`, and describe the client with `client`',
     );
-  const count = entriesOf(ownProperty(system, 'at')).length;
-  const ineffective = entriesOf(ownProperty(system, 'options')).filter(([name, value]) => {
+  const count = mappingEntries(ownProperty(system, 'at')).length;
+  const ineffective = mappingEntries(ownProperty(system, 'options')).filter(([name, value]) => {
     const spec = Object.hasOwn(options, name) ? options[name] : undefined;
     // Accept an option that has its default value, because the plan in a run folder lists every option.
     return (
       spec !== undefined &&
       !attach.options.includes(name) &&
-      optionValue(value as string, spec) !== spec.default
+      convertOptionValue(value as string, spec) !== spec.default
     );
   });
   return [
@@ -126,8 +126,8 @@ function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
 function checkRequests(client: unknown): Diagnostic[] {
   if (ownProperty(client, 'http') === undefined) return [];
   const requests = [
-    ...FUNCTIONS.map((name) => [[name], ownProperty(client, name)] as const),
-    ...entriesOf(ownProperty(client, 'requests')).map(
+    ...HTTP_OPERATION_FIELDS.map((name) => [[name], ownProperty(client, name)] as const),
+    ...mappingEntries(ownProperty(client, 'requests')).map(
       ([name, request]) => [['requests', name], request] as const,
     ),
   ];

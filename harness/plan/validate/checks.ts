@@ -4,11 +4,11 @@
  */
 import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
+import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { operationsInvokedBy } from '../offered.ts';
 import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
 
-export function checkChecks(
+export function validateChecksField(
   checks: unknown,
   workload: unknown,
   { functions, hasModel, check: ownCheck }: WorkloadEntry,
@@ -44,7 +44,9 @@ export function checkChecks(
   return checks.flatMap((rawCheck: unknown, index) => {
     const check = SELECTABLE_CHECKS.find((knownName) => knownName === nameOf(rawCheck));
     const problem = check && unfit(check);
-    return problem ? [{ path: ['checks', index], at: 'value', expected: oneOf(fitting), ...problem }] : [];
+    return problem
+      ? [{ path: ['checks', index], at: 'value', expected: formatAlternatives(fitting), ...problem }]
+      : [];
   });
 }
 

@@ -1,20 +1,22 @@
 /** Validates `system.client`: every field must apply to the kind of client, and Node must accept every request. */
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { statusCodesOf } from '../../programs/clients/http-response.ts';
-import { FUNCTIONS } from '../../programs/fields.ts';
+import { HTTP_OPERATION_FIELDS } from '../../programs/fields.ts';
 import { REQUEST_PLACEHOLDERS } from '../../programs/template-vars.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { checkPlaceholders, entriesOf } from '../placeholders.ts';
+import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { dialectOf } from '../../programs/sql-client.ts';
 import { sqlFields } from '../../programs/sql-fields.ts';
 import { checkSqlClient } from './sql.ts';
 
-const CLIENT_PATH = ['system', 'client'];
+const CLIENT_FIELD_PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
-const KINDS = ['http', 'module', 'program', 'sql'];
+const CLIENT_KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
 const CLIENT_KINDS_BY_FIELD: { readonly [field: string]: readonly string[] } = {
-  ...Object.fromEntries([...FUNCTIONS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']])),
+  ...Object.fromEntries(
+    [...HTTP_OPERATION_FIELDS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']]),
+  ),
   ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
   port: ['sql'],
   append: ['http', 'sql'],
@@ -27,7 +29,7 @@ export function checkClient(client: unknown): Diagnostic[] {
     const message = 'missing field `client`, which defines how to send requests to the program';
     return [
       {
-        path: CLIENT_PATH,
+        path: CLIENT_FIELD_PATH,
         at: 'name',
         message,
         expected: 'client: { http: … }, { module: … }, { program: … } or { sql: … }',
@@ -35,20 +37,20 @@ export function checkClient(client: unknown): Diagnostic[] {
     ];
   }
   if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
-  const kinds = KINDS.filter((kind) => ownProperty(client, kind) !== undefined);
+  const kinds = CLIENT_KINDS.filter((kind) => ownProperty(client, kind) !== undefined);
   const [kind] = kinds;
   if (kind === undefined || kinds.length > 1) {
     const message =
       kind === undefined
         ? 'the client has no `http`, `module`, `program` or `sql`'
         : `${kinds.map(inBackticks).join(' and ')} are mutually exclusive`;
-    return [{ path: CLIENT_PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
+    return [{ path: CLIENT_FIELD_PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
   }
   const foreign = Object.entries(CLIENT_KINDS_BY_FIELD)
     .filter(([field, kinds]) => ownProperty(client, field) !== undefined && !kinds.includes(kind))
     .map(([field, kinds]): Diagnostic => {
       const message = `${inBackticks(field)} applies only to a client with ${kinds.map(inBackticks).join(' or ')}`;
-      return { path: [...CLIENT_PATH, field], at: 'name', message, hint: 'remove this field' };
+      return { path: [...CLIENT_FIELD_PATH, field], at: 'name', message, hint: 'remove this field' };
     });
   if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
   if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
@@ -57,7 +59,12 @@ export function checkClient(client: unknown): Diagnostic[] {
   const message = 'missing field `operations`, which lists the operations that this client supports';
   return [
     ...mistakes,
-    { path: [...CLIENT_PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
+    {
+      path: [...CLIENT_FIELD_PATH, 'operations'],
+      at: 'name',
+      message,
+      expected: 'a list such as [get, put, cas]',
+    },
   ];
 }
 
@@ -68,7 +75,7 @@ function checkClientCommand(command: unknown): Diagnostic[] {
   const message = `${inBackticks(word)} is not replaced in the command of a client program`;
   return [
     {
-      path: [...CLIENT_PATH, 'program'],
+      path: [...CLIENT_FIELD_PATH, 'program'],
       at: 'value',
       message,
       hint: 'each request has `node` and `address`',
@@ -77,14 +84,16 @@ function checkClientCommand(command: unknown): Diagnostic[] {
 }
 
 function checkHttpClient(client: unknown): Diagnostic[] {
-  const direct = FUNCTIONS.filter((name) => ownProperty(client, name) !== undefined) as readonly string[];
-  const others = entriesOf(ownProperty(client, 'requests'));
+  const direct = HTTP_OPERATION_FIELDS.filter(
+    (name) => ownProperty(client, name) !== undefined,
+  ) as readonly string[];
+  const others = mappingEntries(ownProperty(client, 'requests'));
   const listed = ownProperty(client, 'operations');
   return [
-    ...checkHeaders([...CLIENT_PATH, 'headers'], ownProperty(client, 'headers')),
-    ...direct.flatMap((name) => checkRequest([...CLIENT_PATH, name], ownProperty(client, name))),
+    ...checkHeaders([...CLIENT_FIELD_PATH, 'headers'], ownProperty(client, 'headers')),
+    ...direct.flatMap((name) => checkRequest([...CLIENT_FIELD_PATH, name], ownProperty(client, name))),
     ...others.flatMap(([name, request]): Diagnostic[] => {
-      const path = [...CLIENT_PATH, 'requests', name];
+      const path = [...CLIENT_FIELD_PATH, 'requests', name];
       if (!direct.includes(name)) return checkRequest(path, request);
       return [
         { path, at: 'name', message: `${inBackticks(name)} is defined twice`, hint: 'keep one of them' },
@@ -95,7 +104,7 @@ function checkHttpClient(client: unknown): Diagnostic[] {
       const message = `no request is defined for ${inBackticks(String(name))}`;
       return [
         {
-          path: [...CLIENT_PATH, 'operations', index],
+          path: [...CLIENT_FIELD_PATH, 'operations', index],
           at: 'value',
           message,
           hint: 'define one, or remove `operations`',
@@ -156,7 +165,7 @@ export function checkRequestLine(path: Path, line: unknown): Diagnostic[] {
 }
 
 function checkHeaders(path: Path, headers: unknown): Diagnostic[] {
-  return entriesOf(headers).flatMap(([name, value]): Diagnostic[] => {
+  return mappingEntries(headers).flatMap(([name, value]): Diagnostic[] => {
     const place = [...path, name];
     if (throwsError(() => validateHeaderName(name)))
       return [{ path: place, at: 'name', message: `${JSON.stringify(name)} is not a valid header name` }];

@@ -4,9 +4,9 @@ import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fiel
 import { hasImages } from '../../programs/container-fields.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { rawTopology } from '../node-names.ts';
-import { optionValue } from '../option-value.ts';
-import { entriesOf } from '../placeholders.ts';
-import { entryOfSystem } from '../program.ts';
+import { convertOptionValue } from '../option-value.ts';
+import { mappingEntries } from '../placeholders.ts';
+import { createSystemEntry } from '../program.ts';
 
 /** Fields that apply only to nodes that run a local executable instead of an image. */
 const EXECUTABLE_ONLY_FIELDS = ['program', 'bin', 'version', 'ports'];
@@ -26,7 +26,7 @@ export function checkContainers(
   isForReading: boolean,
 ): Diagnostic[] {
   const system = ownProperty(data, 'system');
-  const kinds = entriesOf(ownProperty(system, 'kinds')).map(
+  const kinds = mappingEntries(ownProperty(system, 'kinds')).map(
     ([name, kind]) => [['system', 'kinds', name], kind] as const,
   );
   const parts = [[['system'], system] as const, ...kinds];
@@ -103,11 +103,13 @@ function checkBuiltInSystem(system: unknown, namedEntry: SystemEntry): Diagnosti
         'remove `name`, and describe the client with `client`',
       ),
     ];
-  const count = rawTopology(system, entryOfSystem(system, namedEntry))?.clientNodes.length ?? 0;
-  const ineffective = entriesOf(ownProperty(system, 'options')).filter(([option, value]) => {
+  const count = rawTopology(system, createSystemEntry(system, namedEntry))?.clientNodes.length ?? 0;
+  const ineffective = mappingEntries(ownProperty(system, 'options')).filter(([option, value]) => {
     const spec = Object.hasOwn(options, option) ? options[option] : undefined;
     // The plan in a run folder lists every option, with its default.
-    return spec && !attach.options.includes(option) && optionValue(value as string, spec) !== spec.default;
+    return (
+      spec && !attach.options.includes(option) && convertOptionValue(value as string, spec) !== spec.default
+    );
   });
   const tooMany = `clients would talk to ${count} nodes, but system ${name} has at most ${nodes.max}`;
   return [

@@ -1,15 +1,15 @@
 /** Validates `cpus`, which only the tracer can apply. */
 import { ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
-import { executionOf } from '../../hosts/execution.ts';
-import { hosts, HOSTS } from '../../hosts/registry.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { hosts, HOST_NAMES } from '../../hosts/registry.ts';
 import { threadHoldingHost } from '../holds-field.ts';
 
 /** `given` is the unvalidated host of the raw plan `data`. */
 export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
-  const host = HOSTS.find((name) => name === given);
+  const host = HOST_NAMES.find((name) => name === given);
   if (ownProperty(data, 'cpus') === undefined || host === undefined) return [];
   if (
-    executionOf({
+    resolveExecutionMode({
       host,
       network: { lockstep: ownProperty(ownProperty(data, 'network'), 'lockstep') === true },
     }).isTraced

@@ -1,7 +1,7 @@
 /** Rejects settings that a system would accept but ignore or misread, given the rest of the plan. */
 import type { OptionValues } from '../../../systems/contract.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
+import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { invokedOperations } from '../offered.ts';
 import { parseDuration } from '../../fields/units.ts';
 
@@ -40,10 +40,19 @@ function checkObjectTypeSupport(
   const path = ['workload', ownProperty(given, 'name') === undefined ? 'model' : 'name'];
   if (object !== undefined) {
     const message = `this system's client has no ${inBackticks(f)} for an object of type ${inBackticks(object)}`;
-    return [{ path, at: 'value', message, expected: `an object type that is ${oneOf(objects[f]!)}` }];
+    return [
+      { path, at: 'value', message, expected: `an object type that is ${formatAlternatives(objects[f]!)}` },
+    ];
   }
   const message = `the workload does not say which type of object ${inBackticks(f)} applies to`;
-  return [{ path, at: 'value', message, hint: `give the workload an \`object\`: ${oneOf(objects[f]!)}` }];
+  return [
+    {
+      path,
+      at: 'value',
+      message,
+      hint: `give the workload an \`object\`: ${formatAlternatives(objects[f]!)}`,
+    },
+  ];
 }
 
 function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
@@ -52,14 +61,15 @@ function checkOptions(data: unknown, system: SystemEntry, operations: readonly s
   const options = Object.fromEntries(
     Object.entries(system.options).map(([name, spec]) => {
       const value = ownProperty(givenOptions, name);
-      return [name, (spec.kind === 'duration' ? milliseconds(value) : value) ?? spec.default];
+      return [name, (spec.kind === 'duration' ? parseDurationMs(value) : value) ?? spec.default];
     }),
   ) as OptionValues;
   const reasons = system.ineffectiveOptions({
     options,
     operations,
     nodes: Number(ownProperty(ownProperty(data, 'system'), 'nodes') ?? system.nodes.default),
-    opTimeout: milliseconds(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT_MS,
+    opTimeout:
+      parseDurationMs(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT_MS,
   });
   // Never reject a default value, because the plan saved in a run folder lists every option.
   return Object.entries(reasons).flatMap(([name, reason]): Diagnostic[] => {
@@ -69,7 +79,7 @@ function checkOptions(data: unknown, system: SystemEntry, operations: readonly s
   });
 }
 
-function milliseconds(value: unknown): number | undefined {
+function parseDurationMs(value: unknown): number | undefined {
   const parsed = parseDuration(value, { min: 0, max: Infinity });
   return 'value' in parsed ? parsed.value : undefined;
 }

@@ -5,15 +5,15 @@
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import {
   lookup,
-  oneOf,
+  formatAlternatives,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { hostOf } from '../host-of.ts';
+import { planHostOrDefault } from '../host-of.ts';
 import { parseDuration, parseRate } from '../../fields/units.ts';
 
 /** Validates one value of a system option. */
@@ -64,9 +64,9 @@ const MAPPING_FIELDS = ['options', 'ops', 'sim'];
 
 /** Checks that every range is finite and has min <= max. */
 function checkRanges(explore: unknown): Diagnostic[] {
-  return entriesOf(explore).flatMap(([field, choice]) =>
+  return mappingEntries(explore).flatMap(([field, choice]) =>
     MAPPING_FIELDS.includes(field)
-      ? entriesOf(choice).flatMap(([name, inner]) => checkRange(['explore', field, name], inner))
+      ? mappingEntries(choice).flatMap(([name, inner]) => checkRange(['explore', field, name], inner))
       : checkRange(['explore', field], choice),
   );
 }
@@ -102,15 +102,17 @@ function checkOptions(
   { options }: SystemEntry,
   checkOption: OptionValidator,
 ): Diagnostic[] {
-  return entriesOf(choices).flatMap(([option, choice]) => {
+  return mappingEntries(choices).flatMap(([option, choice]) => {
     const path = ['explore', 'options', option];
     const spec = lookup(options, option);
     if (spec === undefined)
-      return [{ ...unknownWord(path, 'option', option, Object.keys(options)), at: 'name' as const }];
+      return [
+        { ...unknownNameDiagnostic(path, 'option', option, Object.keys(options)), at: 'name' as const },
+      ];
     if (spec.kind === 'flag' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'true, false, or [true, false]')];
     if (spec.kind === 'choice' && ownProperty(choice, 'min') !== undefined)
-      return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
+      return [wrongValue(path, choice, `${formatAlternatives(spec.values)}, or a list of them`)];
     if (spec.kind === 'text' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'a string or a list of strings')];
     return valuesOfChoice(path, choice).flatMap((choiceValue) =>
@@ -121,24 +123,34 @@ function checkOptions(
 
 function checkOps(choices: unknown, { functions }: WorkloadEntry): Diagnostic[] {
   const knownFunctions = Object.keys(functions);
-  const choiceEntries = entriesOf(choices);
+  const choiceEntries = mappingEntries(choices);
   const unknown = choiceEntries.flatMap(([f]) =>
     knownFunctions.includes(f)
       ? []
-      : [{ ...unknownWord(['explore', 'ops', f], 'function', f, knownFunctions), at: 'name' as const }],
+      : [
+          {
+            ...unknownNameDiagnostic(['explore', 'ops', f], 'function', f, knownFunctions),
+            at: 'name' as const,
+          },
+        ],
   );
   const isNeverDrawn = ([f, choice]: [string, unknown]): boolean =>
     knownFunctions.includes(f) && valuesOfChoice([], choice).every(({ value }) => value === 0);
   if (unknown.length > 0 || choiceEntries.length === 0 || !choiceEntries.every(isNeverDrawn)) return unknown;
   const message = 'no operation ever has a weight above 0';
   return [
-    { path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(knownFunctions)}` },
+    {
+      path: ['explore', 'ops'],
+      at: 'value',
+      message,
+      expected: `a weight for ${formatAlternatives(knownFunctions)}`,
+    },
   ];
 }
 
 /** A system that can be simulated is explored on `sim`, regardless of the plan's `host`. */
 function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }: Catalogue): string {
-  return system?.isProgram === true ? String(hostOf(data, system, hosts)) : 'sim';
+  return system?.isProgram === true ? String(planHostOrDefault(data, system, hosts)) : 'sim';
 }
 
 function checkFaults(rawFaults: unknown, name: string, { hosts }: Catalogue): Diagnostic[] {
@@ -147,7 +159,9 @@ function checkFaults(rawFaults: unknown, name: string, { hosts }: Catalogue): Di
   return rawFaults.flatMap((fault: unknown, index) => {
     if (typeof fault !== 'string' || host.faults.some((knownFault) => knownFault === fault)) return [];
     const message = `host ${inBackticks(name)} does not support fault ${inBackticks(fault)}`;
-    return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(host.faults) }];
+    return [
+      { path: ['explore', 'faults', index], at: 'value', message, expected: formatAlternatives(host.faults) },
+    ];
   });
 }
 
@@ -156,7 +170,7 @@ function checkExpectedBugs(finds: unknown, { bugs }: SystemEntry): Diagnostic[] 
   return finds.flatMap((bug: unknown, index) =>
     typeof bug !== 'string' || bug === '' || lookup(bugs, bug) !== undefined
       ? []
-      : [unknownWord(['explore', 'finds', index], 'bug', bug, Object.keys(bugs))],
+      : [unknownNameDiagnostic(['explore', 'finds', index], 'bug', bug, Object.keys(bugs))],
   );
 }
 
@@ -165,7 +179,7 @@ function checkActions(rawActions: unknown, { actions = [] }: SystemEntry): Diagn
   return rawActions.flatMap((action: unknown, index) =>
     typeof action !== 'string' || action === '' || actions.includes(action)
       ? []
-      : [unknownWord(['explore', 'actions', index], 'action', action, actions)],
+      : [unknownNameDiagnostic(['explore', 'actions', index], 'action', action, actions)],
   );
 }
 
@@ -176,10 +190,10 @@ function checkMarks(path: Path, marks: unknown, system: SystemEntry): Diagnostic
   return marks.flatMap((mark: unknown, index) =>
     typeof mark !== 'string' || mark === '' || knownMarks.includes(mark)
       ? []
-      : [unknownWord([...path, index], 'mark', mark, knownMarks)],
+      : [unknownNameDiagnostic([...path, index], 'mark', mark, knownMarks)],
   );
 }
 
-function entriesOf(value: unknown): [string, unknown][] {
+function mappingEntries(value: unknown): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
 }

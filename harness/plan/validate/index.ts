@@ -8,7 +8,7 @@ import { findHost, runsPrograms } from '../../hosts/registry.ts';
 import { isSystemPath } from '../../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
-import { checkChecks, checkLevels, checkOptionsOfChecks } from './checks.ts';
+import { validateChecksField, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkContainers } from './containers.ts';
 import { checkCpus } from './cpus.ts';
 import { checkSettingsTakeEffect } from './effect.ts';
@@ -25,18 +25,18 @@ import { checkProgram } from './program.ts';
 import {
   lookup,
   missingField,
-  oneOf,
+  formatAlternatives,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { nearest } from '../../fields/nearest.ts';
-import { hostOf, canRunOnHost } from '../host-of.ts';
+import { findClosestWord } from '../../fields/nearest.ts';
+import { planHostOrDefault, canRunOnHost } from '../host-of.ts';
 import { checkSupportedOperations } from '../offered.ts';
-import { entryOfSystem } from '../program.ts';
+import { createSystemEntry } from '../program.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { parseDuration } from '../../fields/units.ts';
 import { inlineWorkloadOf, workloadEntryOf } from '../workload-entry.ts';
@@ -45,7 +45,7 @@ import type { OptionSpec } from '../../../systems/contract.ts';
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
   const [system, workload] = [ownProperty(data, 'system'), ownProperty(data, 'workload')];
   const [systemName, workloadName] = [ownProperty(system, 'name'), ownProperty(workload, 'name')];
-  const knownSystem = entryOfSystem(system, lookUpNearest(catalogue.systems, systemName));
+  const knownSystem = createSystemEntry(system, lookUpNearest(catalogue.systems, systemName));
   const described = inlineWorkloadOf(workload);
   const knownWorkload = described
     ? workloadEntryOf(ownWorkload(described))
@@ -62,16 +62,18 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...(knownSystem
       ? checkSupportedOperations(workload, knownWorkload, knownSystem, catalogue.workloads)
       : []),
-    ...(knownWorkload ? checkChecks(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem) : []),
+    ...(knownWorkload
+      ? validateChecksField(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem)
+      : []),
     ...(knownSystem && knownWorkload && !catalogue.isForReading
       ? checkSettingsTakeEffect(data, knownSystem, knownWorkload)
       : []),
     ...checkLevels(data),
     ...checkOptionsOfChecks(data, knownWorkload),
-    ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
+    ...checkHost(planHostOrDefault(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNodeLimit(
       ownProperty(system, 'nodes') ?? knownSystem?.nodes.default,
-      hostOf(data, knownSystem, catalogue.hosts),
+      planHostOrDefault(data, knownSystem, catalogue.hosts),
       catalogue,
     ),
     ...checkNemesis(data, knownSystem, catalogue),
@@ -85,7 +87,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
           ? checkHasDisks([field], nemesisContextOf(data, knownSystem, catalogue), purpose)
           : [],
     ),
-    ...checkCpus(data, hostOf(data, knownSystem, catalogue.hosts)),
+    ...checkCpus(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
     ...(catalogue.isForReading ? [] : checkLockstepPlatform(data)),
@@ -95,7 +97,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
 /** Looks up `name`, falling back to the closest match so that validation can continue after a typo. */
 function lookUpNearest<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
   if (typeof name !== 'string') return undefined;
-  return lookup(table, name) ?? lookup(table, nearest(name, Object.keys(table)));
+  return lookup(table, name) ?? lookup(table, findClosestWord(name, Object.keys(table)));
 }
 
 function checkSystemName(system: unknown, catalogue: Catalogue): Diagnostic[] {
@@ -133,7 +135,7 @@ function checkName(
   table: { readonly [name: string]: unknown },
 ): Diagnostic[] {
   if (typeof name !== 'string' || lookup(table, name) !== undefined) return [];
-  return [unknownWord(path, noun, name, Object.keys(table))];
+  return [unknownNameDiagnostic(path, noun, name, Object.keys(table))];
 }
 
 /** A workload must have either `name` or `model`, but not both. */
@@ -171,9 +173,10 @@ function checkWorkloadName(workload: unknown, catalogue: Catalogue): Diagnostic[
 
 function checkFunctions(model: string, functions: unknown): Diagnostic[] {
   const entry = lookup(models, model);
-  if (entry === undefined) return [unknownWord(['workload', 'model'], 'model', model, Object.keys(models))];
+  if (entry === undefined)
+    return [unknownNameDiagnostic(['workload', 'model'], 'model', model, Object.keys(models))];
   const knownFunctions = Object.keys(entry.functions);
-  return entriesOf(functions).flatMap(([f, given]): Diagnostic[] => {
+  return mappingEntries(functions).flatMap(([f, given]): Diagnostic[] => {
     const path = ['workload', 'functions', f];
     if (!knownFunctions.includes(f)) return [unknownName(path, 'function', f, knownFunctions)];
     if (ownProperty(given, 'value') !== undefined || !needsExplicitValues(model, f)) return [];
@@ -197,7 +200,7 @@ function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
   const bugs = ownProperty(data, 'bugs');
   if (Array.isArray(bugs)) mistakes.push(...checkBugs(bugs, system));
   const options = ownProperty(data, 'options');
-  for (const [option, value] of entriesOf(options)) {
+  for (const [option, value] of mappingEntries(options)) {
     const path = ['system', 'options', option];
     const spec = lookup(system.options, option);
     if (spec === undefined) mistakes.push(unknownName(path, 'option', option, Object.keys(system.options)));
@@ -211,7 +214,7 @@ function checkBugs(bugs: readonly unknown[], system: SystemEntry): Diagnostic[] 
     const path = ['system', 'bugs', index];
     if (typeof bug !== 'string') return [];
     if (lookup(system.bugs, bug) === undefined)
-      return [unknownWord(path, 'bug', bug, Object.keys(system.bugs))];
+      return [unknownNameDiagnostic(path, 'bug', bug, Object.keys(system.bugs))];
     if (bugs.indexOf(bug) === index) return [];
     return [{ path, at: 'value', message: `${inBackticks(bug)} is listed twice`, hint: 'keep one of them' }];
   });
@@ -231,9 +234,9 @@ function checkOption(path: Path, value: unknown, spec: OptionSpec): Diagnostic[]
       return typeof value === 'boolean' ? [] : [wrongValue(path, value, 'true or false')];
     case 'choice':
       if (typeof value === 'string') {
-        return spec.values.includes(value) ? [] : [unknownWord(path, 'value', value, spec.values)];
+        return spec.values.includes(value) ? [] : [unknownNameDiagnostic(path, 'value', value, spec.values)];
       }
-      return [wrongValue(path, value, oneOf(spec.values))];
+      return [wrongValue(path, value, formatAlternatives(spec.values))];
     case 'text':
       return typeof value === 'string' ? [] : [wrongValue(path, value, 'a string')];
   }
@@ -241,7 +244,7 @@ function checkOption(path: Path, value: unknown, spec: OptionSpec): Diagnostic[]
 
 function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
   const knownFunctions = Object.keys(functions);
-  const weights = entriesOf(ops);
+  const weights = mappingEntries(ops);
   const mistakes = weights.flatMap(([f]) =>
     knownFunctions.includes(f) ? [] : [unknownName(['workload', 'ops', f], 'function', f, knownFunctions)],
   );
@@ -252,7 +255,7 @@ function checkOps(ops: unknown, { functions }: WorkloadEntry): Diagnostic[] {
       path: ['workload', 'ops'],
       at: 'value',
       message,
-      expected: `a weight for ${oneOf(knownFunctions)}`,
+      expected: `a weight for ${formatAlternatives(knownFunctions)}`,
     });
   }
   return mistakes;
@@ -265,7 +268,7 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   const capableHosts = Object.entries(hosts).flatMap(([other, { available }]) =>
     available && runs(other) ? [other] : [],
   );
-  const choices = capableHosts.length === 0 ? {} : { expected: oneOf(capableHosts) };
+  const choices = capableHosts.length === 0 ? {} : { expected: formatAlternatives(capableHosts) };
   if (!runs(String(name))) {
     const reason = system?.hasMachines
       ? 'the plan has `system.machines`'
@@ -303,9 +306,9 @@ function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Di
 }
 
 function unknownName(path: Path, noun: string, name: string, knownNames: readonly string[]): Diagnostic {
-  return { ...unknownWord(path, noun, name, knownNames), at: 'name' };
+  return { ...unknownNameDiagnostic(path, noun, name, knownNames), at: 'name' };
 }
 
-function entriesOf(value: unknown): [string, unknown][] {
+function mappingEntries(value: unknown): [string, unknown][] {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
 }

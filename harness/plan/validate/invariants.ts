@@ -3,14 +3,14 @@ import type { SystemEntry } from '../../fields/catalogue.ts';
 import {
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
 import { asksForInvariants, CONSENSUS_NAMES, statusSettingsOf } from '../../programs/chosen-invariants.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
-import { entriesOf } from '../placeholders.ts';
+import { mappingEntries } from '../placeholders.ts';
 
 const RULE_FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
 
@@ -20,7 +20,7 @@ export function checkInvariants(system: unknown, systemEntry: SystemEntry): Diag
   if (lacksStatus && asksForInvariants(system))
     return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
   return [
-    ...entriesOf(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
+    ...mappingEntries(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
       checkRule([...path, name], name, rule),
     ),
     ...checkGroups(system, systemEntry),
@@ -31,7 +31,7 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
   if (typeof rule === 'boolean')
     return CONSENSUS_NAMES.some((knownName) => knownName === name)
       ? []
-      : [{ ...unknownWord(path, 'consensus invariant', name, CONSENSUS_NAMES), at: 'name' }];
+      : [{ ...unknownNameDiagnostic(path, 'consensus invariant', name, CONSENSUS_NAMES), at: 'name' }];
   if (!isMapping(rule)) return [];
   const forms = RULE_FORMS.filter((form) => rule[form] !== undefined);
   if (forms.length !== 1) {
@@ -63,7 +63,7 @@ function checkGroups(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
     (Array.isArray(group) ? group : []).flatMap((name: unknown, place): Diagnostic[] => {
       const path = ['system', 'replicaGroups', index, place];
       if (typeof name !== 'string') return [];
-      if (!names.includes(name)) return [unknownWord(path, 'node or kind', name, names)];
+      if (!names.includes(name)) return [unknownNameDiagnostic(path, 'node or kind', name, names)];
       const nodes = topology.groups.get(name) ?? [];
       const duplicate = nodes.find((node) => listed.has(node));
       for (const node of nodes) listed.add(node);

@@ -7,7 +7,7 @@ import {
   missingField,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
   type Path,
@@ -16,9 +16,9 @@ import type { Topology } from '../../fields/topology.ts';
 import { NODE_COUNT_LIMITS } from '../../programs/described.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { rawTopology } from '../node-names.ts';
-import { entriesOf } from '../placeholders.ts';
+import { mappingEntries } from '../placeholders.ts';
 
-const KINDS = ['system', 'kinds'];
+const KINDS_FIELD_PATH = ['system', 'kinds'];
 /** Words that already mean something where a node, kind or process can be named. */
 const RESERVED_NAMES: readonly string[] = [...NAMED_TARGETS, CLIENTS, 'others'];
 
@@ -26,17 +26,26 @@ export function checkKinds(system: unknown, systemEntry: SystemEntry): Diagnosti
   const topology = rawTopology(system, systemEntry);
   if (topology === undefined) return [];
   const rawKinds = ownProperty(system, 'kinds');
-  const kinds = entriesOf(rawKinds);
+  const kinds = mappingEntries(rawKinds);
   const isDescribed = describesProgram(system) || ownProperty(system, 'compose') !== undefined;
   if (rawKinds !== undefined && systemEntry.shape?.kinds === undefined) {
     const message = isDescribed ? 'expected at least one kind' : 'this system has only one kind of node';
-    return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
+    return [
+      {
+        path: KINDS_FIELD_PATH,
+        at: 'name',
+        message,
+        hint: 'remove this field, or give each kind a `command`',
+      },
+    ];
   }
   return [
     ...checkCommonFields(['system'], system),
     ...kinds.flatMap(([name, kind]) => [
-      ...checkCommonFields([...KINDS, name], kind),
-      ...(isDescribed ? checkOwnKind(name, kind, system) : checkNamedKind(name, kind, systemEntry)),
+      ...checkCommonFields([...KINDS_FIELD_PATH, name], kind),
+      ...(isDescribed
+        ? checkPlanDefinedKind(name, kind, system)
+        : checkSystemDefinedKind(name, kind, systemEntry)),
     ]),
     ...checkTotals(system, topology),
     ...checkNames(system, topology),
@@ -47,24 +56,24 @@ export function checkKinds(system: unknown, systemEntry: SystemEntry): Diagnosti
 /** Validates the fields that the system and a kind have in common. */
 function checkCommonFields(path: Path, part: unknown): Diagnostic[] {
   const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => ownProperty(part, field));
-  const mistakes = entriesOf(processes).flatMap(([name]) =>
+  const mistakes = mappingEntries(processes).flatMap(([name]) =>
     checkNotReserved([...path, 'processes', name], name, 'name'),
   );
   const addMistake = (field: string, message: string): void =>
     void mistakes.push({ path: [...path, field], at: 'name', message });
   if (processes !== undefined && ownProperty(part, 'command') !== undefined)
     addMistake('processes', '`command` and `processes` are mutually exclusive');
-  if (processes !== undefined && entriesOf(processes).length === 0)
+  if (processes !== undefined && mappingEntries(processes).length === 0)
     addMistake('processes', 'expected at least one process');
   if (Array.isArray(names) && typeof nodes === 'number' && nodes !== names.length)
     addMistake('nodes', `there are ${names.length} names for ${nodes} nodes`);
   return mistakes;
 }
 
-function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[] {
-  const path = [...KINDS, name];
+function checkPlanDefinedKind(name: string, kind: unknown, system: unknown): Diagnostic[] {
+  const path = [...KINDS_FIELD_PATH, name];
   const kinds = ownProperty(system, 'kinds');
-  const names = entriesOf(kinds).map(([other]) => other);
+  const names = mappingEntries(kinds).map(([other]) => other);
   const afterOf = (other: string): readonly string[] =>
     [ownProperty(ownProperty(kinds, other), 'after') ?? []].flat().map(String);
   const earlier = new Set(afterOf(name));
@@ -83,17 +92,17 @@ function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[
       ? []
       : [missingField([...path, 'command'], 'the command that starts a node of this kind')]),
     ...afterOf(name).flatMap((other) =>
-      names.includes(other) ? [] : [unknownWord([...path, 'after'], 'kind', other, names)],
+      names.includes(other) ? [] : [unknownNameDiagnostic([...path, 'after'], 'kind', other, names)],
     ),
     ...(earlier.has(name) ? [cycle] : []),
   ];
 }
 
-function checkNamedKind(name: string, kind: unknown, { shape }: SystemEntry): Diagnostic[] {
-  const path = [...KINDS, name];
+function checkSystemDefinedKind(name: string, kind: unknown, { shape }: SystemEntry): Diagnostic[] {
+  const path = [...KINDS_FIELD_PATH, name];
   const limits = lookup(shape?.kinds ?? {}, name)?.nodes;
   if (limits === undefined)
-    return [{ ...unknownWord(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
+    return [{ ...unknownNameDiagnostic(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
   if (ownProperty(kind, 'after') !== undefined)
     return [{ path: [...path, 'after'], at: 'name', message: 'the named system defines the start order' }];
   const names = ownProperty(kind, 'names');
@@ -110,7 +119,7 @@ function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] 
   if (nodes.length > NODE_COUNT_LIMITS.max)
     return [
       {
-        path: KINDS,
+        path: KINDS_FIELD_PATH,
         at: 'name',
         message: `the kinds have ${nodes.length} nodes; the limit is ${NODE_COUNT_LIMITS.max}`,
       },
@@ -132,7 +141,7 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   const usedNames = [...nodes, ...others].map((name) => name.toLowerCase());
   const parts = Object.keys(kinds).length === 0 ? [[undefined, nodes] as const] : Object.entries(kinds);
   return parts.flatMap(([kind, members]) => {
-    const path = kind === undefined ? ['system'] : [...KINDS, kind];
+    const path = kind === undefined ? ['system'] : [...KINDS_FIELD_PATH, kind];
     const isNamed =
       ownProperty(kind === undefined ? system : ownProperty(ownProperty(system, 'kinds'), kind), 'names') !==
       undefined;
@@ -165,7 +174,7 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       .flatMap((name) =>
         typeof name !== 'string' || knownNames.includes(name)
           ? []
-          : [unknownWord(path, noun, name, knownNames)],
+          : [unknownNameDiagnostic(path, noun, name, knownNames)],
       );
   const prepare = ownProperty(system, 'prepare');
   return [
@@ -185,7 +194,7 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
           places,
         ),
       ),
-    ...entriesOf(ownProperty(system, 'lists')).flatMap(([name, list]) =>
+    ...mappingEntries(ownProperty(system, 'lists')).flatMap(([name, list]) =>
       check(['system', 'lists', name, 'of'], ownProperty(list, 'of'), 'set of nodes', [
         'all',
         'others',

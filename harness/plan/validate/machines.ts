@@ -5,10 +5,10 @@ import type { SystemEntry } from '../../fields/catalogue.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { withAbsoluteFiles } from '../../hosts/executables.ts';
 import { isInside } from '../../hosts/ssh/paths.ts';
-import { commandLine } from '../../programs/command-line.ts';
+import { commandLineSchema } from '../../programs/command-line.ts';
 import { plural } from '../../words/text.ts';
 import { rawTopology } from '../node-names.ts';
-import { entriesOf } from '../placeholders.ts';
+import { mappingEntries } from '../placeholders.ts';
 
 const FIELDS_REQUIRING_MACHINES = ['ssh', 'upload', 'download'];
 const FIELDS_CONFLICTING_WITH_MACHINES = ['at', 'protocol', 'compose', 'image'];
@@ -81,7 +81,7 @@ function checkUploads(system: unknown): Diagnostic[] {
       : [{ path: ['system', 'upload', index], at: 'value', message: `${path} does not exist` }],
   );
   const forgotten = commandsOf(system).flatMap(([path, command]): Diagnostic[] => {
-    const words = commandLine.safeParse(command).data ?? [];
+    const words = commandLineSchema.safeParse(command).data ?? [];
     const files = withAbsoluteFiles(words, folder);
     const word = words.find(
       (candidate, index) =>
@@ -97,7 +97,7 @@ function checkUploads(system: unknown): Diagnostic[] {
 /** Returns the commands that run on the nodes, each with its path in the plan. */
 function commandsOf(system: unknown): readonly (readonly [Path, unknown])[] {
   const under = (path: Path, part: unknown, field: string) =>
-    entriesOf(ownProperty(part, field)).map(([name, value]) => [[...path, field, name], value] as const);
+    mappingEntries(ownProperty(part, field)).map(([name, value]) => [[...path, field, name], value] as const);
   const prepare = ownProperty(system, 'prepare');
   const steps = Array.isArray(prepare)
     ? prepare.map((step: unknown, index) => [['system', 'prepare', index], step] as const)

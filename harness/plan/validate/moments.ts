@@ -11,7 +11,7 @@ import {
   lookup,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
@@ -28,7 +28,7 @@ interface MomentContext {
 }
 
 /** The optional fields that each operation takes, if it is not a plain file operation. */
-const OWN_FIELDS: { readonly [operation: string]: readonly string[] } = {
+const OPTIONAL_FIELDS_BY_OPERATION: { readonly [operation: string]: readonly string[] } = {
   rename: ['file', 'to', 'following'],
   transfer: ['bytes'],
   'role-change': ['to'],
@@ -66,7 +66,8 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     ];
   }
   const isFile = isFileMoment({ operation });
-  const allowedFields = lookup(OWN_FIELDS, operation) ?? (isFile ? ['file', 'following'] : []);
+  const allowedFields =
+    lookup(OPTIONAL_FIELDS_BY_OPERATION, operation) ?? (isFile ? ['file', 'following'] : []);
   const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !allowedFields.includes(field));
   const mistakes = unused
     .filter(has)
@@ -104,7 +105,7 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     roles.length > 0 &&
     !roles.includes(role)
   )
-    mistakes.push(unknownWord([...path, 'on', 'to'], 'role', role, roles));
+    mistakes.push(unknownNameDiagnostic([...path, 'on', 'to'], 'role', role, roles));
   return isFile ? [...mistakes, ...checkHasDisks([...path, 'on'], setting)] : mistakes;
 }
 
@@ -126,14 +127,16 @@ export function checkHasDisks(
   return [{ path, at: 'value', message: `host ${inBackticks(host)} cannot ${purpose}`, hint }];
 }
 
-/** Applies `targetingTrigger` to each entry of a raw plan's `nemesis`. */
-export function targetingTriggers(data: unknown): unknown {
+/** Applies `defaultTargetToTrigger` to each entry of a raw plan's `nemesis`. */
+export function applyTriggerTargetDefaults(data: unknown): unknown {
   const entries = ownProperty(data, 'nemesis');
-  return Array.isArray(entries) ? { ...(data as object), nemesis: entries.map(targetingTrigger) } : data;
+  return Array.isArray(entries)
+    ? { ...(data as object), nemesis: entries.map(defaultTargetToTrigger) }
+    : data;
 }
 
 /** Defaults `target` to `trigger` in a raw entry that waits for a moment and accepts a target. */
-export function targetingTrigger(entry: unknown): unknown {
+export function defaultTargetToTrigger(entry: unknown): unknown {
   if (!isMapping(ownProperty(entry, 'on')) || ownProperty(entry, 'target') !== undefined) return entry;
   const fault = ownProperty(entry, 'fault');
   const hasTarget =

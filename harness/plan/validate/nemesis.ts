@@ -8,14 +8,14 @@ import { checkMoment } from './moments.ts';
 import { checkTiming } from './timing.ts';
 import {
   lookup,
-  oneOf,
+  formatAlternatives,
   ownProperty,
   inBackticks,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { candidatesOf, checkAmongField, checkTarget, type TargetContext } from './targets.ts';
-import { hostOf } from '../host-of.ts';
+import { candidateTargets, checkAmongField, checkTarget, type TargetContext } from './targets.ts';
+import { planHostOrDefault } from '../host-of.ts';
 import { rawTopology } from '../node-names.ts';
 import { correctedFaultName } from '../shape.ts';
 
@@ -72,7 +72,7 @@ export function nemesisContextOf(
   return {
     catalogue,
     topology: rawTopology(ownProperty(data, 'system'), system),
-    host: String(hostOf(data, system, catalogue.hosts)),
+    host: String(planHostOrDefault(data, system, catalogue.hosts)),
     roles: system?.roles,
     actions: system?.actions,
     isSilent: system?.isProgram === true && system.roles?.length === 0,
@@ -118,7 +118,7 @@ export function checkHostSupport(
         path: [...path, field],
         at: 'value',
         message: `host ${inBackticks(host)} does not support ${field} ${inBackticks(word)}`,
-        expected: oneOf(supportedBy(hostEntry)),
+        expected: formatAlternatives(supportedBy(hostEntry)),
         hint:
           capableHosts.length > 0
             ? `supported by: ${capableHosts.join(', ')}`
@@ -133,5 +133,5 @@ export function validationContextOf(
   entry: object,
   { topology, actions = [], catalogue: { shapes } }: NemesisContext,
 ): ValidationContext {
-  return { path, nodes: topology && candidatesOf(entry, topology).length, shapes, actions };
+  return { path, nodes: topology && candidateTargets(entry, topology).length, shapes, actions };
 }

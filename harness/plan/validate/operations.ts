@@ -5,7 +5,7 @@ import {
   missingField,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
 } from '../../fields/diagnostic.ts';
@@ -26,7 +26,9 @@ export function checkOperations(data: unknown, workloadEntry: WorkloadEntry | un
     const path = ['workload', 'operations', index];
     const [f, client, key] = ['f', 'client', 'key'].map((field) => ownProperty(operation, field));
     if (workloadEntry !== undefined && typeof f === 'string' && !Object.hasOwn(workloadEntry.functions, f)) {
-      mistakes.push(unknownWord([...path, 'f'], 'function', f, Object.keys(workloadEntry.functions)));
+      mistakes.push(
+        unknownNameDiagnostic([...path, 'f'], 'function', f, Object.keys(workloadEntry.functions)),
+      );
     }
     if (
       typeof f === 'string' &&

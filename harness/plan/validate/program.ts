@@ -8,7 +8,7 @@ import { checkInvariants } from './invariants.ts';
 import { checkKinds } from './kinds.ts';
 import { checkAction, checkPattern, checkProbe, checkReady, checkStatus } from './probes.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { checkPlaceholders, entriesOf } from '../placeholders.ts';
+import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
 /** The program fields that a named system defines itself. */
 const SYSTEM_DEFINED_FIELDS = ['names', 'leader', 'version'];
@@ -36,7 +36,7 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
   }
   const isDescribed = describesProgram(system);
   const client = ownProperty(system, 'client');
-  const lists = entriesOf(ownProperty(system, 'lists'));
+  const lists = mappingEntries(ownProperty(system, 'lists'));
   const words = [...NODE_PLACEHOLDERS, ...lists.map(([name]) => name)];
   const hasSql =
     ownProperty(client, 'sql') !== undefined || (systemEntry.dialect !== undefined && !definesClient(client));
@@ -50,7 +50,7 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
           'remove this field',
         )),
     ...checkNode(['system'], system, words),
-    ...entriesOf(ownProperty(system, 'kinds')).flatMap(([name, kind]) => [
+    ...mappingEntries(ownProperty(system, 'kinds')).flatMap(([name, kind]) => [
       ...checkNode(['system', 'kinds', name], kind, words),
       ...checkPlaceholders(['system', 'kinds', name, 'args'], ownProperty(kind, 'args'), words),
     ]),
@@ -60,19 +60,19 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
     ...lists.flatMap(([name, list]) =>
       checkPlaceholders(['system', 'lists', name, 'each'], ownProperty(list, 'each'), NODE_PLACEHOLDERS),
     ),
-    ...entriesOf(ownProperty(system, 'marks')).flatMap(([mark, pattern]) =>
+    ...mappingEntries(ownProperty(system, 'marks')).flatMap(([mark, pattern]) =>
       checkPattern(['system', 'marks', mark], pattern),
     ),
-    ...entriesOf(ownProperty(system, 'actions')).flatMap(([name, action]) =>
+    ...mappingEntries(ownProperty(system, 'actions')).flatMap(([name, action]) =>
       checkAction(['system', 'actions', name], action, hasSql),
     ),
-    ...stepsOf(system).flatMap(([path, step]) => [
+    ...listPrepareSteps(system).flatMap(([path, step]) => [
       ...checkProbe(path, step),
       ...checkPlaceholders(path, step, words),
     ]),
     ...(isDescribed || definesClient(client) || ownProperty(client, 'sql') !== undefined
       ? checkClient(client)
-      : checkOwnClient(client, systemEntry)),
+      : checkClientOverrides(client, systemEntry)),
   ];
 }
 
@@ -86,14 +86,14 @@ function checkNode(path: Path, node: unknown, words: readonly string[]): Diagnos
   ];
 }
 
-function stepsOf(system: unknown): readonly (readonly [Path, unknown])[] {
+function listPrepareSteps(system: unknown): readonly (readonly [Path, unknown])[] {
   const prepare = ownProperty(system, 'prepare');
   if (!Array.isArray(prepare)) return [[['system', 'prepare'], prepare]];
   return prepare.map((step: unknown, index) => [['system', 'prepare', index], step]);
 }
 
 /** Validates fields that adjust the client of a named system. */
-function checkOwnClient(client: unknown, { dialect }: SystemEntry): Diagnostic[] {
+function checkClientOverrides(client: unknown, { dialect }: SystemEntry): Diagnostic[] {
   if (typeof client !== 'object' || client === null) return [];
   if (dialect !== undefined) return checkClient({ ...client, sql: dialect });
   return Object.keys(client)

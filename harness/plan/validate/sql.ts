@@ -3,9 +3,9 @@ import { STEP_NAMES, type StepName } from '../../../systems/programs/sql/catalog
 import { formNames, parseStatementNames } from '../../../systems/programs/sql/settings.ts';
 import type { Dialect } from '../../../systems/programs/sql/dialect.ts';
 import { didYouMean, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { entriesOf } from '../placeholders.ts';
+import { mappingEntries } from '../placeholders.ts';
 
-const CLIENT_PATH = ['system', 'client'];
+const CLIENT_FIELD_PATH = ['system', 'client'];
 
 /** The placeholders that the SQL of each transaction step must contain, or the step's arguments would be ignored. */
 const REQUIRED_PLACEHOLDERS: { readonly [step in StepName]: readonly string[] } = {
@@ -31,12 +31,12 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
     typeof statements === 'string' &&
     parseStatementNames(statements).find((name) => knownNames?.includes(name) === false);
   const mistakes = [
-    ...checkParts(CLIENT_PATH, client),
-    ...checkParts([...CLIENT_PATH, 'more'], ownProperty(client, 'more')),
+    ...checkStatementFields(CLIENT_FIELD_PATH, client),
+    ...checkStatementFields([...CLIENT_FIELD_PATH, 'more'], ownProperty(client, 'more')),
   ];
   if (ownProperty(ownProperty(client, 'append'), 'do') !== undefined)
     mistakes.push({
-      path: [...CLIENT_PATH, 'append'],
+      path: [...CLIENT_FIELD_PATH, 'append'],
       at: 'value',
       message: 'expected SQL, but found an HTTP request',
     });
@@ -46,7 +46,7 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
   return [
     ...mistakes,
     {
-      path: [...CLIENT_PATH, 'statements'],
+      path: [...CLIENT_FIELD_PATH, 'statements'],
       at: 'value',
       message,
       expected,
@@ -64,22 +64,22 @@ export function checkSqlAction(path: Path, action: unknown, hasSqlClient: boolea
   return checkPlaceholderNames([...path, 'sql'], ownProperty(action, 'sql'), ['table', 'isolation', 'txn']);
 }
 
-function checkParts(path: Path, parts: unknown): Diagnostic[] {
+function checkStatementFields(path: Path, parts: unknown): Diagnostic[] {
   return [
     ...Object.entries(NON_STEP_PLACEHOLDERS).flatMap(([part, known]) =>
       checkPlaceholderNames([...path, part], ownProperty(parts, part), known),
     ),
     ...STEP_NAMES.flatMap((step) => {
       const forms = ownProperty(parts, step);
-      if (typeof forms === 'string') return checkForm([...path, step], forms, step);
+      if (typeof forms === 'string') return checkStepPlaceholders([...path, step], forms, step);
       return Array.isArray(forms)
-        ? forms.flatMap((form, at) => checkForm([...path, step, at], form, step))
+        ? forms.flatMap((form, at) => checkStepPlaceholders([...path, step, at], form, step))
         : [];
     }),
   ];
 }
 
-function checkForm(path: Path, form: unknown, step: StepName): Diagnostic[] {
+function checkStepPlaceholders(path: Path, form: unknown, step: StepName): Diagnostic[] {
   const unknown = checkPlaceholderNames(path, form, [
     ...REQUIRED_PLACEHOLDERS[step],
     'table',
@@ -109,5 +109,7 @@ function checkPlaceholderNames(path: Path, value: unknown, knownNames: readonly 
 
 function placeholdersIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [...value.matchAll(/\{([a-z]+)\}/g)].map(([, word]) => word!);
-  return (Array.isArray(value) ? value : entriesOf(value).map(([, inner]) => inner)).flatMap(placeholdersIn);
+  return (Array.isArray(value) ? value : mappingEntries(value).map(([, inner]) => inner)).flatMap(
+    placeholdersIn,
+  );
 }

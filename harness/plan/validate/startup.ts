@@ -2,7 +2,13 @@
 import { isFileMoment, isHarnessMoment } from '../../../nemesis/moments/moment.ts';
 import { rawOperationOf } from '../../faults/moment-fields.ts';
 import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
-import { oneOf, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import {
+  formatAlternatives,
+  ownProperty,
+  inBackticks,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { STARTUP_PHASES } from '../../hosts/host.ts';
 import { runsPrograms } from '../../hosts/registry.ts';
@@ -36,7 +42,7 @@ function checkStartupFault(path: Path, entry: unknown): Diagnostic[] {
   const fault = correctedFaultName(entry);
   if (fault !== undefined && !STARTUP_FAULTS.some((knownFault) => knownFault === fault)) {
     const message = `${inBackticks(fault)} cannot be injected before the workload begins`;
-    return [{ path: [...path, 'fault'], at: 'value', message, expected: oneOf(STARTUP_FAULTS) }];
+    return [{ path: [...path, 'fault'], at: 'value', message, expected: formatAlternatives(STARTUP_FAULTS) }];
   }
   const moment = { operation: rawOperationOf(ownProperty(entry, 'on')) };
   if (!isFileMoment(moment) && !isHarnessMoment(moment) && moment.operation !== 'enter') return [];

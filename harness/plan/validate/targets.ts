@@ -1,13 +1,13 @@
 /** Validates the nodes that a fault names in `target` and `among`. */
-import { isProcessId, nodeOf } from '../../../nemesis/among.ts';
-import { NAMED_TARGETS, NODES_FOR_TARGET } from '../../../nemesis/entry.ts';
+import { isProcessId, owningNodeId } from '../../../nemesis/among.ts';
+import { NAMED_TARGETS, MIN_NODES_BY_TARGET } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
 import { NODE_ID, ROLE_PATTERN } from '../../fields/fields.ts';
 import {
   lookup,
   ownProperty,
   inBackticks,
-  unknownWord,
+  unknownNameDiagnostic,
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
@@ -27,7 +27,7 @@ export interface TargetContext {
 const ROLE_TARGETS = ['leader', 'followers'];
 
 /** Returns the nodes or processes from which a raw entry chooses. */
-export function candidatesOf(entry: object, { nodes, groups }: Topology): readonly string[] {
+export function candidateTargets(entry: object, { nodes, groups }: Topology): readonly string[] {
   const members = [ownProperty(entry, 'among') ?? []]
     .flat()
     .flatMap((name) => groups.get(String(name)) ?? []);
@@ -56,7 +56,7 @@ export function checkAmongField(
     if (typeof name !== 'string') return [];
     const members = topology.groups.get(name);
     if (members !== undefined) return checkProcesses(place, fault, name, members);
-    return [unknownWord(place, 'node, kind or process', name, namesOf(topology))];
+    return [unknownNameDiagnostic(place, 'node, kind or process', name, suggestedTargetNames(topology))];
   });
 }
 
@@ -69,11 +69,11 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
     { path: place, at: 'value', message, ...rest },
   ];
   const isNamed = NAMED_TARGETS.some((name) => name === target);
-  const candidates = topology && candidatesOf(entry, topology);
+  const candidates = topology && candidateTargets(entry, topology);
   const members = isNamed ? undefined : topology?.groups.get(target);
   if (members !== undefined) {
     const isCandidate = (member: string): boolean =>
-      candidates!.includes(member) || candidates!.includes(nodeOf(member));
+      candidates!.includes(member) || candidates!.includes(owningNodeId(member));
     if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
     return diagnosticsFor(`target ${inBackticks(target)} is not in \`among\``);
   }
@@ -101,12 +101,16 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
     if (isRole && (roles === undefined || roles.includes(target))) return [];
     // `leader` is both a role and a named target, hence the Set.
     const names =
-      topology === undefined || (!hasGroups && topology.nodes[0] === 'n1') ? ['n1'] : namesOf(topology);
+      topology === undefined || (!hasGroups && topology.nodes[0] === 'n1')
+        ? ['n1']
+        : suggestedTargetNames(topology);
     return [
-      unknownWord(place, 'target', target, [...new Set([...NAMED_TARGETS, ...(roles ?? []), ...names])]),
+      unknownNameDiagnostic(place, 'target', target, [
+        ...new Set([...NAMED_TARGETS, ...(roles ?? []), ...names]),
+      ]),
     ];
   }
-  const needs = lookup(NODES_FOR_TARGET, target) ?? 1;
+  const needs = lookup(MIN_NODES_BY_TARGET, target) ?? 1;
   if (candidates === undefined || candidates.length >= needs) return [];
   const owner = ownProperty(entry, 'among') === undefined ? 'this system' : '`among`';
   return diagnosticsFor(
@@ -135,6 +139,6 @@ export function checkProcesses(
 }
 
 /** Returns the names to suggest, without the processes of single nodes. */
-function namesOf({ nodes, groups }: Topology): readonly string[] {
-  return [...groups.keys()].filter((name) => !isProcessId(name) || !nodes.includes(nodeOf(name)));
+function suggestedTargetNames({ nodes, groups }: Topology): readonly string[] {
+  return [...groups.keys()].filter((name) => !isProcessId(name) || !nodes.includes(owningNodeId(name)));
 }

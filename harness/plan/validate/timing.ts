@@ -2,27 +2,27 @@
 import type { Span, Timing } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import type { WrittenEntry } from '../../faults/index.ts';
-import { momentOf, toMomentFields } from '../../faults/moment-fields.ts';
+import type { PlanFaultEntry } from '../../faults/index.ts';
+import { planFieldsToMoment, momentToPlanFields } from '../../faults/moment-fields.ts';
 import { DEFAULTS } from '../schema.ts';
-import { collapseSpan, formatDuration, parseDuration, toSpan } from '../../fields/units.ts';
+import { collapseSpan, formatDuration, parseDuration, normalizeSpan } from '../../fields/units.ts';
 
-type TimingFields = Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
+type TimingFields = Pick<PlanFaultEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
 
 /** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
-export function timingOf(entry: WrittenEntry): Timing {
+export function timingOf(entry: PlanFaultEntry): Timing {
   return { ...recurrenceOf(entry), ...(entry.until !== undefined && { until: entry.until }) };
 }
 
-function recurrenceOf(entry: WrittenEntry): Timing {
+function recurrenceOf(entry: PlanFaultEntry): Timing {
   if (entry.always) return { kind: 'always' };
   const { every, for: lasts } = faults[entry.fault].defaults;
-  const spans = { every: toSpan(entry.every ?? every), for: toSpan(entry.for ?? lasts) };
+  const spans = { every: normalizeSpan(entry.every ?? every), for: normalizeSpan(entry.for ?? lasts) };
   if (entry.on !== undefined) {
     const rest = { ...spans, ...(entry.after !== undefined && { after: entry.after }) };
     return typeof entry.on === 'string'
       ? { kind: 'mark', mark: entry.on, ...rest }
-      : { kind: 'moment', moment: momentOf(entry.on), ...rest };
+      : { kind: 'moment', moment: planFieldsToMoment(entry.on), ...rest };
   }
   return { kind: 'clock', ...spans, after: entry.after };
 }
@@ -37,7 +37,7 @@ function recurrenceFields(timing: Timing): TimingFields {
   const spans = { every: collapseSpan(timing.every), for: collapseSpan(timing.for) };
   const after = timing.after !== undefined && { after: timing.after };
   if (timing.kind === 'clock') return { ...spans, ...after };
-  return { on: timing.kind === 'mark' ? timing.mark : toMomentFields(timing.moment), ...spans, ...after };
+  return { on: timing.kind === 'mark' ? timing.mark : momentToPlanFields(timing.moment), ...spans, ...after };
 }
 
 /**
@@ -72,8 +72,10 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (has('on')) return mistakes;
   const defaults = lookup(faults, fault)?.defaults;
-  const interval = has('every') ? parseSpan(ownProperty(entry, 'every')) : defaults && toSpan(defaults.every);
-  const lasts = has('for') ? parseSpan(ownProperty(entry, 'for')) : defaults && toSpan(defaults.for);
+  const interval = has('every')
+    ? parseSpan(ownProperty(entry, 'every'))
+    : defaults && normalizeSpan(defaults.every);
+  const lasts = has('for') ? parseSpan(ownProperty(entry, 'for')) : defaults && normalizeSpan(defaults.for);
   if (interval && lasts && interval.min > 0 && lasts.max >= interval.min) {
     const field = has('for') ? 'for' : 'every';
     const describeLength = (name: string, length: number): string =>
@@ -102,7 +104,7 @@ export function firstStart(entry: unknown, fault = ownProperty(entry, 'fault')):
   if (ownProperty(entry, 'always') === true || ownProperty(entry, 'on') !== undefined) return undefined;
   const defaultInterval = lookup(faults, fault)?.defaults.every;
   const first = ownProperty(entry, 'after') ?? ownProperty(entry, 'every');
-  return first === undefined ? defaultInterval && toSpan(defaultInterval).min : parseSpan(first)?.min;
+  return first === undefined ? defaultInterval && normalizeSpan(defaultInterval).min : parseSpan(first)?.min;
 }
 
 /** Parses a raw duration to ms, or returns undefined if it is invalid. */

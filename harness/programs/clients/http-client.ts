@@ -5,10 +5,10 @@ import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../systems/programs/kit/client.ts';
 import { HttpSender, type HttpRequest } from '../../../systems/programs/kit/http.ts';
 import type { Outcome } from '../../../systems/programs/kit/outcome.ts';
-import { requestsOf, type ClientFields, type HttpOperation } from '../fields.ts';
+import { httpRequestsByOperation, type ClientFields, type HttpOperation } from '../fields.ts';
 import { expandTemplate, type TemplateVars } from '../template-vars.ts';
 import { memberAt } from '../json-path.ts';
-import { outcomeOf } from './http-response.ts';
+import { responseToOutcome } from './http-response.ts';
 
 type PlaceholderValues = { readonly [placeholder: string]: Json };
 
@@ -22,7 +22,7 @@ export class HttpAdapter implements Adapter {
   constructor(env: ProgramEnv, fields: ClientFields) {
     this.#env = env;
     this.#fields = fields;
-    this.#requests = requestsOf(fields);
+    this.#requests = httpRequestsByOperation(fields);
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
@@ -30,9 +30,9 @@ export class HttpAdapter implements Adapter {
     const operation = this.#requests.get(invocation.f);
     if (operation === undefined)
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
-    const request = requestOf(invocation, operation, headers);
+    const request = buildHttpRequest(invocation, operation, headers);
     const response = await this.#http.send(this.#env.reach(attempt.node!, port), request, attempt);
-    return outcomeOf(invocation, operation, response, refused);
+    return responseToOutcome(invocation, operation, response, refused);
   }
 
   close(): void {
@@ -40,7 +40,7 @@ export class HttpAdapter implements Adapter {
   }
 }
 
-function requestOf(
+function buildHttpRequest(
   { key = '', value = null }: Invocation,
   operation: HttpOperation,
   commonHeaders: ClientFields['headers'],
@@ -57,7 +57,7 @@ function requestOf(
     amount: part('amount'),
   };
   const texts: TemplateVars = Object.fromEntries(
-    Object.entries(values).map(([name, one]) => [name, textOf(one)]),
+    Object.entries(values).map(([name, one]) => [name, stringifyValue(one)]),
   );
   const { body, json } = operation;
   const headers = Object.entries({ ...commonHeaders, ...operation.headers });
@@ -75,7 +75,7 @@ function requestOf(
   };
 }
 
-function textOf(value: Json): string {
+function stringifyValue(value: Json): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 

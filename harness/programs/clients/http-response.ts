@@ -12,7 +12,7 @@ import { memberAt, tryParseJson } from '../json-path.ts';
 import { hasNoResult } from './results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */
-const BODY_IS_RESULT = ['get', 'read', 'dequeue', 'generate', 'txn'];
+const OPERATIONS_RETURNING_BODY = ['get', 'read', 'dequeue', 'generate', 'txn'];
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
 /** The result of a read for which `ok` gives null. */
@@ -24,7 +24,7 @@ const EMPTY_RESULTS: { readonly [object: string]: Json } = {
   text: '',
 };
 
-export function outcomeOf(
+export function responseToOutcome(
   invocation: Invocation,
   { ok, mismatch, refused }: HttpOperation,
   response: HttpResponse,
@@ -34,8 +34,10 @@ export function outcomeOf(
   const { status } = response;
   if (statusCodesOf(ok).includes(status)) {
     const isMapping = typeof ok === 'object' && !Array.isArray(ok);
-    if (isMapping) return successOf(invocation, ok[status] ?? null, response.body);
-    return BODY_IS_RESULT.includes(f) ? successOf(invocation, 'text', response.body) : { kind: 'ok' };
+    if (isMapping) return parseSuccessResponse(invocation, ok[status] ?? null, response.body);
+    return OPERATIONS_RETURNING_BODY.includes(f)
+      ? parseSuccessResponse(invocation, 'text', response.body)
+      : { kind: 'ok' };
   }
   if (statusCodesOf(mismatch).includes(status))
     return { kind: 'declined', error: DECLINED_ERRORS[isConditional(f) ? f : 'cas'] };
@@ -50,7 +52,7 @@ export function statusCodesOf(field: unknown): readonly number[] {
 }
 
 /** `part` selects the result of an operation that has one, and otherwise a flag that confirms the write. */
-function successOf(invocation: Invocation, part: string | null, body: string): Outcome {
+function parseSuccessResponse(invocation: Invocation, part: string | null, body: string): Outcome {
   const { f, object = '' } = invocation;
   const isFlag = isConditional(f) || hasNoResult(invocation);
   if (part === null)
@@ -61,13 +63,13 @@ function successOf(invocation: Invocation, part: string | null, body: string): O
   if (part !== 'text' && json === undefined)
     return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };
   const selected = json === undefined ? body : memberAt(json, part.split('.').slice(1));
-  if (isFlag) return flagOutcome(f, part, selected, body);
+  if (isFlag) return outcomeFromSuccessFlag(f, part, selected, body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };
   const isParsed = typeof selected === 'string' && STRUCTURED_TYPES.includes(object);
   return { kind: 'ok', value: isParsed ? (tryParseJson(selected) ?? selected) : selected };
 }
 
-function flagOutcome(f: string, part: string, selected: Json | undefined, body: string): Outcome {
+function outcomeFromSuccessFlag(f: string, part: string, selected: Json | undefined, body: string): Outcome {
   const flag = typeof selected === 'string' ? (tryParseJson(selected.toLowerCase()) ?? selected) : selected;
   if (f === 'acquire' && typeof flag === 'number' && flag !== 0) return { kind: 'ok', value: flag };
   // Treat 0 as failure only for a conditional write. An unconditional write may return 0 as a result, such as a sum.

@@ -4,7 +4,7 @@ import type { ProgramEnv } from '../../../systems/program.ts';
 import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
-import { requestsOf, type ClientFields } from '../fields.ts';
+import { httpRequestsByOperation, type ClientFields } from '../fields.ts';
 import { expandTemplate } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';
 import { LineAdapter } from './line-client.ts';
@@ -13,9 +13,9 @@ import { loadClientModule, type CreateClient } from './module-client.ts';
 import { OPERATIONS } from '../../../systems/programs/sql/operations.ts';
 
 /** Returns the operations that the client supports. */
-export function operationsOf(client: ClientFields | undefined): readonly string[] {
+export function supportedClientOperations(client: ClientFields | undefined): readonly string[] {
   if (client?.sql !== undefined) return client.operations ?? OPERATIONS;
-  return client === undefined ? [] : (client.operations ?? [...requestsOf(client).keys()]);
+  return client === undefined ? [] : (client.operations ?? [...httpRequestsByOperation(client).keys()]);
 }
 
 /**
@@ -25,7 +25,7 @@ export function operationsOf(client: ClientFields | undefined): readonly string[
 export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {
   const { module, program, options } = client;
   if (module !== undefined)
-    return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
+    return loadClientModule(resolve(folder, module), supportedClientOperations(client), options ?? {});
   if (program === undefined)
     return (env) => createAdapterClient(env, new HttpAdapter(env as ProgramEnv, client));
   const command = withAbsoluteFiles(program, folder).map((word) => expandTemplate(word, { folder }));

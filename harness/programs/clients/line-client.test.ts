@@ -18,7 +18,7 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
 });`;
 
 /** The pool's clock runs `speed` times as fast as real time. */
-function runOf(command: readonly string[], isShared = false, speed = 1) {
+function setUpClientRun(command: readonly string[], isShared = false, speed = 1) {
   const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const clock = { ahead: 0 };
   let abort = (_: Error): void => {};
@@ -39,7 +39,7 @@ function runOf(command: readonly string[], isShared = false, speed = 1) {
 }
 
 const runScriptedClient = (isShared?: boolean) =>
-  runOf([process.execPath, '-e', SCRIPTED_CLIENT_SOURCE], isShared);
+  setUpClientRun([process.execPath, '-e', SCRIPTED_CLIENT_SOURCE], isShared);
 const put = (client: Client, value: Json, timeout = 60_000) =>
   invokeAndWait(client, { f: 'put', key: 'k1', value }, timeout);
 const finalRead = (client: Client) =>
@@ -101,7 +101,7 @@ test.each([
 ])(
   'a client program that %s is reported, and the run ends before any operation',
   async (_, script, message) => {
-    const { newClient, aborted } = runOf(['sh', '-c', script], false, 4);
+    const { newClient, aborted } = setUpClientRun(['sh', '-c', script], false, 4);
     newClient();
     expect(await aborted).toMatch(/^SetupError: the client program/);
     expect(await aborted).toMatch(message);
@@ -130,7 +130,7 @@ test.runIf(process.platform === 'linux').each([
 ])(
   'a client program that %s is reported, and the run ends before the final reads',
   async (_, script, message) => {
-    const { newClient, aborted } = runOf(['sh', '-c', script], true, 10);
+    const { newClient, aborted } = setUpClientRun(['sh', '-c', script], true, 10);
     const client = newClient();
     let problem: string | undefined;
     void aborted.then((text) => (problem = text));
@@ -144,7 +144,7 @@ test.runIf(process.platform === 'linux')(
   async () => {
     const { port } = await mockServer(() => undefined);
     const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${SCRIPTED_CLIENT_SOURCE}`;
-    const { newClient, aborted, clock } = runOf([process.execPath, '-e', waiting], true);
+    const { newClient, aborted, clock } = setUpClientRun([process.execPath, '-e', waiting], true);
     const client = newClient();
     for (let timeouts = 0; timeouts < 3; clock.ahead += 5000 * Math.sign(timeouts))
       if ((await put(client, 'silent', 50)).type === 'info') timeouts++;
@@ -154,12 +154,12 @@ test.runIf(process.platform === 'linux')(
 
 test('a slow client program may print log lines before it answers init', async () => {
   const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${SCRIPTED_CLIENT_SOURCE} }, 1000);`;
-  const { newClient, aborted } = runOf([process.execPath, '-e', slow]);
+  const { newClient, aborted } = setUpClientRun([process.execPath, '-e', slow]);
   expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });
 });
 
 test('a client program that does not exist ends the run with an error', async () => {
-  const { newClient, aborted } = runOf(['/no/such/program']);
+  const { newClient, aborted } = setUpClientRun(['/no/such/program']);
   newClient();
   expect(await aborted).toMatch(/could not be started .*ENOENT/);
 });
@@ -171,7 +171,7 @@ test('a client program that crashes on its first operation ends the run with an 
 });
 
 test('the final reads do not wait for a client program that never answered init', async () => {
-  const { newClient, aborted, clock } = runOf(['sleep', '600']);
+  const { newClient, aborted, clock } = setUpClientRun(['sleep', '600']);
   const client = newClient();
   clock.ahead = 6000;
   finalRead(client);

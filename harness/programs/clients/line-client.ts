@@ -53,7 +53,7 @@ export class LineAdapter implements Adapter {
       pool.recordAnswer();
       if (completion.node !== undefined && env.nodes.includes(completion.node))
         attempt.node = completion.node;
-      return outcomeOf(completion);
+      return completionToOutcome(completion);
     } catch (error) {
       const { message } = error as Error;
       pool.handleCrash(env, message);
@@ -69,7 +69,11 @@ export class LineAdapter implements Adapter {
   }
 }
 
-function outcomeOf({ type, value, error = `the client program answered ${type}` }: Completion): Outcome {
+function completionToOutcome({
+  type,
+  value,
+  error = `the client program answered ${type}`,
+}: Completion): Outcome {
   const result = value !== undefined && { value };
   if (type === 'ok') return { kind: 'ok', ...result };
   if (type === 'info') return { kind: 'error', error, ...result };

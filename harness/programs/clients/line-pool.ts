@@ -84,10 +84,12 @@ export class LinePool {
     if (this.#lastTimedOutProgram !== undefined) {
       this.#abort(
         env,
-        this.#lastTimedOutProgram.withFailureCause(`answered no operation within its timeout; ${FLUSH_HINT}`),
+        this.#lastTimedOutProgram.appendFailureCause(
+          `answered no operation within its timeout; ${FLUSH_HINT}`,
+        ),
       );
     } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT_MS) {
-      this.#abort(env, program.withFailureCause(`did not answer \`init\`; ${FLUSH_HINT}`));
+      this.#abort(env, program.appendFailureCause(`did not answer \`init\`; ${FLUSH_HINT}`));
     }
   }
 
@@ -110,7 +112,7 @@ export class LinePool {
           ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
           : `did not answer \`init\` within ${START_TIMEOUT_MS / 1000} s; ${FLUSH_HINT}`;
         program.close();
-        throw new Error(program.withFailureCause(problem));
+        throw new Error(program.appendFailureCause(problem));
       },
     );
     // Only a failed first start ends the run. A restart can fail merely because the program connects to a stopped node.

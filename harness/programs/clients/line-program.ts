@@ -34,7 +34,7 @@ export class LineProgram {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #onProtocolError: (problem: string) => void;
   /** Whether the program leads a process group, which also holds what a wrapper such as `sh -c` has started. */
-  readonly #hasGroup: boolean;
+  readonly #isProcessGroupLeader: boolean;
   readonly #pendingRequests = new Map<number, PendingRequest>();
   #lastId = 0;
   #exitDescription: string | undefined;
@@ -48,10 +48,10 @@ export class LineProgram {
     const [program = '', ...args] = command;
     this.#onProtocolError = onProtocolError;
     // In a sandbox, the PID namespace ends all processes with the run.
-    this.#hasGroup = process.platform !== 'linux' || !isInSandbox();
-    this.#child = spawn(program, args, { cwd, detached: this.#hasGroup });
+    this.#isProcessGroupLeader = process.platform !== 'linux' || !isInSandbox();
+    this.#child = spawn(program, args, { cwd, detached: this.#isProcessGroupLeader });
     const { pid } = this.#child;
-    if (this.#hasGroup && pid !== undefined) {
+    if (this.#isProcessGroupLeader && pid !== undefined) {
       const untether = killGroupOnParentExit(pid);
       this.#child.once('close', () => {
         killGroup(pid);
@@ -74,7 +74,7 @@ export class LineProgram {
   }
 
   /** Returns `description`, followed by the line of output that looks like the cause, or else by the last lines. */
-  withFailureCause(description: string): string {
+  appendFailureCause(description: string): string {
     return describeFailure(
       description,
       `${this.#outputTail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'),
@@ -90,10 +90,10 @@ export class LineProgram {
     if (this.#malformedAnswer !== undefined)
       return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
     if (isBlockedOnStdin(this.#child.pid))
-      return this.withFailureCause(`read ${request} and waits for more input without having answered`);
+      return this.appendFailureCause(`read ${request} and waits for more input without having answered`);
     // A program that keeps the pipe full spends most of its time asleep, but is not idle.
     if (this.#outputSinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
-    return this.withFailureCause(`has not answered ${request}, and is idle with no connection to any node`);
+    return this.appendFailureCause(`has not answered ${request}, and is idle with no connection to any node`);
   }
 
   /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
@@ -109,7 +109,7 @@ export class LineProgram {
 
   close(): void {
     const { pid } = this.#child;
-    if (this.#hasGroup && pid !== undefined && !this.hasEnded) killGroup(pid);
+    if (this.#isProcessGroupLeader && pid !== undefined && !this.hasEnded) killGroup(pid);
     else this.#child.kill('SIGKILL');
     // Close the pipes explicitly, because the program's own children may still hold them open.
     this.#child.stdout.destroy();
@@ -119,7 +119,7 @@ export class LineProgram {
   #countOutput(chunk: string): boolean {
     this.#outputSinceAnswer += chunk.length;
     if (this.#outputSinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
-    this.#onProtocolError(this.withFailureCause(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
+    this.#onProtocolError(this.appendFailureCause(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
     this.close();
     return false;
   }
@@ -172,7 +172,7 @@ export class LineProgram {
   }
 
   #onExit(exitDescription: string): void {
-    this.#exitDescription ??= this.withFailureCause(exitDescription);
+    this.#exitDescription ??= this.appendFailureCause(exitDescription);
     for (const { reject } of this.#pendingRequests.values()) reject(new Error(this.#exitDescription));
     this.#pendingRequests.clear();
   }

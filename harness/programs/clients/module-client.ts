@@ -69,7 +69,7 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
     invoke(invocation, timeout, done) {
       const complete = (given: unknown): void => {
         const problem = completionProblem(given);
-        if (problem === undefined) return done(withErrorText(given as Completion));
+        if (problem === undefined) return done(stringifyCompletionError(given as Completion));
         const answer = inspect(given, {
           depth: 1,
           breakLength: Infinity,
@@ -100,7 +100,7 @@ function completionProblem(completion: unknown): string | undefined {
   return part && `\`value\` contains ${part}, which is not a JSON value`;
 }
 
-function withErrorText(completion: Completion): Completion {
+function stringifyCompletionError(completion: Completion): Completion {
   const error: unknown = completion.error;
   return error === undefined || error === null || typeof error === 'string'
     ? completion

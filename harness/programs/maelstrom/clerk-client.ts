@@ -9,8 +9,8 @@ export const CLERK_OPERATIONS = ['get', 'put', 'append', 'cas'];
 export function clerkClient(env: ClientEnv): Client {
   return {
     invoke: (invocation, timeout, done) =>
-      env.request(CLERKS_PROCESS, requestOf(invocation), timeout, (answer) =>
-        done(completionOf(invocation, answer)),
+      env.request(CLERKS_PROCESS, buildRequestBody(invocation), timeout, (answer) =>
+        done(answerToCompletion(invocation, answer)),
       ),
     close() {
       // Nothing to close: the client's name is never reused, so late responses are dropped.
@@ -18,14 +18,14 @@ export function clerkClient(env: ClientEnv): Client {
   };
 }
 
-function requestOf({ f: type, key = '', value = null }: Invocation): MessageBody {
+function buildRequestBody({ f: type, key = '', value = null }: Invocation): MessageBody {
   if (type === 'get') return { type, key };
   if (type !== 'cas') return { type, key, value };
   const [from = null, to = null] = value as readonly Json[];
   return { type, key, from, value: to };
 }
 
-function completionOf({ f }: Invocation, answer: Answer): Completion {
+function answerToCompletion({ f }: Invocation, answer: Answer): Completion {
   // A read changes nothing, so a read that timed out can be recorded as `fail`.
   if (answer.kind !== 'reply') return { type: f === 'get' ? 'fail' : 'info', error: 'timeout' };
   const { outcome, value = null, server } = answer.body as MessageBody;

@@ -1,7 +1,7 @@
 /** The client and the `kafka` workload against nodes that are plain functions. */
 import { expect, test } from 'vitest';
-import { Logs } from '../../../checkers/objects/logs.ts';
-import { judge } from '../../../checkers/testing/judge.ts';
+import { MessageLogChecker } from '../../../checkers/objects/logs.ts';
+import { runCheckerOnHistory } from '../../../checkers/testing/judge.ts';
 import { integerJson, parseInteger } from '../../../history/numbers.ts';
 import type { Op } from '../../../history/op.ts';
 import { createRandom } from '../../../nemesis/random.ts';
@@ -106,7 +106,7 @@ function runKafka(loses: number | undefined): {
   generator.final().forEach(run);
   expect(history.filter(({ type }) => type === 'fail' || type === 'info')).toEqual([]);
   return {
-    verdict: judge(new Logs(), history).verdict,
+    verdict: runCheckerOnHistory(new MessageLogChecker(), history).verdict,
     lengths: [...logs.values()].map(({ length }) => length),
   };
 }

@@ -5,7 +5,7 @@ import { CAS_MISMATCH_ERROR } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { LOG_FUNCTIONS, LogClient, type SendRequest } from './log-client.ts';
-import { REQUESTS, extractResult, type ExpectedResult } from './requests.ts';
+import { REQUESTS_BY_OPERATION, extractResult, type ExpectedResult } from './requests.ts';
 
 /** Maelstrom's definite errors, by code. After any other error the operation may have taken effect. */
 const DEFINITE_ERRORS: { readonly [code: number]: string } = {
@@ -44,7 +44,7 @@ export class MaelstromClient implements Client {
       done({ ...completion, type: isRead && completion.type === 'info' ? 'fail' : completion.type, node });
     if (LOG_FUNCTIONS.includes(f))
       return this.#logClient.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));
-    const requestKind = REQUESTS[f];
+    const requestKind = REQUESTS_BY_OPERATION[f];
     if (requestKind === undefined) throw new RangeError(`the protocol has no request for ${f}`);
     send(requestKind.body(invocation), requestKind.answer, finish(requestKind.isRead === true));
   }

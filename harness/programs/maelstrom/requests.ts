@@ -17,14 +17,14 @@ export interface Request {
 /** The member of a response that holds the result, and its required shape. */
 export interface ExpectedResult {
   readonly member: string;
-  readonly kind: keyof typeof KINDS;
+  readonly kind: keyof typeof RESULT_READERS;
 }
 
 /**
  * Each reader returns the result, or undefined if the value has another shape. `null` is an empty list or map, as Go
  * encodes nil slices and maps. The names appear in error messages.
  */
-const KINDS = {
+const RESULT_READERS = {
   'any JSON': (value) => value,
   'any JSON but null': (value) => value ?? undefined,
   'a list': (value) => (value === null ? [] : isList(value) ? value : undefined),
@@ -33,9 +33,9 @@ const KINDS = {
   'the same steps, reads filled in': (value, invocation) =>
     matchesInvokedSteps(value ?? [], invocation) ? (value ?? []) : undefined,
   '{ "KEY": OFFSET }': (value) =>
-    mapOf(value, (offset) => offset === null || parseInteger(offset) !== undefined),
+    readJsonMap(value, (offset) => offset === null || parseInteger(offset) !== undefined),
   '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) =>
-    mapOf(value, (pairs) => parsePolledPairs(pairs) !== undefined),
+    readJsonMap(value, (pairs) => parsePolledPairs(pairs) !== undefined),
 } satisfies { readonly [kind: string]: (value: Json, invocation: Invocation) => Json | undefined };
 
 /** Returns the result in `response`, or undefined if it is missing or has another shape. */
@@ -45,10 +45,10 @@ export function extractResult(
   invocation: Invocation,
 ): Json | undefined {
   const value = response[member];
-  return value === undefined ? undefined : KINDS[kind](value, invocation);
+  return value === undefined ? undefined : RESULT_READERS[kind](value, invocation);
 }
 
-function mapOf(value: Json, isEntry: (entry: Json) => boolean): Json | undefined {
+function readJsonMap(value: Json, isEntry: (entry: Json) => boolean): Json | undefined {
   if (value === null) return {};
   return isObject(value) && Object.values(value).every(isEntry) ? value : undefined;
 }
@@ -88,7 +88,7 @@ function matchesInvokedSteps(answeredSteps: Json, { value }: Invocation): boolea
   );
 }
 
-export const REQUESTS: { readonly [word: string]: Request } = {
+export const REQUESTS_BY_OPERATION: { readonly [word: string]: Request } = {
   echo: { body: bodyWithValue('echo', 'echo'), answer: { member: 'echo', kind: 'any JSON' }, isRead: true },
   generate: {
     body: () => ({ type: 'generate' }),

@@ -10,7 +10,7 @@ import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../..
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
-import { REQUESTS } from './requests.ts';
+import { REQUESTS_BY_OPERATION } from './requests.ts';
 
 const MAX_NODES = 1000;
 
@@ -22,7 +22,7 @@ export function maelstromSystem(programSpec: ProgramSpec): SystemTraits {
     roles: usesLabRpc ? ['leader', 'follower'] : [],
     leaderRole: 'leader',
     nodes: { default: 5, min: 1, max: MAX_NODES },
-    operations: usesLabRpc ? CLERK_OPERATIONS : [...Object.keys(REQUESTS), ...LOG_FUNCTIONS],
+    operations: usesLabRpc ? CLERK_OPERATIONS : [...Object.keys(REQUESTS_BY_OPERATION), ...LOG_FUNCTIONS],
     bugs: {},
     options: {},
     readsEachNode: !usesLabRpc,

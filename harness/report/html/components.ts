@@ -1,6 +1,6 @@
 /** The elements that several pages use. */
-import { withRunnableCommands } from '../../words/own-name.ts';
-import { count } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../words/own-name.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import type { Tone } from './document.ts';
 import { markup, type Content, type Markup } from './markup.ts';
 
@@ -33,7 +33,7 @@ export function longTable(
   const rest = rows.slice(limit);
   return [
     table(columns, rows.slice(0, limit)),
-    collapsible(`${count(rest.length)} more`, table(columns, rest)),
+    collapsible(`${formatWithCommas(rest.length)} more`, table(columns, rest)),
   ];
 }
 
@@ -59,12 +59,12 @@ export function link(href: string | undefined, content: Content): Content {
 }
 
 /** Text with a button that copies it. */
-export function copyable(text: string, purpose: string): Markup {
+export function copyableText(text: string, purpose: string): Markup {
   return markup`<div class="copyable"><span class="purpose">${purpose}</span><code>${text}</code><button data-copy>Copy</button></div>`;
 }
 
 export function copyableCommand(line: string, purpose: string): Markup {
-  return copyable(withRunnableCommands(line), purpose);
+  return copyableText(makeCommandsRunnable(line), purpose);
 }
 
 export function callout(tone: Tone, title: string | undefined, sentences: readonly Content[]): Markup {
@@ -76,7 +76,7 @@ export function callout(tone: Tone, title: string | undefined, sentences: readon
 export function ratioBar(part: number, total: number, tone: Tone = 'neutral'): Markup {
   const width = total === 0 || part === 0 ? 0 : Math.max(2, (100 * part) / total);
   const bar = markup`<svg aria-hidden="true"><rect width="${width.toFixed(1)}%" height="100%"></rect></svg>`;
-  return markup`<span class="ratio ${tone}">${bar}${count(part)} of ${count(total)}</span>`;
+  return markup`<span class="ratio ${tone}">${bar}${formatWithCommas(part)} of ${formatWithCommas(total)}</span>`;
 }
 
 /** The frame of a chart, which `page/line-chart.ts` fills. */

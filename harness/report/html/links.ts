@@ -16,7 +16,7 @@ export interface Links {
 }
 
 /** Returns the links of a page that is saved as `page`. They are relative, so they survive a move of the results. */
-export function savedLinks(page: string): Links {
+export function linksForSavedPage(page: string): Links {
   const to = (path: string): string => `./${urlPath(relative(dirname(resolve(page)), path))}`;
   return {
     file: to,

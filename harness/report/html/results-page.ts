@@ -1,5 +1,5 @@
 /** The page that lists the runs and campaigns of a results folder. `page/filter.ts` filters its rows. */
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { truncateText } from '../counterexample.ts';
 import { code, link, narrowColumn, numberColumn, table, formatUtc } from './components.ts';
 import { badge, pageHtml, type Section, type Status } from './document.ts';
@@ -35,8 +35,8 @@ ${columnFilter('Result', rows, ({ status }) => status.text)}${columnFilter('Host
     title: 'Results',
     facts: [
       ['Folder', code(folder)],
-      ['Campaigns', count(campaigns.length)],
-      ['Runs', count(runs.length)],
+      ['Campaigns', formatWithCommas(campaigns.length)],
+      ['Runs', formatWithCommas(runs.length)],
     ],
     introduction: rows.length === 0 ? empty : filters,
     sections: [listSection('Campaign', 'Seeds', campaigns), listSection('Run', 'Operations', runs)],
@@ -60,7 +60,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
     badge(status),
     findingList(findings),
     host,
-    size !== undefined && count(size),
+    size !== undefined && formatWithCommas(size),
     startedAt && formatUtc(startedAt),
     link(files, 'Browse'),
   ]);

@@ -1,6 +1,6 @@
 /** Renders the page of a run or of a history. `page/main.ts` draws its timelines, charts and logs. */
 import type { WhyReport } from '../../store/why.ts';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { isMeasurement } from '../measurement.ts';
 import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
 import {
@@ -122,8 +122,8 @@ function faultsSection({ faults }: RunPage): Section | undefined {
     name,
     about,
     `${(from / 1000).toFixed(2)} – ${(until / 1000).toFixed(2)} s`,
-    ...[ok, fail, info].map(count),
-    firstOk === null ? 'none' : `${count(Number(firstOk.toPrecision(3)))} ms`,
+    ...[ok, fail, info].map(formatWithCommas),
+    firstOk === null ? 'none' : `${formatWithCommas(Number(firstOk.toPrecision(3)))} ms`,
   ]);
   const numbers = ['Time', 'Ok', 'Failed', 'Unknown', 'First ok after'].map(numberColumn);
   const body = longTable([narrowColumn('Fault'), 'Target', ...numbers], rows, MAX_FAULT_ROWS);

@@ -1,5 +1,5 @@
 /** The sections of a run's page that show a violation: its proof, the history around it and the nodes' logs. */
-import { count, formatRunTime, plural } from '../../words/text.ts';
+import { formatWithCommas, formatRunTime, plural } from '../../words/text.ts';
 import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
 import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
 import type { Section } from './document.ts';
@@ -14,7 +14,7 @@ export function counterexampleSection({ key, of, operations, minimal, orders }: 
   const options = orders.map(
     (_, index) => markup`<option value="${index}">Order ${index + 1} of ${orders.length}</option>`,
   );
-  const body = markup`<p>${operations.length} of the ${count(of)} operations${key !== '' && [' on key ', code(key)]} show the violation${size}. No order of them can include the operation marked ✗.</p>
+  const body = markup`<p>${operations.length} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} show the violation${size}. No order of them can include the operation marked ✗.</p>
 <div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
 <span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
 <div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>
@@ -88,7 +88,7 @@ export function logsSection(
       markup`<label class="node-${index % 6}"><input type="checkbox" data-node="${index}" checked> ${node}</label>`,
   );
   const included =
-    lines.length < total && `This page has ${count(lines.length)} of ${plural(total, 'line')}. `;
+    lines.length < total && `This page has ${formatWithCommas(lines.length)} of ${plural(total, 'line')}. `;
   const files = joinContent(
     nodes.map((node) => link(addresses[node], node)),
     ', ',

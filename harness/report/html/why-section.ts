@@ -9,7 +9,7 @@ import {
   type WhySpan,
   type WhyTimeline,
 } from '../../store/why.ts';
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 import type { WhyChart } from '../page/data.ts';
 import {
   chartFrame,
@@ -52,7 +52,7 @@ export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
       code('faultline why'),
       ' for ',
       code(finding.signature),
-      undecided > 0 && `, of which ${count(undecided)} decided nothing`,
+      undecided > 0 && `, of which ${formatWithCommas(undecided)} decided nothing`,
       interrupted ? '. It was interrupted.' : '.',
     ]),
     timeline && whyChart(whyReport) && timelineContent(timeline, id),
@@ -67,7 +67,7 @@ function timelineContent(timeline: WhyTimeline, id: string): Content {
   const method = [
     'Each run repeated the original until it branched, and then drew new random choices, without further faults.',
     interval !== null && ' The interval in which the failure became inevitable is shaded.',
-    horizon !== undefined && ` Only failures until ${preciseMoment(horizon)} were counted.`,
+    horizon !== undefined && ` Only failures until ${formatPreciseSeconds(horizon)} were counted.`,
   ];
   return [
     markup`<h3>When the failure became inevitable</h3>`,
@@ -76,13 +76,13 @@ function timelineContent(timeline: WhyTimeline, id: string): Content {
     interval === null
       ? markup`<p>The runs show no interval in which the failure became inevitable.</p>`
       : [
-          rises.map((rise) => spanContent('more likely', rise, { ...rise, preceding: [] })),
-          spanContent('inevitable', interval, timeline),
+          rises.map((rise) => renderSpanEvents('more likely', rise, { ...rise, preceding: [] })),
+          renderSpanEvents('inevitable', interval, timeline),
         ],
   ];
 }
 
-function spanContent(
+function renderSpanEvents(
   change: string,
   { from, to }: { readonly from: WhyPoint; readonly to: WhyPoint },
   { events, omitted, preceding = [] }: WhySpan,
@@ -90,11 +90,11 @@ function spanContent(
   const list = (title: string, shownEvents: readonly WhyEvent[]): Content =>
     longTable(
       [numberColumn('Time'), narrowColumn('Kind'), narrowColumn('Node'), title],
-      shownEvents.map(({ at, kind, node, text }) => [preciseMoment(at), kind, node, code(text)]),
+      shownEvents.map(({ at, kind, node, text }) => [formatPreciseSeconds(at), kind, node, code(text)]),
       MAX_ROWS,
     );
   return [
-    markup`<p><b>The failure became ${change} between ${preciseMoment(from.at)} and ${preciseMoment(to.at)}.</b> Of the runs that branched at the first time, ${from.failed} of ${from.runs} failed; at the second, ${to.failed} of ${to.runs}.</p>`,
+    markup`<p><b>The failure became ${change} between ${formatPreciseSeconds(from.at)} and ${formatPreciseSeconds(to.at)}.</b> Of the runs that branched at the first time, ${from.failed} of ${from.runs} failed; at the second, ${to.failed} of ${to.runs}.</p>`,
     preceding.length > 0 && collapsible('The events just before', list('Event', preceding)),
     events.length > 0
       ? list('Event in the interval', events)
@@ -104,7 +104,7 @@ function spanContent(
 }
 
 /** An interval can be shorter than a millisecond. */
-const preciseMoment = (ms: number): string => `${(ms / 1000).toFixed(ms < 100 ? 6 : 4)} s`;
+const formatPreciseSeconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 100 ? 6 : 4)} s`;
 
 function factorsContent(factors: readonly WhyFactor[]): Content {
   const order = Object.keys(STATUS_BY_CONCLUSION);
@@ -141,13 +141,13 @@ function functionsContent(whyReport: WhyReport, { neighbours, only }: WhyFunctio
     code(name),
     file,
     node,
-    at !== undefined && preciseMoment(at),
+    at !== undefined && formatPreciseSeconds(at),
   ]);
   const entered = only.some(({ at }) => at !== undefined)
     ? [narrowColumn('Node'), numberColumn('First entered')]
     : [];
   const timing =
     later.length > 0 &&
-    ` ${earlier.length === 0 ? 'All' : `The last ${count(later.length)}`} of them first ran after the failure had become inevitable.`;
+    ` ${earlier.length === 0 ? 'All' : `The last ${formatWithCommas(later.length)}`} of them first ran after the failure had become inevitable.`;
   return markup`<h3>Functions of the failing run</h3><p>${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence.${timing}</p>${longTable(['Function', 'File', ...entered], rows, MAX_ROWS)}`;
 }

@@ -1,5 +1,5 @@
 /** The parts that the timelines of the counterexample and the history share. */
-import { CHAR_WIDTH, truncateToWidth, onKeys, seconds, svgElement } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, bindKeyActions, formatSeconds, svgElement } from './dom.ts';
 import type { Selection } from './log-view.ts';
 
 /** The width of the column that names the processes. */
@@ -31,16 +31,21 @@ export interface BarOptions {
   readonly onSelect: () => void;
 }
 
-export function selectionOf({ id, ...operation }: DrawnOperation): Selection {
+export function operationToSelection({ id, ...operation }: DrawnOperation): Selection {
   return { ...operation, name: `op ${id}` };
 }
 
-export function detailsOf({ id, process, text, node, from, until }: DrawnOperation, hasTimes = true): string {
-  const time = hasTimes ? `, ${seconds(from)} to ${until === null ? 'the end' : seconds(until)}` : '';
+export function describeOperation(
+  { id, process, text, node, from, until }: DrawnOperation,
+  hasTimes = true,
+): string {
+  const time = hasTimes
+    ? `, ${formatSeconds(from)} to ${until === null ? 'the end' : formatSeconds(until)}`
+    : '';
   return `op ${id}, process ${process}: ${text}${node === null ? '' : ` on ${node}`}${time}`;
 }
 
-export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SVGElement {
+export function drawOperationBar({ id, text, node }: DrawnOperation, options: BarOptions): SVGElement {
   const { left, right, row, classes, prefix = '', freeRange, details, onSelect } = options;
   const y = row * ROW_HEIGHT;
   const isNodeShown = node !== null && (freeRange !== undefined || right - left > MIN_WIDTH_FOR_NODE);
@@ -77,7 +82,7 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
     svgElement('text', { x, y: y + 18, 'text-anchor': anchor }, shownLabel),
   );
   group.addEventListener('click', onSelect);
-  onKeys(group, { Enter: onSelect, ' ': onSelect });
+  bindKeyActions(group, { Enter: onSelect, ' ': onSelect });
   return group;
 }
 

@@ -1,10 +1,10 @@
 /** The charts of the pages: a run's throughput and latency, the result of `why`, and a campaign's coverage. */
 import type { Bucket, GrowthChart, RunData, WhyChart } from './data.ts';
-import { seconds } from './dom.ts';
+import { formatSeconds } from './dom.ts';
 import { faultBand, faultText } from './fault-band.ts';
 import { formatNumber, lineChart, type ChartLine } from './line-chart.ts';
 import type { SelectionListener } from './log-view.ts';
-import { tickSeconds } from './ticks.ts';
+import { formatTickSeconds } from './ticks.ts';
 
 export function performanceCharts(
   { series: { width, end, buckets }, faults }: RunData,
@@ -23,7 +23,7 @@ export function performanceCharts(
       x,
       lines,
       shape: 'steps',
-      formatX: tickSeconds,
+      formatX: formatTickSeconds,
       selectable: buckets.length,
       shadedIntervals: faults,
       syncKey: 'run',
@@ -35,7 +35,7 @@ export function performanceCharts(
           return `${name} ${value == null ? '–' : formatNumber(value)}`;
         });
         const active = faults.filter((fault) => fault.from < until && fault.until > from);
-        return [`${seconds(from)}: ${parts.join(', ')} ${unit}`, ...active.map(faultText)].join(' · ');
+        return [`${formatSeconds(from)}: ${parts.join(', ')} ${unit}`, ...active.map(faultText)].join(' · ');
       },
       onSelect: (index) => select({ ...period(index), name: 'the interval', node: null }),
     });
@@ -90,14 +90,14 @@ export function whyChart({ id, points, end, interval }: WhyChart, run: RunData |
     ],
     shadeColour: 'highlight',
     shape: 'points',
-    formatX: tickSeconds,
+    formatX: formatTickSeconds,
     formatY: (percent) => `${percent}%`,
     maxY: 100,
     shadedIntervals: interval === null ? [] : [interval],
     ...(run && { band: (axis, width) => faultBand(run.faults, axis, width) }),
     describe(index) {
       const { at, runs, failed } = points[index]!;
-      return `Branched at ${seconds(at)}: ${failed} of ${runs} failed`;
+      return `Branched at ${formatSeconds(at)}: ${failed} of ${runs} failed`;
     },
   });
 }

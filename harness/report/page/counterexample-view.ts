@@ -1,21 +1,21 @@
 /** The timeline of a counterexample, with a row per process and controls to step through its orders. */
 import {
   axisLabels,
-  bar,
-  detailsOf,
+  drawOperationBar,
+  describeOperation,
   gridLines,
   LABEL_WIDTH,
   markSelected,
   processLabels,
   ROW_HEIGHT,
-  selectionOf,
+  operationToSelection,
   type AxisTick,
 } from './bars.ts';
 import type { Counterexample, FaultWindow, Operation, OrderStep } from './data.ts';
-import { byId, element, onKeys, onResize, svgElement } from './dom.ts';
-import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
+import { byId, element, bindKeyActions, onResize, svgElement } from './dom.ts';
+import { faultBand, drawFaultShading, type TimeAxis } from './fault-band.ts';
 import type { SelectionListener } from './log-view.ts';
-import { ticks, tickSeconds } from './ticks.ts';
+import { ticks, formatTickSeconds } from './ticks.ts';
 
 const MAX_ZOOM = 40;
 /** The least width in px for each invocation or completion. A wider counterexample scrolls. */
@@ -51,7 +51,7 @@ export class CounterexampleView {
       '+': () => this.#zoomBy(1.5),
       '-': () => this.#zoomBy(1 / 1.5),
     };
-    onKeys(this.#frame, actions);
+    bindKeyActions(this.#frame, actions);
     byId('earlier').addEventListener('click', actions.ArrowLeft);
     byId('later').addEventListener('click', actions.ArrowRight);
     byId('zoom-in').addEventListener('click', actions['+']);
@@ -103,7 +103,7 @@ export class CounterexampleView {
       ? ticks(from, until, width / TICK_WIDTH)
       : this.#eventTimes)
       if (x(time) >= (shownTicks.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
-        shownTicks.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
+        shownTicks.push({ x: x(time), text: formatTickSeconds(Number(time.toFixed(3))) });
     return shownTicks;
   }
 
@@ -120,7 +120,7 @@ export class CounterexampleView {
     const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'Operations of the counterexample' },
-      faultShades(this.#faults, axis, height),
+      drawFaultShading(this.#faults, axis, height),
       ...gridLines(shownTicks, height),
       ...processLabels(processes),
       ...operations.map((operation) =>
@@ -146,17 +146,17 @@ export class CounterexampleView {
     const [before, after] = [siblings[index - 1], siblings[index + 1]];
     const place = orderedIds.indexOf(id);
     const kind = id === blocked ? 'blocked' : place >= 0 ? 'placed' : 'waiting';
-    return bar(operation, {
+    return drawOperationBar(operation, {
       left: x(from),
       right: until === null ? width - 4 : Math.max(x(from) + 6, x(until)),
       row,
       classes: until === null ? `${kind} outcome-info` : kind,
       prefix: id === blocked ? '✗ ' : place >= 0 ? `${place + 1}. ` : '',
       freeRange: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
-      details: detailsOf(operation),
+      details: describeOperation(operation),
       onSelect: () => {
         markSelected(this.#frame, (this.#selectedOperation = id));
-        this.#onSelect(selectionOf(operation));
+        this.#onSelect(operationToSelection(operation));
       },
     });
   }

@@ -28,7 +28,7 @@ export const queryAll = <T extends HTMLElement = HTMLElement>(selector: string):
 ];
 
 /** Calls the action that is named after a pressed key, unless the key is part of a shortcut of the browser. */
-export function onKeys(target: Element, actions: { readonly [key: string]: () => void }): void {
+export function bindKeyActions(target: Element, actions: { readonly [key: string]: () => void }): void {
   target.addEventListener('keydown', (event) => {
     const { key, ctrlKey, metaKey, altKey } = event as KeyboardEvent;
     if (ctrlKey || metaKey || altKey || !Object.hasOwn(actions, key)) return;
@@ -47,7 +47,7 @@ export function onResize(target: HTMLElement, draw: () => void): void {
   }).observe(target);
 }
 
-export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+export const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 
 /** Truncates text to fit `width` px in the timelines' font. Returns '' if too little of it would remain. */
 export function truncateToWidth(text: string, width: number): string {

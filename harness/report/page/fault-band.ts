@@ -1,6 +1,6 @@
 /** Draws faults as labelled lines above a timeline or chart. */
 import type { FaultWindow, Interval } from './data.ts';
-import { CHAR_WIDTH, truncateToWidth, seconds, svgElement } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, formatSeconds, svgElement } from './dom.ts';
 
 const ROW_HEIGHT = 22;
 const MAX_ROWS = 5;
@@ -21,8 +21,8 @@ export function faultText({ name, about }: FaultWindow): string {
 }
 
 /** Returns a shaded rectangle for each visible fault. */
-export function faultShades(faults: readonly FaultWindow[], axis: TimeAxis, height: number): SVGElement {
-  const shades = barsOf(faults, axis).map(({ left, right }) =>
+export function drawFaultShading(faults: readonly FaultWindow[], axis: TimeAxis, height: number): SVGElement {
+  const shades = visibleFaultBars(faults, axis).map(({ left, right }) =>
     svgElement('rect', { x: left, width: right - left, height }),
   );
   return svgElement('g', { class: 'shades' }, ...shades);
@@ -33,9 +33,9 @@ export function faultShades(faults: readonly FaultWindow[], axis: TimeAxis, heig
  * do too, a label gets the room up to the next bar.
  */
 export function faultBand(faults: readonly FaultWindow[], axis: TimeAxis, width: number): SVGElement {
-  const bars = barsOf(faults, axis);
+  const bars = visibleFaultBars(faults, axis);
   const layouts = [faultText, ({ name }: FaultWindow) => name, () => ''].map((label) =>
-    rowsOf(bars, label, width),
+    packBarsIntoRows(bars, label, width),
   );
   const rows = layouts.find(({ length }) => length <= MAX_ROWS) ?? layouts.at(-1)!;
   const band = svgElement('svg', {
@@ -52,7 +52,11 @@ export function faultBand(faults: readonly FaultWindow[], axis: TimeAxis, width:
         svgElement(
           'g',
           { class: 'fault' },
-          svgElement('title', {}, `${faultText(fault)}, ${seconds(fault.from)} to ${seconds(fault.until)}`),
+          svgElement(
+            'title',
+            {},
+            `${faultText(fault)}, ${formatSeconds(fault.from)} to ${formatSeconds(fault.until)}`,
+          ),
           svgElement('rect', { x: left, y: y + ROW_HEIGHT - 6, width: right - left, height: 4, rx: 1 }),
           svgElement('text', { x: start, y: y + 12 }, truncateToWidth(faultText(fault), room)),
         ),
@@ -61,7 +65,7 @@ export function faultBand(faults: readonly FaultWindow[], axis: TimeAxis, width:
   return band;
 }
 
-function barsOf(faults: readonly FaultWindow[], { from, until, x }: TimeAxis): readonly FaultBar[] {
+function visibleFaultBars(faults: readonly FaultWindow[], { from, until, x }: TimeAxis): readonly FaultBar[] {
   return faults
     .filter((fault) => fault.until >= from && fault.from <= until)
     .map((fault) => {
@@ -72,7 +76,7 @@ function barsOf(faults: readonly FaultWindow[], { from, until, x }: TimeAxis): r
 }
 
 /** Puts each bar into the first row with room for it and its label, which spans `start` to `end`. */
-function rowsOf(
+function packBarsIntoRows(
   bars: readonly FaultBar[],
   label: (fault: FaultWindow) => string,
   width: number,

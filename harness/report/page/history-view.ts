@@ -1,22 +1,22 @@
 /** A zoomable timeline of the history around a violation, with a row per process. It opens on the proof. */
 import {
   axisLabels,
-  bar,
-  detailsOf,
+  drawOperationBar,
+  describeOperation,
   gridLines,
   LABEL_WIDTH,
   markSelected,
   processLabels,
   removeCoveredLabels,
   ROW_HEIGHT,
-  selectionOf,
+  operationToSelection,
 } from './bars.ts';
 import type { HistoryExcerpt, HistoryOperation, Interval, RunData } from './data.ts';
-import { queryAll, byId, element, truncateToWidth, onKeys, onResize, svgElement } from './dom.ts';
-import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
+import { queryAll, byId, element, truncateToWidth, bindKeyActions, onResize, svgElement } from './dom.ts';
+import { faultBand, drawFaultShading, type TimeAxis } from './fault-band.ts';
 import type { SelectionListener } from './log-view.ts';
 import { onDrag, Viewport } from './viewport.ts';
-import { ticks, tickSeconds } from './ticks.ts';
+import { ticks, formatTickSeconds } from './ticks.ts';
 
 /** The number of operations that are visible at first on each side of a violation that names only one. */
 const VISIBLE_NEIGHBOURS = 8;
@@ -57,7 +57,7 @@ export class HistoryView {
       ArrowRight: () => viewport.pan(1 / 4),
       Home: () => viewport.fit(this.#proofSpan()),
     };
-    onKeys(this.#frame, actions);
+    bindKeyActions(this.#frame, actions);
     for (const button of queryAll('[data-history]'))
       button.addEventListener('click', actions[button.dataset['history']!]!);
     for (const button of queryAll('[data-operation]')) {
@@ -101,8 +101,8 @@ export class HistoryView {
 
   #selectOperation(operation: HistoryOperation): void {
     markSelected(this.#frame, (this.#selectedOperation = operation.id));
-    byId('operations-readout').textContent = detailsOf(operation, this.#excerpt.hasTimes);
-    this.#onSelect(selectionOf(operation));
+    byId('operations-readout').textContent = describeOperation(operation, this.#excerpt.hasTimes);
+    this.#onSelect(operationToSelection(operation));
   }
 
   #draw(): void {
@@ -124,11 +124,11 @@ export class HistoryView {
     const faults = hasTimes ? this.#run.faults : [];
     const shownTicks = ticks(from, until, Math.max(3, this.#plotWidth / 100))
       .filter((tick) => tick >= 0 && (hasTimes || Number.isInteger(tick)))
-      .map((tick) => ({ x: x(tick), text: hasTimes ? tickSeconds(tick) : `op ${tick}` }));
+      .map((tick) => ({ x: x(tick), text: hasTimes ? formatTickSeconds(tick) : `op ${tick}` }));
     const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'History around the violation' },
-      faultShades(faults, axis, height),
+      drawFaultShading(faults, axis, height),
       ...gridLines(shownTicks, height),
       ...this.#drawOmissions(axis, height),
       ...processLabels(processes),
@@ -183,13 +183,13 @@ export class HistoryView {
       previous ? (axis.x(previous.until ?? previous.from) + left) / 2 : LABEL_WIDTH,
       next ? (right + axis.x(next.from)) / 2 : axis.x(Infinity),
     ] as const;
-    return bar(operation, {
+    return drawOperationBar(operation, {
       left,
       right,
       row,
       classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}`,
       ...(isInvolved && { freeRange: room }),
-      details: detailsOf(operation, this.#excerpt.hasTimes),
+      details: describeOperation(operation, this.#excerpt.hasTimes),
       onSelect: () => this.#selectOperation(operation),
     });
   }

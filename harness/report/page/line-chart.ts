@@ -1,7 +1,7 @@
 /** A line chart in the page's colours, with a legend and a readout that the pointer and the keyboard control. */
 import uPlot from 'uplot';
 import type { Interval } from './data.ts';
-import { byId, element, onKeys, onResize } from './dom.ts';
+import { byId, element, bindKeyActions, onResize } from './dom.ts';
 import type { TimeAxis } from './fault-band.ts';
 
 export interface ChartLine {
@@ -83,7 +83,7 @@ export function lineChart(id: string, options: ChartOptions): void {
     plot.setCursor({ left: Math.max(0, plot.valToPos(value, 'x')), top: 0 });
   };
   const select = (): void => void (selected !== undefined && onSelect?.(selected));
-  onKeys(figure, {
+  bindKeyActions(figure, {
     ArrowLeft: () => moveTo((selected ?? selectable) - 1),
     ArrowRight: () => moveTo((selected ?? -1) + 1),
     Home: () => moveTo(0),

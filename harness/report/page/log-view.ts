@@ -1,6 +1,6 @@
 /** The merged logs of all nodes, with the faults. While something is selected, the panel stays at the bottom of the window. */
 import type { FaultWindow, NodeLogs } from './data.ts';
-import { queryAll, byId, element, seconds } from './dom.ts';
+import { queryAll, byId, element, formatSeconds } from './dom.ts';
 import { faultText } from './fault-band.ts';
 
 /** An operation or an interval of a chart. */
@@ -71,7 +71,7 @@ export class LogView {
     const boundary = (time: number | null | undefined, verb: string): Row[] =>
       time == null ? [] : [{ time, kind: 'boundary', text: `${selection!.name} ${verb}` }];
     const omissions = gaps.filter(isShown).map(({ node, from, until, lines }): Row => {
-      const text = `… ${lines.toLocaleString('en')} omitted from ${seconds(from)} to ${seconds(until)}`;
+      const text = `… ${lines.toLocaleString('en')} omitted from ${formatSeconds(from)} to ${formatSeconds(until)}`;
       // Show the gap next to a selection that lies within it.
       const time = Math.max(from, Math.min(until, selection?.from ?? from));
       return { time, node, text, kind: 'gap' };
@@ -100,7 +100,7 @@ export class LogView {
       ...this.#showMoreButton(rows.slice(anchor + ROWS_PER_PAGE), 'later'),
     );
     this.#frame.scrollTop = (rendered[anchor - first]?.offsetTop ?? 0) - this.#frame.clientHeight / 3;
-    byId('logs-title').replaceChildren(...this.#titleNodes(rows));
+    byId('logs-title').replaceChildren(...this.#renderTitle(rows));
   }
 
   /** Returns a button that renders the next page of `rows`, if there are any. */
@@ -124,7 +124,7 @@ export class LogView {
     return [button];
   }
 
-  #titleNodes(rows: readonly Row[]): (Node | string)[] {
+  #renderTitle(rows: readonly Row[]): (Node | string)[] {
     if (this.#selection === undefined) return [];
     const { name, text, node, from, until } = this.#selection;
     const lines = rows.filter((row) => row.kind === 'line' && this.#isInSelection(row)).length;
@@ -133,7 +133,7 @@ export class LogView {
     return [
       `${amount} during ${name}`,
       ...(text === undefined ? [] : [': ', element('code', {}, text)]),
-      `${node === null ? '' : ` on ${node}`}, ${seconds(from)} to ${until === null ? 'the end' : seconds(until)}`,
+      `${node === null ? '' : ` on ${node}`}, ${formatSeconds(from)} to ${until === null ? 'the end' : formatSeconds(until)}`,
     ];
   }
 
@@ -147,7 +147,7 @@ export class LogView {
     return element(
       'div',
       { class: `log-${kind}${this.#isInSelection(row) ? ' during' : ''}` },
-      element('span', { class: 'soft' }, kind === 'gap' ? '' : seconds(time)),
+      element('span', { class: 'soft' }, kind === 'gap' ? '' : formatSeconds(time)),
       element('b', { class: `node-${(node ?? 0) % 6}` }, node === undefined ? '' : this.#logs.nodes[node]!),
       element('span', {}, text),
     );

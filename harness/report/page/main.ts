@@ -1,5 +1,5 @@
 /** The script of every page. It draws what the embedded data describes. */
-import { selectionOf } from './bars.ts';
+import { operationToSelection } from './bars.ts';
 import { growthChart, performanceCharts, whyChart } from './charts.ts';
 import { CounterexampleView } from './counterexample-view.ts';
 import type { RunData, ScriptData } from './data.ts';
@@ -16,7 +16,7 @@ function showRun(run: RunData): void {
   const focus = [...(history?.involved ?? []), ...(history?.operations ?? [])].find(
     ({ id }) => id === history?.focus,
   );
-  const logView = logs && new LogView(logs, faults, focus && selectionOf(focus));
+  const logView = logs && new LogView(logs, faults, focus && operationToSelection(focus));
   const onSelect: SelectionListener = (selection) => logView?.select(selection);
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();

@@ -15,6 +15,6 @@ function tickStep(span: number, limit: number): number {
 }
 
 /** Formats a tick, given in ms, as seconds without trailing zeros. */
-export function tickSeconds(ms: number): string {
+export function formatTickSeconds(ms: number): string {
   return `${Number((ms / 1000).toFixed(9))} s`;
 }

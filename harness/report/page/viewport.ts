@@ -16,12 +16,12 @@ export class Viewport implements Interval {
   /** `content` is the extent of the timeline. */
   constructor(content: Interval, minSpan: number, onChange: () => void) {
     this.#minSpan = minSpan;
-    this.#limits = this.#withMargin(content);
+    this.#limits = this.#addMargin(content);
     this.#onChange = onChange;
   }
 
   fit(interval: Interval): void {
-    this.#setInterval(this.#withMargin(interval));
+    this.#setVisibleRange(this.#addMargin(interval));
   }
 
   /** `anchor` is the fraction of the width that stays in place. */
@@ -29,20 +29,20 @@ export class Viewport implements Interval {
     const span = this.until - this.from;
     const next = Math.max(this.#minSpan, span * factor);
     const from = this.from + (span - next) * anchor;
-    this.#setInterval({ from, until: from + next });
+    this.#setVisibleRange({ from, until: from + next });
   }
 
   pan(fraction: number): void {
     const shift = (this.until - this.from) * fraction;
-    this.#setInterval({ from: this.from + shift, until: this.until + shift });
+    this.#setVisibleRange({ from: this.from + shift, until: this.until + shift });
   }
 
-  #withMargin({ from, until }: Interval): Interval {
+  #addMargin({ from, until }: Interval): Interval {
     const margin = Math.max((until - from) * MARGIN_FRACTION, (this.#minSpan - (until - from)) / 2);
     return { from: from - margin, until: until + margin };
   }
 
-  #setInterval({ from, until }: Interval): void {
+  #setVisibleRange({ from, until }: Interval): void {
     const span = Math.min(this.#limits.until - this.#limits.from, until - from);
     this.from = Math.max(this.#limits.from, Math.min(from, this.#limits.until - span));
     this.until = this.from + span;

@@ -1,12 +1,15 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { Linearizable, type LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { modelNamed } from '../../../checkers/linearizable/models.ts';
+import {
+  LinearizabilityChecker,
+  type LinearizableDetails,
+} from '../../../checkers/linearizable/linearizable.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { historyOf } from '../../explain/testing/explained.ts';
 import { counterexampleLines } from './counterexample.ts';
 
 test('the counterexample shows only a few of many similar operations', async () => {
-  const checker = new Linearizable(modelNamed('counter', {})!);
+  const checker = new LinearizabilityChecker(createModelByName('counter', {})!);
   const lines = [...Array.from({ length: 20 }, () => ['0 inc', '0 ok']).flat(), '1 read', '1 ok 19'];
   for (const op of historyOf(lines)) checker.push(op);
   const details = (await checker.finish()).details as unknown as LinearizableDetails;

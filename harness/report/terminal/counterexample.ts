@@ -6,7 +6,7 @@ import chalk from 'chalk';
 import type { FinalConfiguration } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, elideMiddle } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle } from '../../words/text.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
@@ -49,7 +49,7 @@ export function counterexampleLines(
 ): readonly string[] {
   if (counterexample == null) return ['there was not enough time to build a counterexample'];
   const keptOperations = counterexample.operations;
-  const needed = keptOperations.filter(isNeeded).length;
+  const needed = keptOperations.filter(isNeededForViolation).length;
   const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
   const distinct = collapseIdenticalOperations(sorted);
   const shownOperations = distinct.slice(-MAX_OPERATIONS);
@@ -63,20 +63,20 @@ export function counterexampleLines(
   return [
     ...wrapText(
       needed === keptOperations.length
-        ? `${count(needed)} of the ${count(operations)} operations${keyPhrase(key, keptOperations, model)} ${sufficiencyText}${size}:`
-        : `${count(keptOperations.length)} of the ${count(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
+        ? `${formatWithCommas(needed)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} ${sufficiencyText}${size}:`
+        : `${formatWithCommas(keptOperations.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${formatWithCommas(needed)}, and the rest give context:`,
       columns,
     ),
     ...(distinct.length > shownOperations.length
       ? [
           chalk.dim(
-            `  … ${count(distinct.length - shownOperations.length)} earlier ones, in the verdict's JSON`,
+            `  … ${formatWithCommas(distinct.length - shownOperations.length)} earlier ones, in the verdict's JSON`,
           ),
         ]
       : []),
     ...operationTable(shownOperations, counterexample.blocked, columns),
     ...(collapsedCount > 0
-      ? [chalk.dim(`  … and ${count(collapsedCount)} more like these, in the verdict's JSON`)]
+      ? [chalk.dim(`  … and ${formatWithCommas(collapsedCount)} more like these, in the verdict's JSON`)]
       : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
@@ -89,7 +89,7 @@ export function counterexampleLines(
 function collapseIdenticalOperations(operations: readonly OperationDetails[]): readonly OperationDetails[] {
   const groups = new Map<string, OperationDetails[]>();
   for (const operation of operations) {
-    const groupKey = `${operation.description} ${isNeeded(operation)}`;
+    const groupKey = `${operation.description} ${isNeededForViolation(operation)}`;
     const group = groups.get(groupKey);
     if (group === undefined) groups.set(groupKey, [operation]);
     else group.push(operation);
@@ -138,7 +138,7 @@ function configurationLine({ state, linearized }: FinalConfiguration): string {
 }
 
 /** Older verdicts have no `needed` field, and kept outcomes only for the needed operations. */
-function isNeeded({ needed, outcome }: OperationDetails): boolean {
+function isNeededForViolation({ needed, outcome }: OperationDetails): boolean {
   return needed ?? outcome === 'known';
 }
 
@@ -155,7 +155,7 @@ function operationTable(
     printableLine(elideMiddle(op.description)),
     formatInterval(op),
     op.node === null ? '' : printableLine(op.node),
-    isNeeded(op) ? '' : chalk.dim(remark),
+    isNeededForViolation(op) ? '' : chalk.dim(remark),
   ]);
   const widths = rows.reduce<number[]>(
     (widths, row) => row.map((cell, i) => Math.max(widths[i] ?? 0, visibleLength(cell))),
@@ -169,10 +169,10 @@ function operationTable(
 /** Formats an operation's start and end times, or returns '' if the history has no timestamps. */
 function formatInterval({ invoked, complete, completed }: OperationDetails): string {
   if (invoked === 0 && completed === 0) return '';
-  return `${seconds(invoked)} – ${completed === null || complete === null ? 'open' : seconds(completed)}`;
+  return `${formatSeconds(invoked)} – ${completed === null || complete === null ? 'open' : formatSeconds(completed)}`;
 }
 
-const seconds = (ns: number): string => `${(ns / 1e9).toFixed(4)} s`;
+const formatSeconds = (ns: number): string => `${(ns / 1e9).toFixed(4)} s`;
 
 /** Returns the length without color codes. */
 function visibleLength(cell: string): number {

@@ -5,53 +5,54 @@ import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/manual.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, milliseconds } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
 
 /** The maximum number of faults to list. `verdict.json` has all of them. */
 const MAX_WINDOWS = 12;
 
-export function measureLines(checks: readonly CheckResult[]): readonly string[] {
+export function formatMeasurements(checks: readonly CheckResult[]): readonly string[] {
   const details = (name: string): unknown => checks.find(({ checker }) => checker === name)?.details;
   // A checker that crashed has different details, hence the optional chaining below.
   const stats = details('stats') as StatsDetails | undefined;
   const availability = details('availability') as AvailabilityDetails | undefined;
   return [
-    ...(stats?.functions ? functionLines(stats) : []),
-    ...(availability?.windows && availability.windows.length > 0 ? windowLines(availability) : []),
+    ...(stats?.functions ? formatOperationStats(stats) : []),
+    ...(availability?.windows && availability.windows.length > 0 ? formatFaultWindows(availability) : []),
   ];
 }
 
-function functionLines({ functions, total }: StatsDetails): readonly string[] {
+function formatOperationStats({ functions, total }: StatsDetails): readonly string[] {
   const rows = [...Object.entries(functions), ['all', total] as const].map(
     ([f, { ok, fail, info, open, latency }]) => [
       printableLine(f),
-      count(ok),
-      count(fail),
-      count(info + open),
+      formatWithCommas(ok),
+      formatWithCommas(fail),
+      formatWithCommas(info + open),
       ...(latency
-        ? [latency.p50, latency.p95, latency.p99, latency.max].map(milliseconds)
+        ? [latency.p50, latency.p95, latency.p99, latency.max].map(formatMilliseconds)
         : ['', '', '', '']),
     ],
   );
   return alignColumns(['operations', 'ok', 'fail', 'unknown', 'p50', 'p95', 'p99', 'max'], rows);
 }
 
-function windowLines({ windows, inside, outside }: AvailabilityDetails): readonly string[] {
+function formatFaultWindows({ windows, inside, outside }: AvailabilityDetails): readonly string[] {
   const seconds = (ns: number): string => (ns / 1e9).toFixed(1);
   const rows = windows
     .slice(0, MAX_WINDOWS)
     .map((window) => [
       `${window.fault}${window.lane === `nemesis-${MANUAL_LANE_NAME}` ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
-      count(window.ok),
-      count(window.fail),
-      count(window.info),
-      window.firstOk === null ? 'none' : milliseconds(window.firstOk),
+      formatWithCommas(window.ok),
+      formatWithCommas(window.fail),
+      formatWithCommas(window.info),
+      window.firstOk === null ? 'none' : formatMilliseconds(window.firstOk),
     ]);
   const sums = [
     [`with faults, ${inside.seconds.toFixed(1)} s`, inside],
     [`without faults, ${outside.seconds.toFixed(1)} s`, outside],
   ] as const;
-  for (const [name, { ok, fail, info }] of sums) rows.push([name, count(ok), count(fail), count(info), '']);
+  for (const [name, { ok, fail, info }] of sums)
+    rows.push([name, formatWithCommas(ok), formatWithCommas(fail), formatWithCommas(info), '']);
   const rest =
     windows.length > MAX_WINDOWS
       ? [chalk.dim(`  … ${windows.length - MAX_WINDOWS} more faults, in verdict.json`)]

@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { printableLine } from '../../words/printable.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { logsAround } from '../node-logs.ts';
+import { readLogsInInterval } from '../node-logs.ts';
 
 const MAX_LINES = 4;
 /** Margin in ms around the operation, because a program's output is timestamped only when it is read. */
@@ -18,7 +18,7 @@ export function nodeLogLines(run: RunVerdict, folder: string): readonly string[]
   if (blockedOperation?.node == null || blockedOperation.completed === null) return [];
   const epoch = logEpochOf(folder, run);
   const [from, until] = [blockedOperation.invoked / 1e6, blockedOperation.completed / 1e6];
-  const logs = logsAround(join(folder, 'nodes'), from - MARGIN_MS, until + MARGIN_MS, epoch);
+  const logs = readLogsInInterval(join(folder, 'nodes'), from - MARGIN_MS, until + MARGIN_MS, epoch);
   const lines = Object.hasOwn(logs, blockedOperation.node) ? logs[blockedOperation.node]! : [];
   if (lines.length === 0) return [];
   return [

@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import { describeOrigin } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { headingOf, similarCountSuffix, proofsIn } from '../proofs.ts';
+import { headingOf, similarCountSuffix, extractTransactionProofs } from '../proofs.ts';
 import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './terminal-size.ts';
 import { cycleDrawing } from '../../words/circle.ts';
 import { printable } from '../../words/printable.ts';
@@ -11,7 +11,7 @@ export function transactionLines(
   check: CheckResult,
   { columns }: TerminalSize = UNLIMITED_SIZE,
 ): readonly string[] {
-  return proofsIn([check]).flatMap((proof) => {
+  return extractTransactionProofs([check]).flatMap((proof) => {
     const { level, sentences, transactions, circle, more, statements = [] } = proof;
     const width = Math.max(0, ...transactions.map(({ process }) => String(process).length));
     return [

@@ -29,7 +29,7 @@ async function verdictOf(name: string, last: string): Promise<RunVerdict> {
 }
 
 /** Returns what a terminal shows after wrapping and scrolling these lines. The cursor stays in the last row. */
-function screenOf(lines: readonly string[], columns: number, rows: number): readonly string[] {
+function visibleTerminalLines(lines: readonly string[], columns: number, rows: number): readonly string[] {
   const shownLines = lines.flatMap((line) => {
     const text = stripVTControlCharacters(line);
     return text === '' ? [''] : text.match(new RegExp(`.{1,${columns}}`, 'gu'))!;
@@ -76,7 +76,7 @@ test.each([
     vi.stubEnv('PATH', '');
     onTestFinished(() => void vi.unstubAllEnvs());
     const run = await verdictOf(`${name}-${columns}`, last);
-    const screen = screenOf(
+    const screen = visibleTerminalLines(
       verdictLines(run, RUN_FOLDER, { terminalSize: { columns, rows } }),
       columns,
       rows,

@@ -14,7 +14,7 @@ import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
 import { readStackLines } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
-import { measureLines } from './measures.ts';
+import { formatMeasurements } from './measures.ts';
 import { nodeLogLines } from './node-log.ts';
 import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
 import { printable } from '../../words/printable.ts';
@@ -24,7 +24,7 @@ import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
 import { stuckSystemLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
-import { count, elidedSummary, plural } from '../../words/text.ts';
+import { formatWithCommas, elidedSummary, plural } from '../../words/text.ts';
 
 const VERDICT_SYMBOLS: Record<Verdict, string> = {
   valid: chalk.green('✓'),
@@ -65,16 +65,20 @@ export function verdictLines(
   const checks = run.checks as readonly CheckResult[];
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
   if (verbose) {
-    const details = [...measureLines(checks), '', ...checkLines('valid', passed, undefined, terminalSize)];
+    const details = [
+      ...formatMeasurements(checks),
+      '',
+      ...formatCheckResults('valid', passed, undefined, terminalSize),
+    ];
     return [...details, '', ...fullVerdictLines(run, folder, terminalSize)];
   }
   const decisive =
     run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
   return [
     ...findingLines(run, folder, terminalSize),
-    ...checkLines('valid', decisive, undefined, terminalSize),
+    ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
-    ...commandLines(run.reproduce.slice(0, 1)),
+    ...formatReproduceCommands(run.reproduce.slice(0, 1)),
     ...debugLinesOf(run, folder),
   ];
 }
@@ -88,7 +92,7 @@ export function fullVerdictLines(
   return [
     ...findingLines(run, folder, room),
     '',
-    ...commandLines(run.reproduce),
+    ...formatReproduceCommands(run.reproduce),
     ...debugLinesOf(run, folder),
     ...messagesLine(run, folder),
     chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
@@ -103,7 +107,7 @@ function debugLinesOf({ verdict, reproduce }: RunVerdict, folder: string): reado
     : [];
 }
 
-function commandLines(commands: readonly string[]): readonly string[] {
+function formatReproduceCommands(commands: readonly string[]): readonly string[] {
   return commands.map(
     (command, i) => `${i === 0 ? 'to reproduce:' : '          or:'}  ${printable(command)}`,
   );
@@ -117,16 +121,16 @@ function findingLines(run: RunVerdict, folder: string, room: TerminalSize): read
     .filter(({ verdict }) => verdict !== 'valid')
     .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
-    `${verdictText}, ${expectationText(run)} · ${count(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    `${verdictText}, ${expectationText(run)} · ${formatWithCommas(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
-    ...checkLines(run.verdict, failedChecks, run.explanation ?? undefined, room),
+    ...formatCheckResults(run.verdict, failedChecks, run.explanation ?? undefined, room),
     ...nodeLogLines(run, folder),
-    ...dumpLines(folder),
+    ...stackDumpLines(folder),
     ...signatureLines(run, room),
   ];
 }
 
-function dumpLines(folder: string): readonly string[] {
+function stackDumpLines(folder: string): readonly string[] {
   const lines = readStackLines(folder);
   return lines.length === 0 ? [] : ['', ...lines];
 }
@@ -185,11 +189,13 @@ function lowRateWarning({ ops, rate, checks }: RunVerdict): string {
   if (!rate || !seconds) return '';
   const reached = operations / seconds;
   if (reached >= MIN_RATE_SHARE * rate) return '';
-  return chalk.yellow(`, ${count(Math.round(reached))}/s instead of the planned ${count(rate)}/s`);
+  return chalk.yellow(
+    `, ${formatWithCommas(Math.round(reached))}/s instead of the planned ${formatWithCommas(rate)}/s`,
+  );
 }
 
 /** Returns one line per check, followed by the explanation and counterexample if the verdict is invalid. */
-export function checkLines(
+export function formatCheckResults(
   verdict: Verdict,
   checks: readonly CheckResult[],
   explanation?: Explanation,

@@ -10,9 +10,9 @@ import { simulate } from '../run-in-memory.ts';
 
 const [file, first, count] = process.argv.slice(2);
 if (file === undefined) throw new Error('usage: fingerprints PLAN FIRST COUNT');
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 for (let seed = Number(first); seed < Number(first) + Number(count); seed++) {
-  const loaded = loadPlan(file, { set: [], seed: String(seed), host: 'sim' }, catalogue);
+  const loaded = loadPlan(file, { set: [], seed: String(seed), host: 'sim' }, componentCatalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const { history } = await simulate(loaded.plan);
   const hash = createHash('sha256');

@@ -41,7 +41,7 @@ export const shorterRunWithOtherSeed: Pass = {
 };
 
 /** Replaces generated operations and faults with explicit lists. */
-export const toListedPlan: Pass = {
+export const explicitPlanPass: Pass = {
   name: 'listed one by one',
   async shrink(from, attempt) {
     if (isExplicit(from.plan)) return from;

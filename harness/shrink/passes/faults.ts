@@ -1,18 +1,18 @@
 /** Passes that remove faults, shorten them, and reduce the nodes and links that they affect. */
 import type { Link } from '../../../nemesis/host.ts';
-import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
-import { rotateNodes, withEffect, withSchedule, type Fault } from '../change.ts';
+import { nodeNames, groupBidirectionalLinks, type Plan } from '../../plan/index.ts';
+import { rotateNodes, replaceFaultEffect, replaceSchedule, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 /** Duration in ms below which shortening a fault does not help the reader. */
 const MIN_DURATION_MS = 10;
 
-const listedFaults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
+const scheduledFaults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 export const fewerFaults: Pass = {
   name: 'fewer faults',
-  shrink: (from, attempt) => minimizeItems(from, listedFaults(from.plan), attempt, withSchedule),
+  shrink: (from, attempt) => minimizeItems(from, scheduledFaults(from.plan), attempt, replaceSchedule),
 };
 
 /** Number of faults to try alone. */
@@ -23,29 +23,31 @@ export const singleFault: Pass = {
   name: 'a single fault',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (listedFaults(plan).length < 2) return from;
-    const longest = listedFaults(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
-    const candidates = longest.slice(0, MAX_FAULTS_TRIED_ALONE).map((fault) => withSchedule(plan, [fault]));
+    if (scheduledFaults(plan).length < 2) return from;
+    const longest = scheduledFaults(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
+    const candidates = longest
+      .slice(0, MAX_FAULTS_TRIED_ALONE)
+      .map((fault) => replaceSchedule(plan, [fault]));
     return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
 
-/** Above this number of faults, `movedFault` would need too many runs. */
+/** Above this number of faults, `moveFaultPass` would need too many runs. */
 const MAX_FAULTS_TO_MOVE = 3;
 
 /**
  * Tries each fault alone on other nodes. An earlier fault is often needed only because it moved a role, such as the
  * leader's, to the node that a later fault hits.
  */
-export const movedFault: Pass = {
+export const moveFaultPass: Pass = {
   name: 'a single fault on another node',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (listedFaults(plan).length < 2 || listedFaults(plan).length > MAX_FAULTS_TO_MOVE) return from;
+    if (scheduledFaults(plan).length < 2 || scheduledFaults(plan).length > MAX_FAULTS_TO_MOVE) return from;
     const nodes = nodeNames(plan);
-    const candidates = listedFaults(plan)
+    const candidates = scheduledFaults(plan)
       .toReversed()
-      .flatMap((fault) => nodes.map((_, shift) => withSchedule(plan, [rotateNodes(fault, nodes, shift)])));
+      .flatMap((fault) => nodes.map((_, shift) => replaceSchedule(plan, [rotateNodes(fault, nodes, shift)])));
     return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
   },
 };
@@ -55,14 +57,14 @@ export const shorterFaults: Pass = {
   shrink: (from, attempt) =>
     shrinkEachFault(from, async (best, index) => {
       for (;;) {
-        const fault = listedFaults(best.plan)[index]!;
+        const fault = scheduledFaults(best.plan)[index]!;
         const length = fault.until - fault.at;
         if (length <= MIN_DURATION_MS) return best;
         const lengths = [MIN_DURATION_MS, length / 4, length / 2, length * 0.75].filter(
           (ms) => ms < length - 1,
         );
         const candidates = lengths.map((ms) =>
-          withFaultAt(best.plan, index, { ...fault, until: fault.at + Math.ceil(ms) }),
+          replaceFaultAt(best.plan, index, { ...fault, until: fault.at + Math.ceil(ms) }),
         );
         const shorter = await firstFailingCandidate(best, candidates, attempt);
         if (shorter === undefined) return best;
@@ -76,27 +78,27 @@ export const simplerFaults: Pass = {
   name: 'simpler faults',
   shrink: (from, attempt) =>
     shrinkEachFault(from, async (best, index) => {
-      const { effect } = listedFaults(best.plan)[index]!;
+      const { effect } = scheduledFaults(best.plan)[index]!;
       if (!('links' in effect)) {
         if (!('nodes' in effect)) return best;
         return minimizeItems(
           best,
           effect.nodes,
           attempt,
-          (plan, nodes) => withEffectAt(plan, index, { ...effect, nodes }),
+          (plan, nodes) => replaceEffectAt(plan, index, { ...effect, nodes }),
           AT_LEAST_ONE_TARGET,
         );
       }
       const put = (plan: Plan, links: readonly Link[]): Plan =>
-        withEffectAt(plan, index, { ...effect, links });
+        replaceEffectAt(plan, index, { ...effect, links });
       const pairs = await minimizeItems(
         best,
-        pairedLinks(effect.links),
+        groupBidirectionalLinks(effect.links),
         attempt,
         (plan, keptItems) => put(plan, keptItems.flat()),
         AT_LEAST_ONE_TARGET,
       );
-      const left = listedFaults(pairs.plan)[index]!.effect;
+      const left = scheduledFaults(pairs.plan)[index]!.effect;
       return 'links' in left ? minimizeItems(pairs, left.links, attempt, put, AT_LEAST_ONE_TARGET) : pairs;
     }),
 };
@@ -110,17 +112,18 @@ async function shrinkEachFault(
   shrink: (best: FailingRun, index: number) => Promise<FailingRun>,
 ): Promise<FailingRun> {
   let best = from;
-  for (let index = listedFaults(from.plan).length - 1; index >= 0; index--) best = await shrink(best, index);
+  for (let index = scheduledFaults(from.plan).length - 1; index >= 0; index--)
+    best = await shrink(best, index);
   return best;
 }
 
-function withFaultAt(plan: Plan, index: number, fault: Fault): Plan {
-  return withSchedule(
+function replaceFaultAt(plan: Plan, index: number, fault: Fault): Plan {
+  return replaceSchedule(
     plan,
-    listedFaults(plan).map((other, at) => (at === index ? fault : other)),
+    scheduledFaults(plan).map((other, at) => (at === index ? fault : other)),
   );
 }
 
-function withEffectAt(plan: Plan, index: number, effect: Fault['effect']): Plan {
-  return withFaultAt(plan, index, withEffect(listedFaults(plan)[index]!, effect));
+function replaceEffectAt(plan: Plan, index: number, effect: Fault['effect']): Plan {
+  return replaceFaultAt(plan, index, replaceFaultEffect(scheduledFaults(plan)[index]!, effect));
 }

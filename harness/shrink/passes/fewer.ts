@@ -1,7 +1,7 @@
 /** Helpers shared by most passes: shorten a list in a plan while the plan still fails. */
 import type { Plan } from '../../plan/index.ts';
 import { ddmin } from '../ddmin.ts';
-import type { Attempt, FailingRun } from '../failing.ts';
+import type { CandidateRunner, FailingRun } from '../failing.ts';
 
 /** Maximum number of chunks into which a coarse pass splits a list. */
 const MAX_CHUNKS = 8;
@@ -10,7 +10,7 @@ const MAX_CHUNKS = 8;
 export async function minimizeItems<T>(
   from: FailingRun,
   items: readonly T[],
-  attempt: Attempt,
+  attempt: CandidateRunner,
   put: (plan: Plan, keptItems: readonly T[]) => Plan,
   { atLeast = 0, isCoarse = false } = {},
 ): Promise<FailingRun> {
@@ -29,7 +29,7 @@ export async function minimizeItems<T>(
 export async function firstFailingCandidate(
   from: FailingRun,
   candidates: Iterable<Plan>,
-  attempt: Attempt,
+  attempt: CandidateRunner,
 ): Promise<FailingRun | undefined> {
   for (const candidate of candidates) {
     const failing = await attempt(candidate);

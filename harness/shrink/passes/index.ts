@@ -2,8 +2,8 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
-import { fewerBranches, fewerLanes, lowerLoad, toListedPlan, shorterRunWithOtherSeed } from './drawn.ts';
-import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
+import { fewerBranches, fewerLanes, lowerLoad, explicitPlanPass, shorterRunWithOtherSeed } from './drawn.ts';
+import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
 import {
@@ -20,7 +20,7 @@ import {
 import { fewerQueuedOperations } from './queued.ts';
 import { fewerSteps } from './steps.ts';
 import {
-  defaultOptions,
+  resetOptionsPass,
   fewerBugs,
   lowerCountOptions,
   noBursts,
@@ -29,16 +29,16 @@ import {
   reliableMessages,
   reliableNetwork,
 } from './settings.ts';
-import { closeGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
+import { closeGaps, endAtViolationPass, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE_GAP_SHARE = 0.1;
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
-export function passesFor(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
+export function selectShrinkPasses(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
-  if (trial.cost === 'processes') return programPasses(nodes.min, trial.isDeterministic);
+  if (trial.cost === 'processes') return passesForExternalProgram(nodes.min, trial.isDeterministic);
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(
@@ -46,22 +46,22 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
   );
   return [
     onlyFailingCheck(checker),
-    endsWithViolation,
+    endAtViolationPass,
     shorterRunWithOtherSeed,
-    endsWithViolation,
+    endAtViolationPass,
     fewerLanes,
     fewerNodes(nodes.min),
     lowerCountOptions(options),
     lowerLoad,
-    endsWithViolation,
-    toListedPlan,
+    endAtViolationPass,
+    explicitPlanPass,
     truncateAfterViolation,
     everySecondOperation,
     fewerFaults,
     fewerNodes(nodes.min),
     lowerCountOptions(options),
     onlyCounterexample,
-    endsWithViolation,
+    endAtViolationPass,
     everySecondOperation,
     fewerClients,
     fewerKeys,
@@ -76,7 +76,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     fewerBranches,
     reliableNetwork,
     fewerBugs,
-    defaultOptions(options),
+    resetOptionsPass(options),
     simplerFaults,
     shorterFaults,
     closeGaps(),
@@ -91,22 +91,22 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
  * passes that remove faults come first. Any removal changes the timing, so a fault is considered necessary only after
  * three runs without the fault have passed.
  */
-function programPasses(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
+function passesForExternalProgram(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
     patiently(noHolds),
     noStartupFaults,
     noBursts,
     // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
-    ...(isDeterministic ? [toListedPlan] : []),
+    ...(isDeterministic ? [explicitPlanPass] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
     patiently(fewerLanes),
-    patiently(toListedPlan),
+    patiently(explicitPlanPass),
     truncateAfterViolation,
     singleFault,
     fewerFaults,
-    movedFault,
+    moveFaultPass,
     patiently(fewerFaults),
     fewerHolds,
     fewerBranches,
@@ -132,9 +132,9 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
 function maelstromPasses(checker: string): readonly Pass[] {
   return [
     onlyFailingCheck(checker),
-    { ...toListedPlan, retries: 2 },
+    { ...explicitPlanPass, retries: 2 },
     truncateAfterViolation,
-    endsWithViolation,
+    endAtViolationPass,
     onlyCounterexample,
     thinAroundCounterexample,
     // The next two passes apply only if the plan still generates its faults and operations.

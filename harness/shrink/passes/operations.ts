@@ -2,8 +2,8 @@
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { ConvergenceDetails } from '../../../checkers/objects/convergence.ts';
 import type { Plan, PlanOperation } from '../../plan/index.ts';
-import { proofsIn } from '../../report/proofs.ts';
-import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
+import { extractTransactionProofs } from '../../report/proofs.ts';
+import { renumberClientsAndKeys, replaceOperations, replaceSchedule } from '../change.ts';
 import { toPlanTime, type FailingRun, type Pass } from '../failing.ts';
 import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
@@ -16,8 +16,8 @@ export const truncateAfterViolation: Pass = {
     const end = violationTimeOf(from);
     if (end === undefined) return from;
     const { plan } = from;
-    const cut = withSchedule(
-      withOperations(
+    const cut = replaceSchedule(
+      replaceOperations(
         plan,
         listedOperations(plan).filter(({ at }) => at <= end),
       ),
@@ -35,8 +35,8 @@ export const onlyCounterexample: Pass = {
     const operations = counterexampleOperations(from);
     const keys = new Set(operations.map(({ key }) => key));
     const candidates = [
-      withOperations(plan, operations),
-      withOperations(
+      replaceOperations(plan, operations),
+      replaceOperations(
         plan,
         listedOperations(plan).filter(({ key }) => keys.has(key)),
       ),
@@ -59,7 +59,7 @@ export const everySecondOperation: Pass = {
       const halves = [0, 1].map((rest) => listedOperations(plan).filter((_, index) => index % 2 === rest));
       const next = await firstFailingCandidate(
         best,
-        halves.map((half) => withOperations(plan, half)),
+        halves.map((half) => replaceOperations(plan, half)),
         attempt,
       );
       if (next === undefined) return best;
@@ -83,7 +83,7 @@ export const thinAroundCounterexample: Pass = {
         .filter((step) => others.length >= 2 * step)
         .map((step) => new Set(others.filter((_, index) => index % step !== 0)))
         .map((removed) =>
-          withOperations(
+          replaceOperations(
             plan,
             listedOperations(plan).filter((operation) => !removed.has(operation)),
           ),
@@ -103,7 +103,7 @@ export const fewerClients: Pass = {
       unique(listedOperations(from.plan).map(({ client }) => client)),
       attempt,
       (plan, keptClients) =>
-        withOperations(
+        replaceOperations(
           plan,
           listedOperations(plan).filter(({ client }) => keptClients.includes(client)),
         ),
@@ -119,7 +119,7 @@ export const fewerKeys: Pass = {
       unique(listedOperations(from.plan).map(({ key }) => key)),
       attempt,
       (plan, keptKeys) =>
-        withOperations(
+        replaceOperations(
           plan,
           listedOperations(plan).filter(({ key }) => keptKeys.includes(key)),
         ),
@@ -129,7 +129,7 @@ export const fewerKeys: Pass = {
 
 export const fewerOperations: Pass = {
   name: 'fewer operations',
-  shrink: (from, attempt) => minimizeItems(from, listedOperations(from.plan), attempt, withOperations),
+  shrink: (from, attempt) => minimizeItems(from, listedOperations(from.plan), attempt, replaceOperations),
 };
 
 /** Merges clients, so that one client runs the operations of two in sequence. */
@@ -143,7 +143,7 @@ export const mergedClients: Pass = {
         (other) => other < client,
       );
       const mergedPlans = others.map((other) =>
-        withOperations(
+        replaceOperations(
           best.plan,
           listedOperations(best.plan).map((op) => (op.client === client ? { ...op, client: other } : op)),
         ),
@@ -207,7 +207,7 @@ function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOpera
     return listedOperations(plan).filter(
       ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),
     );
-  const transactions = proofsIn(run.checks)[0]?.transactions ?? [];
+  const transactions = extractTransactionProofs(run.checks)[0]?.transactions ?? [];
   if (transactions.length > 0) {
     const begins = new Set(transactions.map(({ begin }) => begin));
     const values = run.history.flatMap(({ index, value }) =>

@@ -1,9 +1,9 @@
 /** Tests each shrinking pass alone: what it removes, what it keeps, and that its candidates are valid plans. */
 import { describe, expect, test } from 'vitest';
 import { resolvePlan } from '../../plan/resolve.ts';
-import { catalogue } from '../../plan/test-catalogue.ts';
-import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
-import { eventTimesOf, withSchedule } from '../change.ts';
+import { componentCatalogue } from '../../plan/test-catalogue.ts';
+import { normalizeScheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
+import { eventTimesOf, replaceSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import {
   recordingAttempt,
@@ -15,7 +15,7 @@ import {
   type Fault,
 } from '../testing/oracle.ts';
 import { fewerLanes, lowerLoad, shorterRunWithOtherSeed } from './drawn.ts';
-import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
+import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   fewerClients,
@@ -27,7 +27,7 @@ import {
   thinAroundCounterexample,
 } from './operations.ts';
 import {
-  defaultOptions,
+  resetOptionsPass,
   fewerBugs,
   lowerCountOptions,
   onlyFailingCheck,
@@ -50,7 +50,12 @@ async function applyPass(pass: Pass, from: Plan, fails: (plan: Plan) => boolean)
   const { attempt, triedPlans } = recordingAttempt(fails);
   const result = await pass.shrink(failingRun(from), attempt);
   for (const candidate of triedPlans) {
-    const resolved = resolvePlan(stringifyPlan({ ...candidate, host: 'process' }), 'p.yaml', {}, catalogue);
+    const resolved = resolvePlan(
+      stringifyPlan({ ...candidate, host: 'process' }),
+      'p.yaml',
+      {},
+      componentCatalogue,
+    );
     expect('problems' in resolved ? resolved.problems : []).toEqual([]);
   }
   if (result.plan !== from) expect(fails(result.plan)).toBe(true);
@@ -67,7 +72,7 @@ const faultsOf = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 test.each([
   fewerFaults,
   singleFault,
-  movedFault,
+  moveFaultPass,
   shorterFaults,
   simplerFaults,
   fewerNodes(1),
@@ -105,7 +110,7 @@ test('shrinking first tries to keep only the longest fault', async () => {
 });
 
 test('shrinking removes a fault that only changed the leader, by aiming the other fault at the original leader', async () => {
-  const from = withSchedule(plan, [
+  const from = replaceSchedule(plan, [
     pauseFault(600, 900, 'n1'),
     partitionBetween(1000, 2000, 'n2-n3', 'n2-n4'),
   ]);
@@ -116,7 +121,7 @@ test('shrinking removes a fault that only changed the leader, by aiming the othe
     );
   };
   expect(faultsOf(await applyPass(fewerFaults, from, cutsLeader))).toHaveLength(2);
-  expect(faultsOf(await applyPass(movedFault, from, cutsLeader))).toEqual([
+  expect(faultsOf(await applyPass(moveFaultPass, from, cutsLeader))).toEqual([
     partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'),
   ]);
 });
@@ -216,8 +221,8 @@ describe('nodes', () => {
     expect(JSON.stringify(faultsOf(left))).not.toMatch(/n[3-9]/);
   });
   test('when shrinking renames nodes, clock faults are renamed with them', async () => {
-    const skewed = withSchedule(plan, [
-      scheduledFault({
+    const skewed = replaceSchedule(plan, [
+      normalizeScheduledFault({
         at: 0,
         until: 1000,
         effect: {
@@ -307,7 +312,7 @@ describe('times', () => {
 });
 
 describe('settings', () => {
-  const options = catalogue.systems['raft-kv']!.options;
+  const options = componentCatalogue.systems['raft-kv']!.options;
   const set = (values: Plan['system']['options']): Plan => ({
     ...plan,
     system: { ...plan.system, options: { ...plan.system.options, ...values } },
@@ -315,7 +320,7 @@ describe('settings', () => {
   test('shrinking resets options to their defaults unless the failure needs them', async () => {
     const customPlan = set({ electionTimeout: 80, snapshotEvery: 50, preVote: false });
     const left = await applyPass(
-      defaultOptions(options),
+      resetOptionsPass(options),
       customPlan,
       (p) => p.system.options['snapshotEvery'] === 50,
     );

@@ -1,17 +1,21 @@
 /** Tests on a real seeded bug that operations queued before a crash are removed, and the crash is moved earlier. */
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
-import { scheduledFault } from '../../plan/index.ts';
+import { normalizeScheduledFault } from '../../plan/index.ts';
 import { simulate } from '../../runner/run-in-memory.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import { fewerQueuedOperations } from './queued.ts';
-import type { Attempt } from '../failing.ts';
+import type { CandidateRunner } from '../failing.ts';
 
-const catalogue = await loadCatalogue();
+const componentCatalogue = await loadCatalogue();
 
 /** Returns a plan with ten consecutive writes, and a crash of all nodes right after the last is acknowledged. */
 async function queuedBeforeCrash(): Promise<Plan> {
-  const loaded = loadPlan('plans/bugs/raft-kv/log-not-fsynced.yaml', { host: 'sim', seed: 1 }, catalogue);
+  const loaded = loadPlan(
+    'plans/bugs/raft-kv/log-not-fsynced.yaml',
+    { host: 'sim', seed: 1 },
+    componentCatalogue,
+  );
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const { plan } = loaded;
   const { explore: _, ...fixed } = plan;
@@ -28,7 +32,7 @@ async function queuedBeforeCrash(): Promise<Plan> {
     workload: { ...plan.workload, clients: 1, keys: 1, operations },
     nemesis: [],
     schedule: [
-      scheduledFault({
+      normalizeScheduledFault({
         at,
         until: at + 50,
         effect: { fault: 'crash', about: '', nodes: ['n1', 'n2', 'n3'] },
@@ -50,7 +54,7 @@ test('shrinking removes operations queued before a crash, and moves the crash ea
   const run = await simulate(plan);
   expect(run.verdict).toBe('invalid');
   const { checker } = findingsOf(run)[0]!;
-  const attempt: Attempt = async (candidate) => {
+  const attempt: CandidateRunner = async (candidate) => {
     const trialRun = await simulate(candidate);
     return findingsOf(trialRun).some((found) => found.checker === checker)
       ? { plan: candidate, run: trialRun }

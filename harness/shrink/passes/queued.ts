@@ -4,7 +4,7 @@
  */
 import { Pairing } from '../../../checkers/pairing.ts';
 import type { PlanOperation } from '../../plan/index.ts';
-import { shiftEarlier, withOperations } from '../change.ts';
+import { shiftEarlier, replaceOperations } from '../change.ts';
 import { toPlanTime, type FailingRun, type Pass } from '../failing.ts';
 import { minimizeItems } from './fewer.ts';
 
@@ -14,7 +14,7 @@ export const fewerQueuedOperations: Pass = {
     const { plan } = from;
     const first = plan.schedule?.[0]?.at;
     if (first === undefined || plan.workload.operations === undefined) return from;
-    const durations = durationsBefore(first, from);
+    const durations = completedOperationDurations(first, from);
     if (durations.size === 0) return from;
     return minimizeItems(from, plan.workload.operations, attempt, ({ seeds }, keptOperations) => {
       const left = new Set(keptOperations);
@@ -24,13 +24,16 @@ export const fewerQueuedOperations: Pass = {
         if (!left.has(operation))
           spared.set(operation.client, (spared.get(operation.client) ?? 0) + duration);
       const to = Math.max(0, first - Math.max(0, ...spared.values()));
-      return shiftEarlier(withOperations({ ...plan, seeds }, keptOperations), first, to);
+      return shiftEarlier(replaceOperations({ ...plan, seeds }, keptOperations), first, to);
     });
   },
 };
 
 /** Returns the durations in ms of the listed operations that completed by `moment`. */
-function durationsBefore(moment: number, failing: FailingRun): ReadonlyMap<PlanOperation, number> {
+function completedOperationDurations(
+  moment: number,
+  failing: FailingRun,
+): ReadonlyMap<PlanOperation, number> {
   const durations = new Map<PlanOperation, number>();
   const waiting = [...(failing.plan.workload.operations ?? [])];
   const pairing = new Pairing();

@@ -2,14 +2,14 @@
 import { asksForInvariants } from '../../programs/chosen-invariants.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
-import { withEffect, type Fault } from '../change.ts';
+import { replaceFaultEffect, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
 const CONSTANT_LATENCY = { min: 1, max: 1 };
 
-export const defaultOptions = (options: { readonly [name: string]: OptionSpec }): Pass => ({
+export const resetOptionsPass = (options: { readonly [name: string]: OptionSpec }): Pass => ({
   name: 'default options',
   shrink(from, attempt) {
     const set = Object.keys(options).filter(
@@ -134,7 +134,7 @@ const withoutRandomFault =
 function withoutStalls(plan: Plan): Plan {
   const schedule = plan.schedule?.map((fault) =>
     fault.effect.fault === 'partition' && fault.effect.mode === 'stall'
-      ? withEffect(fault, { ...fault.effect, mode: 'discard' })
+      ? replaceFaultEffect(fault, { ...fault.effect, mode: 'discard' })
       : fault,
   );
   return { ...plan, ...(schedule && { schedule }) };
@@ -143,7 +143,7 @@ function withoutStalls(plan: Plan): Plan {
 function withoutPacketEffect(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
   if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];
   const effect = { ...fault.effect, [chance]: 0 };
-  return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [withEffect(fault, effect)];
+  return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [replaceFaultEffect(fault, effect)];
 }
 
 /** Keeps only the failing check, if the plan lists it. */

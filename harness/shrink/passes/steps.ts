@@ -1,6 +1,6 @@
 /** Removes steps from transactions. */
 import type { Json } from '../../../history/op.ts';
-import { withOperations } from '../change.ts';
+import { replaceOperations } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import { minimizeItems } from './fewer.ts';
 
@@ -13,7 +13,7 @@ export const fewerSteps: Pass = {
     );
     if (steps.length === 0) return from;
     return minimizeItems(from, steps, attempt, (plan, keptSteps) =>
-      withOperations(
+      replaceOperations(
         plan,
         operations.flatMap((operation, at) => {
           if (operation.f !== 'txn') return [operation];

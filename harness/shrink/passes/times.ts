@@ -1,6 +1,6 @@
 /** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
-import { nanoseconds, type Plan } from '../../plan/index.ts';
-import { shiftEarlier, fitsInRun, eventTimesOf, withTimes } from '../change.ts';
+import { roundToNanoseconds, type Plan } from '../../plan/index.ts';
+import { shiftEarlier, fitsInRun, eventTimesOf, mapPlanTimes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { firstFailingCandidate } from './fewer.ts';
 
@@ -12,7 +12,7 @@ const ROUNDING_UNITS = [100, 50, 10, 1];
 const END_MARGINS = [1, 100, 1000];
 
 /** Cuts the plan's duration to the time at which the violation stopped the run. */
-export const endsWithViolation: Pass = {
+export const endAtViolationPass: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
     const time = Math.ceil(from.run.virtual) + 1;
@@ -38,7 +38,7 @@ export const closeGaps = (minGapShare = 0): Pass => ({
         const before = index === 0 ? 0 : moments[index - 1]!;
         const gap = moment - before;
         if (gap * share < Math.max(MIN_GAP_MS, minGapShare * best.plan.time)) break;
-        const to = share === 1 ? before : Math.max(before, nanoseconds(moment - gap * share));
+        const to = share === 1 ? before : Math.max(before, roundToNanoseconds(moment - gap * share));
         const candidate = shiftEarlier(best.plan, moment, to);
         const closer = fitsInRun(candidate) ? await attempt(candidate) : undefined;
         if (closer === undefined) share /= 2;
@@ -82,13 +82,13 @@ export const roundTimes: Pass = {
     const isNew = (candidate: Plan, plan: Plan): boolean =>
       JSON.stringify(candidate) !== JSON.stringify(plan);
     const rounded = ROUNDING_UNITS.map((grid) =>
-      withTimes(from.plan, (time) => roundDown(time, grid)),
+      mapPlanTimes(from.plan, (time) => roundDown(time, grid)),
     ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
     let best: FailingRun = (await firstFailingCandidate(from, rounded, attempt)) ?? from;
     for (const moment of eventTimesOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>
-        withTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),
+        mapPlanTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),
       ).filter((candidate) => isNew(candidate, plan) && fitsInRun(candidate));
       best = (await firstFailingCandidate(best, candidates, attempt)) ?? best;
     }

@@ -1,8 +1,8 @@
 /** Plans and fake runs for shrinking tests. Each test decides which plans fail. */
 import type { Plan, PlanOperation } from '../../plan/index.ts';
-import { scheduledFault } from '../../plan/index.ts';
+import { normalizeScheduledFault } from '../../plan/index.ts';
 import type { SimulationResult } from '../../runner/run-in-memory.ts';
-import type { Attempt, FailingRun } from '../failing.ts';
+import type { CandidateRunner, FailingRun } from '../failing.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
@@ -28,7 +28,7 @@ export function partitionBetween(at: number, until: number, ...pairs: string[]):
       { from: to!, to: from! },
     ];
   });
-  return scheduledFault({
+  return normalizeScheduledFault({
     at,
     until,
     effect: { fault: 'partition', about: '', isolated: [], links, mode: 'stall' },
@@ -36,7 +36,7 @@ export function partitionBetween(at: number, until: number, ...pairs: string[]):
 }
 
 export function pauseFault(at: number, until: number, ...nodes: string[]): Fault {
-  return scheduledFault({ at, until, effect: { fault: 'pause', about: '', nodes } });
+  return normalizeScheduledFault({ at, until, effect: { fault: 'pause', about: '', nodes } });
 }
 
 export function planOf({
@@ -84,7 +84,7 @@ export function planOf({
 }
 
 /** Returns a fake run that contains only a checker's verdict. */
-export function runOf(
+export function fakeSimulationResult(
   plan: Plan,
   verdict: 'valid' | 'invalid' | 'unknown',
   checker = 'linearizable',
@@ -103,7 +103,10 @@ export function runOf(
 }
 
 /** Returns an `Attempt` that fails according to `fails`, and the list of plans tried, for testing one pass. */
-export function recordingAttempt(fails: (plan: Plan) => boolean): { attempt: Attempt; triedPlans: Plan[] } {
+export function recordingAttempt(fails: (plan: Plan) => boolean): {
+  attempt: CandidateRunner;
+  triedPlans: Plan[];
+} {
   const triedPlans: Plan[] = [];
   return {
     triedPlans,
@@ -115,5 +118,5 @@ export function recordingAttempt(fails: (plan: Plan) => boolean): { attempt: Att
 }
 
 export function failingRun(plan: Plan): FailingRun {
-  return { plan, run: runOf(plan, 'invalid') };
+  return { plan, run: fakeSimulationResult(plan, 'invalid') };
 }

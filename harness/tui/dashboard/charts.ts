@@ -1,15 +1,15 @@
 /** Per-second throughput and latency charts. Seconds with an active fault are shaded. */
-import { count, milliseconds } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
 import { sparkline, type SparklineColumn } from '../sparkline.ts';
-import { faultsDuring, letterOf, type FaultView } from './fault-views.ts';
-import type { DashboardState, SecondView } from './state.ts';
+import { faultsDuring, faultLetter, type FaultView } from './fault-views.ts';
+import type { DashboardState, PerSecondSample } from './state.ts';
 
 const LABEL_WIDTH = 17;
 
 /** One column of the charts. On a wide screen, a second spans several columns. */
 interface ChartColumn {
-  readonly second: SecondView;
+  readonly second: PerSecondSample;
   readonly faults: readonly FaultView[];
 }
 
@@ -27,12 +27,12 @@ export function chartLines(
   const last = picture.seconds.at(-1);
   const chart = (
     name: string,
-    valueOf: (second: SecondView) => number | undefined,
+    valueOf: (second: PerSecondSample) => number | undefined,
     format: (value: number) => string,
   ): readonly Line[] => {
     const columns = slices.map(({ second, faults }): SparklineColumn => ({
       value: second.isPaused ? undefined : valueOf(second),
-      style: styleOf(second, faults),
+      style: columnStyle(second, faults),
     }));
     const max = Math.max(0, ...columns.map(({ value }) => value ?? 0));
     const label = (title: string, value: number | undefined, style: Style): Line => [
@@ -49,9 +49,9 @@ export function chartLines(
     ]);
   };
   return [
-    ...chart('ops/s', ({ ok, fail, info }) => ok + fail + info, count),
-    ...chart('p50', ({ p50 }) => p50, milliseconds),
-    ...chart('p99', ({ p99 }) => p99, milliseconds),
+    ...chart('ops/s', ({ ok, fail, info }) => ok + fail + info, formatWithCommas),
+    ...chart('p50', ({ p50 }) => p50, formatMilliseconds),
+    ...chart('p99', ({ p99 }) => p99, formatMilliseconds),
     ...laneLines(picture, slices, lanes),
     ...legendLines(slices),
   ];
@@ -74,7 +74,7 @@ function chartColumns({ seconds, faults, plan }: DashboardState, room: number): 
   });
 }
 
-function styleOf({ isPaused }: SecondView, faults: readonly FaultView[]): Style {
+function columnStyle({ isPaused }: PerSecondSample, faults: readonly FaultView[]): Style {
   if (faults.length > 0) return 'shaded';
   return isPaused ? 'dim' : 'chart';
 }
@@ -104,20 +104,20 @@ function faultRow(
     const active = faultsOf(slice);
     if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
     if (active.length === 0) return slice.second.isPaused ? '‖' : ' ';
-    return symbolOf(active[0]!);
+    return faultSymbol(active[0]!);
   });
   return [cell(` ${name}`, LABEL_WIDTH, 'title'), span(text.join(''), 'fault')];
 }
 
-function symbolOf({ name, lane }: FaultView): string {
-  return lane === 'hand' ? letterOf(name).toLowerCase() : letterOf(name);
+function faultSymbol({ name, lane }: FaultView): string {
+  return lane === 'hand' ? faultLetter(name).toLowerCase() : faultLetter(name);
 }
 
 /** Explains the letters that are on the screen. */
 function legendLines(slices: readonly ChartColumn[]): readonly Line[] {
   const visible = slices.flatMap(({ faults }) => faults);
   const entries = new Set(
-    visible.map((fault) => `${symbolOf(fault)} ${fault.name}${fault.lane === 'hand' ? ' by hand' : ''}`),
+    visible.map((fault) => `${faultSymbol(fault)} ${fault.name}${fault.lane === 'hand' ? ' by hand' : ''}`),
   );
   return entries.size === 0 ? [] : [[span(' '.repeat(LABEL_WIDTH)), span([...entries].join('  '), 'dim')]];
 }

@@ -1,5 +1,5 @@
 /** The dashboard panel that shows the progress of the online checkers. */
-import { count, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 import { span, type Line } from '../spans.ts';
 import type { DashboardState } from './state.ts';
 
@@ -12,8 +12,8 @@ function onlineCheckSummary({ plan, onlineProgress, onlineCheckError, violation 
   if (onlineCheckError !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
   if (!hasOnlineCheck(plan?.checks)) return [span('checked after the run', 'dim')];
   if (onlineProgress === undefined) return [span('watching, nothing checked yet', 'dim')];
-  const at = `op ${count(onlineProgress.op + 1)} of ${count(onlineProgress.recorded)}`;
-  const keys = keysText(onlineProgress);
+  const at = `op ${formatWithCommas(onlineProgress.op + 1)} of ${formatWithCommas(onlineProgress.recorded)}`;
+  const keys = formatKeyProgress(onlineProgress);
   return [
     span(keys && `${keys}; `),
     ...(violation === undefined
@@ -22,7 +22,11 @@ function onlineCheckSummary({ plan, onlineProgress, onlineCheckError, violation 
   ];
 }
 
-function keysText({ keys, explained, undecided }: NonNullable<DashboardState['onlineProgress']>): string {
+function formatKeyProgress({
+  keys,
+  explained,
+  undecided,
+}: NonNullable<DashboardState['onlineProgress']>): string {
   if (keys === 0) return '';
   const gaveUp = undecided > 0 ? `, ${undecided} undecided` : '';
   return `${explained} of ${plural(keys, 'key')} proven${gaveUp}`;
@@ -40,7 +44,7 @@ export function checkLines(picture: DashboardState): readonly Line[] {
       picture.onlineCheckError === undefined;
     const text = isWatchedNow
       ? check === 'linearizable'
-        ? `every completion is checked against all possible orders; ${keysText(onlineProgress) || 'no key yet'}`
+        ? `every completion is checked against all possible orders; ${formatKeyProgress(onlineProgress) || 'no key yet'}`
         : 'checked against the status of every node, four times a second'
       : 'checked after the run';
     return [span(` ${check}  `, 'bold'), span(text)];
@@ -48,7 +52,11 @@ export function checkLines(picture: DashboardState): readonly Line[] {
   const at: Line =
     onlineProgress === undefined
       ? []
-      : [span(` reached op ${count(onlineProgress.op + 1)} of ${count(onlineProgress.recorded)} recorded`)];
+      : [
+          span(
+            ` reached op ${formatWithCommas(onlineProgress.op + 1)} of ${formatWithCommas(onlineProgress.recorded)} recorded`,
+          ),
+        ];
   const lost: Line =
     picture.onlineCheckError === undefined ? [] : [span(` ! ${picture.onlineCheckError}`, 'bad')];
   return [

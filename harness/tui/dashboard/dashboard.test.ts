@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Terminal } from '../testing/terminal.ts';
-import { HOSTILE, type SceneName } from './fixtures/scenes.ts';
+import { HOSTILE_TEXT, type SceneName } from './fixtures/scenes.ts';
 
 const stageProgram = fileURLToPath(new URL('../../../dist/bundled/fixtures/stage.js', import.meta.url));
 
@@ -96,7 +96,7 @@ describe('what reaches the terminal', () => {
     const screen = await pressKeys(terminal, '2', 'nothing logged yet');
     expect(screen).toContain('[2 log n1]');
     await interruptAndWait(terminal);
-    const raw = terminal.raw();
+    const raw = terminal.rawOutput();
     expect(raw.split('\x1b[2J')).toHaveLength(2);
     expect(raw).not.toMatch(/\x1b\[\d*K/);
     const frames = raw.split('\x1b[?2026h').slice(1);
@@ -115,8 +115,8 @@ describe('what reaches the terminal', () => {
     expect(
       maskProgress(await colourlessTerminal.waitForScreen((screen) => maskProgress(screen) === colours)),
     ).toBe(colours);
-    expect(coloured.raw()).toMatch(/\x1b\[[\d;]*m/);
-    expect(colourlessTerminal.raw()).not.toMatch(/\x1b\[[\d;]*m/);
+    expect(coloured.rawOutput()).toMatch(/\x1b\[[\d;]*m/);
+    expect(colourlessTerminal.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);
     await Promise.all([interruptAndWait(coloured), interruptAndWait(colourlessTerminal)]);
   });
 
@@ -124,8 +124,8 @@ describe('what reaches the terminal', () => {
     const logs = join(folder, 'nodes', 'n1');
     mkdirSync(logs, { recursive: true });
     const lines = [
-      JSON.stringify({ time: Date.now(), event: HOSTILE, data: { said: HOSTILE } }),
-      `${HOSTILE.replaceAll('\n', ' ')} no JSON at all`,
+      JSON.stringify({ time: Date.now(), event: HOSTILE_TEXT, data: { said: HOSTILE_TEXT } }),
+      `${HOSTILE_TEXT.replaceAll('\n', ' ')} no JSON at all`,
     ];
     writeFileSync(join(logs, 'node.log'), `${lines.join('\n')}\n`);
     const terminal = showScene('hostile');
@@ -134,7 +134,7 @@ describe('what reaches the terminal', () => {
     await pressKeys(terminal, '3', 'live checking stopped');
     await pressKeys(terminal, '2', 'no JSON at all');
     await interruptAndWait(terminal);
-    const raw = terminal.raw();
+    const raw = terminal.rawOutput();
     expect(raw).not.toMatch(/\x1b\]|[\x07\x9b\u202e]/);
     expect(raw.replaceAll(ALLOWED_ESCAPES, '')).not.toContain('\x1b');
   });
@@ -148,7 +148,7 @@ test('a dashboard error restores the terminal before it is printed', { tags: ['d
   terminal.type('2');
   await terminal.waitForScreen('EISDIR');
   expect(await terminal.whenExited).toBe(1);
-  expect(terminal.raw()).toContain('\x1b[?1049l');
+  expect(terminal.rawOutput()).toContain('\x1b[?1049l');
 });
 
 test('any exception restores the terminal before it is printed', async () => {
@@ -157,7 +157,7 @@ test('any exception restores the terminal before it is printed', async () => {
   terminal.type('x');
   await terminal.waitForScreen('this is never caught');
   expect(await terminal.whenExited).toBe(1);
-  const raw = terminal.raw();
+  const raw = terminal.rawOutput();
   expect(raw.indexOf('this is never caught')).toBeGreaterThan(raw.indexOf('\x1b[?1049l'));
   expect(raw).toContain('\x1b[?25h');
   expect(terminal.text()).not.toContain('faultline · staged');

@@ -4,7 +4,7 @@
  */
 import type { RunEvent } from '../../runner/events.ts';
 import type { LiveControl, RunHandle } from '../../runner/live.ts';
-import { systemOf } from '../../programs/system-of.ts';
+import { loadPlanSystem } from '../../programs/system-of.ts';
 import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
@@ -12,8 +12,15 @@ import { renderFrame, type Frame } from './frame.ts';
 import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
-import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, handleKey, uiForState, type UiAction, type ViolationDecision, type Ui } from './ui.ts';
+import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
+import {
+  INITIAL_UI,
+  handleKey,
+  focusFirstViolation,
+  type UiAction,
+  type ViolationDecision,
+  type UiState,
+} from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
@@ -30,30 +37,30 @@ export interface DashboardOptions {
 export class Dashboard implements View {
   readonly #options: DashboardOptions;
   #state: DashboardState = INITIAL_STATE;
-  #ui: Ui = INITIAL_UI;
+  #ui: UiState = INITIAL_UI;
   #menu: readonly ManualFaultKind[] = [];
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
-  #tail: LogTail | undefined;
-  #handle: RunHandle | undefined;
+  #logTail: LogTail | undefined;
+  #runHandle: RunHandle | undefined;
   /** The value of `performance.now()` at the start of the run. */
-  #start = performance.now();
+  #startTime = performance.now();
   /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
   #pendingPrompt: { readonly deadline: number; readonly resolve: (ends: boolean) => void } | undefined;
   #version = 0;
   #onChange: () => void = () => {};
   #lastDrawTime = -Infinity;
   #nextFrameTimer: NodeJS.Timeout | undefined;
-  readonly #clock: NodeJS.Timeout;
+  readonly #tickTimer: NodeJS.Timeout;
 
   readonly liveControl: LiveControl = {
-    onHandle: (handle) => (this.#handle = handle),
+    onHandle: (handle) => (this.#runHandle = handle),
     mayEnd: () => this.#askWhetherToStop(),
   };
 
   constructor(options: DashboardOptions) {
     this.#options = options;
-    this.#clock = setInterval(() => this.#tick(), FRAME_MS);
-    this.#clock.unref();
+    this.#tickTimer = setInterval(() => this.#tick(), FRAME_MS);
+    this.#tickTimer.unref();
   }
 
   /** The user's answer to the violation prompt. */
@@ -63,10 +70,10 @@ export class Dashboard implements View {
 
   readonly onEvent = (event: RunEvent): void => {
     const before = this.#state;
-    this.#state = stateAfter(before, event);
-    this.#ui = uiForState(this.#ui, before, this.#state);
+    this.#state = nextDashboardState(before, event);
+    this.#ui = focusFirstViolation(this.#ui, before, this.#state);
     if (event.kind === 'started') this.#onStarted(event);
-    if ('ms' in event) this.#start = performance.now() - event.ms;
+    if ('ms' in event) this.#startTime = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
     this.#redraw();
@@ -81,7 +88,7 @@ export class Dashboard implements View {
 
   /** Stops redrawing. A pending violation prompt is answered with "stop". */
   close(): void {
-    clearInterval(this.#clock);
+    clearInterval(this.#tickTimer);
     clearTimeout(this.#nextFrameTimer);
     this.#answerPrompt(true);
   }
@@ -99,7 +106,7 @@ export class Dashboard implements View {
         ui: this.#ui,
         menu: this.#menu,
         now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsedMs(),
-        log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
+        log: (isLogShown && node !== undefined && this.#logTail?.linesOf(node)) || [],
         epoch: Date.now() - this.#elapsedMs(),
         autoStopMs: this.#pendingPrompt && this.#pendingPrompt.deadline - performance.now(),
       },
@@ -126,17 +133,17 @@ export class Dashboard implements View {
   readonly version = (): number => this.#version;
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
-    this.#start = performance.now();
-    this.#tail = new LogTail(folder);
+    this.#startTime = performance.now();
+    this.#logTail = new LogTail(folder);
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
-    void systemOf(plan.system).then(
+    void loadPlanSystem(plan.system).then(
       ({ leaderRole }) => (this.#menu = faultMenu({ nodes, leaderRole })),
       () => {}, // the run itself reports this error
     );
   }
 
   #performAction(action: UiAction): void {
-    const handle = this.#handle;
+    const handle = this.#runHandle;
     switch (action.kind) {
       case 'interrupt':
         return this.#options.onInterrupt();
@@ -192,7 +199,7 @@ export class Dashboard implements View {
   }
 
   #elapsedMs(): number {
-    return performance.now() - this.#start;
+    return performance.now() - this.#startTime;
   }
 
   #redraw(): void {

@@ -1,5 +1,5 @@
 /** Tracks the faults of a run for the dashboard: their nemesis entry, type and time span. */
-import { memberOf } from '../../../history/json.ts';
+import { getOwnProperty } from '../../../history/json.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
 import type { Op } from '../../../history/op.ts';
 
@@ -35,19 +35,19 @@ const FAULT_LETTERS: Readonly<Record<string, string>> = {
 };
 
 /** The legend for the fault letters, split to fit a small terminal. */
-export const LETTERS_TEXT: readonly string[] = [0, 7].map((from) =>
+export const FAULT_LEGEND_LINES: readonly string[] = [0, 7].map((from) =>
   Object.entries(FAULT_LETTERS)
     .slice(from, from + 7)
     .map(([name, letter]) => `${letter} ${name}`)
     .join('  '),
 );
 
-export function letterOf(name: string): string {
+export function faultLetter(name: string): string {
   return FAULT_LETTERS[name] ?? '?';
 }
 
 /** Returns the fault list updated with a nemesis op. */
-export function withFault(before: readonly FaultView[], op: Op): readonly FaultView[] {
+export function applyNemesisOp(before: readonly FaultView[], op: Op): readonly FaultView[] {
   const lane = laneOf(op);
   const [name, step] = op.f.split('.');
   if (lane === undefined || name === undefined) return before;
@@ -63,8 +63,8 @@ export function withFault(before: readonly FaultView[], op: Op): readonly FaultV
   if (fault === undefined || op.type === 'invoke') return before;
   if (step === 'stop') return before.with(at, { ...fault, endTime: ms });
   // Remove a fault that was skipped or failed to start.
-  if (op.type !== 'ok' || memberOf(op.value, 'skipped') !== undefined) return before.toSpliced(at, 1);
-  const description = memberOf(op.value, 'about');
+  if (op.type !== 'ok' || getOwnProperty(op.value, 'skipped') !== undefined) return before.toSpliced(at, 1);
+  const description = getOwnProperty(op.value, 'about');
   return before.with(at, { ...fault, description: typeof description === 'string' ? description : '' });
 }
 

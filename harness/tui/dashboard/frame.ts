@@ -11,14 +11,14 @@ import { linkMatrix } from './link-matrix.ts';
 import { logLine } from './log-panel.ts';
 import { menuLines, menuTitle } from './menu-panel.ts';
 import { nodeTable } from './nodes-panel.ts';
-import { manualFault, type DashboardState } from './state.ts';
+import { activeManualFault, type DashboardState } from './state.ts';
 import { timelineLine } from './timeline-panel.ts';
-import { isRunActive, tabsOf, type Tab, type Ui } from './ui.ts';
+import { isRunActive, availableTabs, type Tab, type UiState } from './ui.ts';
 import { violationLines } from './violation-panel.ts';
 
 export interface FrameInput extends RunPosition {
   readonly state: DashboardState;
-  readonly ui: Ui;
+  readonly ui: UiState;
   readonly menu: readonly ManualFaultKind[];
   /** The selected node's log, and the start of the run as a Unix time in ms. */
   readonly log: readonly string[];
@@ -41,7 +41,7 @@ const PANEL_GAP_COLUMNS = 2;
 export function renderFrame(frameInput: FrameInput, columns: number, rows: number): Frame {
   const { state, ui } = frameInput;
   const room = Math.max(0, rows - 1);
-  const bar = keyBar(hintsOf(frameInput), columns);
+  const bar = keyBar(currentKeyHints(frameInput), columns);
   const head = headerLines(state, frameInput, columns);
   if (ui.overlay.kind === 'help') {
     const height = Math.max(0, room - head.length);
@@ -160,7 +160,7 @@ function visibleLines(
 
 /** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
 function tabBar({ state, ui }: FrameInput): Line {
-  const tabs = tabsOf(state).map((tab, at) => {
+  const tabs = availableTabs(state).map((tab, at) => {
     const label = tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab;
     const name = `${at + 1} ${label}`;
     return tab === ui.tab ? span(`[${name}] `, 'title') : span(` ${name}  `, 'dim');
@@ -168,7 +168,7 @@ function tabBar({ state, ui }: FrameInput): Line {
   return [span('─ ', 'dim'), ...tabs];
 }
 
-function hintsOf({ state, ui }: FrameInput): readonly KeyHint[] {
+function currentKeyHints({ state, ui }: FrameInput): readonly KeyHint[] {
   if (ui.hint !== undefined) return [{ key: '!', description: ui.hint }];
   switch (ui.overlay.kind) {
     case 'help':
@@ -203,7 +203,7 @@ function hintsOf({ state, ui }: FrameInput): readonly KeyHint[] {
     ...(state.phase === 'running'
       ? [
           { key: 'p', description: state.isPaused ? 'resume' : 'pause' },
-          manualFault(state) ? { key: 'h', description: 'heal' } : { key: 'f', description: 'fault' },
+          activeManualFault(state) ? { key: 'h', description: 'heal' } : { key: 'f', description: 'fault' },
           { key: 'e', description: 'end' },
         ]
       : []),

@@ -1,5 +1,5 @@
 /** The dashboard header: plan name, progress and operation counts. */
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
 import type { Phase, DashboardState } from './state.ts';
 
@@ -55,11 +55,11 @@ export function headerLines(
       ],
       [
         span('ok ', 'dim'),
-        span(count(ok), 'good'),
+        span(formatWithCommas(ok), 'good'),
         span('  fail ', 'dim'),
-        span(count(fail), 'fault'),
+        span(formatWithCommas(fail), 'fault'),
         span('  info ', 'dim'),
-        span(`${count(info)} `, 'unsure'),
+        span(`${formatWithCommas(info)} `, 'unsure'),
       ],
       width,
     ),

@@ -1,8 +1,8 @@
 /** The dashboard's help screen: keys and symbols. */
 import { line, span, type Line } from '../spans.ts';
-import { LETTERS_TEXT } from './fault-views.ts';
+import { FAULT_LEGEND_LINES } from './fault-views.ts';
 
-const KEYS: readonly (readonly [key: string, description: string])[] = [
+const KEY_BINDINGS: readonly (readonly [key: string, description: string])[] = [
   ['1 2 3 4, tab', 'panels: faults, node log, checks, violation'],
   ['↑ ↓ PgUp PgDn', 'scroll; Home goes to the start, End follows new lines'],
   ['← →', 'show the log of the previous or next node'],
@@ -28,10 +28,10 @@ export function helpLines(): readonly Line[] {
   ];
   return [
     line(' Keys', 'title'),
-    ...KEYS.map(row),
+    ...KEY_BINDINGS.map(row),
     line(' Signs', 'title'),
     ...LEGEND.map(row),
     line(' Faults are shaded in the charts, with a letter below (lowercase: by hand)', 'title'),
-    ...LETTERS_TEXT.map((text) => line(` ${text}`)),
+    ...FAULT_LEGEND_LINES.map((text) => line(` ${text}`)),
   ];
 }

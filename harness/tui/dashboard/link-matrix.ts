@@ -25,17 +25,20 @@ export function linkMatrix({ nodes, links }: DashboardState, width: number): rea
   ];
   return [
     header,
-    ...ends.map((from) => [cell(nameOf(from), LABEL_WIDTH, 'bold'), ...ends.map((to) => linkCell(from, to))]),
+    ...ends.map((from) => [
+      cell(endpointLabel(from), LABEL_WIDTH, 'bold'),
+      ...ends.map((to) => linkCell(from, to)),
+    ]),
   ];
 }
 
-function nameOf(end: string): string {
+function endpointLabel(end: string): string {
   return end === CLIENTS ? 'cl' : end;
 }
 
 /** Abbreviates a column header to `cellWidth` cells by keeping the end of the name. The row labels have the full names. */
 function abbreviate(end: string, cellWidth: number): string {
-  const name = nameOf(end);
+  const name = endpointLabel(end);
   if (name.length < cellWidth) return name.padStart(cellWidth);
   return cellWidth === 1
     ? name.slice(-1)

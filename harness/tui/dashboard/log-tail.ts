@@ -30,7 +30,7 @@ export class LogTail {
     }
     try {
       const { size } = fstatSync(fd);
-      if (node !== this.#node || size !== this.#size) this.#lines = tailOf(fd, size);
+      if (node !== this.#node || size !== this.#size) this.#lines = readLastLines(fd, size);
       [this.#node, this.#size] = [node, size];
     } finally {
       closeSync(fd);
@@ -39,7 +39,7 @@ export class LogTail {
   }
 }
 
-function tailOf(fd: number, size: number): readonly string[] {
+function readLastLines(fd: number, size: number): readonly string[] {
   const from = Math.max(0, size - TAIL_BYTES);
   const buffer = Buffer.allocUnsafe(size - from);
   const read = readSync(fd, buffer, 0, buffer.length, from);

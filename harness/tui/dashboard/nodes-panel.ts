@@ -1,5 +1,5 @@
 /** The dashboard's table of nodes: state, role, term, commit position and known leader. */
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { NodeView, DashboardState } from './state.ts';
 import { connectivityOf, type Connectivity } from './connectivity.ts';
@@ -45,7 +45,9 @@ export function nodeTable({ nodes, links, phase }: DashboardState): readonly Lin
   const header = [span('  '), cell('node', 5, 'title'), cell('state', 12, 'title')];
   const rows = nodes.map((node): Line => {
     const { sign, word, style } =
-      phase === 'starting' ? STARTING_STATE : stateOf(node, connectivityOf(node.node, names, links));
+      phase === 'starting'
+        ? STARTING_STATE
+        : describeNodeState(node, connectivityOf(node.node, names, links));
     // The last status of an unresponsive node is dimmed, because it may be out of date.
     const statusStyle: Style = node.isResponsive ? 'plain' : 'dim';
     return [
@@ -63,7 +65,7 @@ export function nodeTable({ nodes, links, phase }: DashboardState): readonly Lin
 const STARTING_STATE = { sign: '·', word: 'starting', style: 'dim' } as const;
 
 function formatNumber(value: number | undefined): string | undefined {
-  return value === undefined ? undefined : count(value);
+  return value === undefined ? undefined : formatWithCommas(value);
 }
 
 function leaderLabel({ node }: NodeView, leader: string | null): string {
@@ -71,7 +73,7 @@ function leaderLabel({ node }: NodeView, leader: string | null): string {
   return leader === node ? 'itself' : leader;
 }
 
-function stateOf(
+function describeNodeState(
   { state, isResponsive, status }: NodeView,
   connectivity: Connectivity,
 ): { readonly sign: string; readonly word: string; readonly style: Style } {

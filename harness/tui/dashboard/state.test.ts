@@ -1,9 +1,9 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { RunEvent } from '../../runner/events.ts';
 import type { Plan } from '../../plan/index.ts';
-import { fault, statusEvent, sceneEvents, secondEvent, stagedPlan } from './fixtures/scenes.ts';
+import { fault, statusEvent, sceneEvents, perSecondStatsEvent, stagedPlan } from './fixtures/scenes.ts';
 import { faultsDuring } from './fault-views.ts';
-import { manualFault, INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
+import { activeManualFault, INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import { connectivityOf } from './connectivity.ts';
 
 let plan: Plan;
@@ -12,12 +12,12 @@ beforeAll(async () => {
 });
 
 const applyEvents = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
-  events.reduce(stateAfter, before);
+  events.reduce(nextDashboardState, before);
 
 test('the dashboard updates totals, rates and the clock each second, and stores a bounded number of seconds', () => {
   const picture = applyEvents([
     ...sceneEvents('calm', plan, '/run'),
-    ...Array.from({ length: 8000 }, (_, i) => secondEvent(i + 9)),
+    ...Array.from({ length: 8000 }, (_, i) => perSecondStatsEvent(i + 9)),
   ]);
   expect(picture.seconds).toHaveLength(7200);
   expect(picture.seconds.at(-1)!.ms).toBe(picture.ms);
@@ -78,23 +78,23 @@ test('the dashboard shows a fault as active from its start to its stop, and a sk
 
 test('the dashboard tracks a manually injected fault from its request until it is healed', () => {
   const stateAfterRequest = applyEvents([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
-  expect(manualFault(stateAfterRequest)).toMatchObject({ lane: 'hand', description: undefined });
+  expect(activeManualFault(stateAfterRequest)).toMatchObject({ lane: 'hand', description: undefined });
   const on = applyEvents(
     [fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })],
     stateAfterRequest,
   );
-  expect(manualFault(on)).toMatchObject({ description: 'n1' });
+  expect(activeManualFault(on)).toMatchObject({ description: 'n1' });
   const healed = applyEvents([fault(2, 'nemesis-hand', 'ok', 'pause.stop', { observed: true })], on);
-  expect(manualFault(healed)).toBeUndefined();
+  expect(activeManualFault(healed)).toBeUndefined();
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
 });
 
 test('the dashboard marks the seconds in which the workload was paused', () => {
   const picture = applyEvents([
     { kind: 'workload', paused: true, ms: 1000 },
-    secondEvent(1),
+    perSecondStatsEvent(1),
     { kind: 'workload', paused: false, ms: 2000 },
-    secondEvent(2),
+    perSecondStatsEvent(2),
   ]);
   expect(picture.seconds.map(({ isPaused }) => isPaused)).toEqual([true, false]);
 });

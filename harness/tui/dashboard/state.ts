@@ -3,7 +3,7 @@
  * For long runs, only the most recent data is kept.
  */
 import { describeFault } from '../../faults/describe.ts';
-import { count, elideMiddle } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle } from '../../words/text.ts';
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
@@ -11,10 +11,10 @@ import type { Explanation } from '../../explain/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import type { SeenViolation, OnlineThreadProgress } from '../../judge/online-protocol.ts';
-import { withFault, type FaultView } from './fault-views.ts';
+import { applyNemesisOp, type FaultView } from './fault-views.ts';
 
 /** Limits on the per-second samples and timeline lines that are kept. */
-const MAX_SECONDS = 7200;
+const MAX_RETAINED_SECONDS = 7200;
 const MAX_LINES = 10_000;
 
 export type Phase = 'starting' | 'running' | 'ending' | 'final-reads' | 'judging' | 'judged';
@@ -28,7 +28,7 @@ export interface NodeView {
 }
 
 /** The statistics of one second. `ms` is the end of that second. */
-export interface SecondView extends SecondStats {
+export interface PerSecondSample extends SecondStats {
   readonly ms: number;
   readonly isPaused: boolean;
 }
@@ -54,7 +54,7 @@ export interface DashboardState {
   readonly nodesUpAt: number | undefined;
   readonly nodes: readonly NodeView[];
   readonly links: readonly BrokenLink[];
-  readonly seconds: readonly SecondView[];
+  readonly seconds: readonly PerSecondSample[];
   readonly totals: { readonly ok: number; readonly fail: number; readonly info: number };
   /** Active and past faults, ordered by start time. */
   readonly faults: readonly FaultView[];
@@ -86,7 +86,7 @@ export const INITIAL_STATE: DashboardState = {
 };
 
 /** Returns the state after applying `event`. */
-export function stateAfter(before: DashboardState, event: RunEvent): DashboardState {
+export function nextDashboardState(before: DashboardState, event: RunEvent): DashboardState {
   const after = applyEvent(before, event);
   const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
   return { ...after, ms: Math.max(before.ms, ms) };
@@ -105,35 +105,41 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     }
     case 'programs': {
       const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
-      return text === '' ? before : withNote(before, before.ms, text);
+      return text === '' ? before : addTimelineNote(before, before.ms, text);
     }
     case 'notice':
-      return withNote(before, before.ms, event.text);
+      return addTimelineNote(before, before.ms, event.text);
     case 'up': {
       const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
-      return withNote({ ...before, phase: 'running', nodesUpAt: event.ms, nodes }, event.ms, 'all nodes up');
+      return addTimelineNote(
+        { ...before, phase: 'running', nodesUpAt: event.ms, nodes },
+        event.ms,
+        'all nodes up',
+      );
     }
     case 'first-op':
-      return withNote(before, event.ms, 'first operation answered');
+      return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':
-      return withSecondStats(before, event.second, event.ms);
+      return addPerSecondStats(before, event.second, event.ms);
     case 'fault': {
       const text = describeFault(event.op);
-      const faults = withFault(before.faults, event.op);
+      const faults = applyNemesisOp(before.faults, event.op);
       const isBad = event.op.type === 'fail' || event.op.type === 'info';
       const tone = isBad ? 'bad' : event.op.f.endsWith('.start') ? 'start' : 'stop';
       const ms = event.op.time / 1e6;
-      return text === undefined ? { ...before, faults } : withNote({ ...before, faults }, ms, text, tone);
+      return text === undefined
+        ? { ...before, faults }
+        : addTimelineNote({ ...before, faults }, ms, text, tone);
     }
     case 'host': {
       const { node, state, reason } = event.event;
       const nodes = before.nodes.map((one) =>
         one.node === node ? { ...one, state, isResponsive: false } : one,
       );
-      return withNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
+      return addTimelineNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
     }
     case 'misfit':
-      return withNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
+      return addTimelineNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
     case 'look': {
       const { node, state, status } = event.look;
       const nodes = before.nodes.map((one) =>
@@ -156,23 +162,23 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     case 'watched':
       return { ...before, onlineProgress: { ...event.progress, recorded: event.recorded } };
     case 'watch-lost':
-      return withNote(
+      return addTimelineNote(
         { ...before, onlineCheckError: event.reason },
         event.ms,
         `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
         'bad',
       );
     case 'workload':
-      return withNote(
+      return addTimelineNote(
         { ...before, isPaused: event.paused },
         event.ms,
         event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
       );
     case 'ending':
-      return withNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
+      return addTimelineNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
     case 'violation': {
       const violation = { ...event.violation, ms: event.ms, stopsRun: event.stops };
-      return withNote(
+      return addTimelineNote(
         { ...before, violation },
         event.ms,
         `✗ violation: ${event.violation.description}`,
@@ -182,7 +188,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     case 'explained':
       return { ...before, explanation: event.explanation };
     case 'final-reads':
-      return withNote(
+      return addTimelineNote(
         { ...before, phase: 'final-reads', isPaused: false },
         event.ms,
         'everything healed; final reads',
@@ -196,16 +202,19 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
   }
 }
 
-function withSecondStats(before: DashboardState, second: SecondStats, ms: number): DashboardState {
+function addPerSecondStats(before: DashboardState, second: SecondStats, ms: number): DashboardState {
   const { ok, fail, info } = before.totals;
   return {
     ...before,
-    seconds: [...before.seconds.slice(-MAX_SECONDS + 1), { ...second, ms, isPaused: before.isPaused }],
+    seconds: [
+      ...before.seconds.slice(-MAX_RETAINED_SECONDS + 1),
+      { ...second, ms, isPaused: before.isPaused },
+    ],
     totals: { ok: ok + second.ok, fail: fail + second.fail, info: info + second.info },
   };
 }
 
-function withNote(
+function addTimelineNote(
   before: DashboardState,
   ms: number,
   text: string,
@@ -216,7 +225,7 @@ function withNote(
 }
 
 /** Returns the manual fault that is starting or active, if any. */
-export function manualFault({ faults }: DashboardState): FaultView | undefined {
+export function activeManualFault({ faults }: DashboardState): FaultView | undefined {
   return faults.findLast(({ lane, endTime }) => lane === 'hand' && endTime === undefined);
 }
 
@@ -224,8 +233,9 @@ export function manualFault({ faults }: DashboardState): FaultView | undefined {
 export function violationText({ checker, key, index, description }: SeenViolation): string {
   const keySuffix = key === '' ? '' : ` on key ${elideMiddle(JSON.stringify(key))}`;
   const shortDescription = elideMiddle(description);
-  if (checker === 'invariants') return `broken invariant, ${shortDescription} (op ${count(index)})`;
+  if (checker === 'invariants')
+    return `broken invariant, ${shortDescription} (op ${formatWithCommas(index)})`;
   return checker === 'transactions'
-    ? `${shortDescription} (op ${count(index)})`
-    : `violation${keySuffix}: no valid order allows ${shortDescription} (op ${count(index)})`;
+    ? `${shortDescription} (op ${formatWithCommas(index)})`
+    : `violation${keySuffix}: no valid order allows ${shortDescription} (op ${formatWithCommas(index)})`;
 }

@@ -2,8 +2,8 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneEvents, stagedPlan } from './fixtures/scenes.ts';
-import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, handleKey, uiForState, type UiAction, type Ui } from './ui.ts';
+import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
+import { INITIAL_UI, handleKey, focusFirstViolation, type UiAction, type UiState } from './ui.ts';
 
 let plan: Plan;
 beforeAll(async () => {
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 
 const stateOfScene = (scene: Parameters<typeof sceneEvents>[0]): DashboardState =>
-  sceneEvents(scene, plan, '/run').reduce(stateAfter, INITIAL_STATE);
+  sceneEvents(scene, plan, '/run').reduce(nextDashboardState, INITIAL_STATE);
 const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
@@ -19,7 +19,7 @@ function pressKeys(
   picture: DashboardState,
   keys: readonly string[],
   from = INITIAL_UI,
-): { ui: Ui; actions: UiAction[] } {
+): { ui: UiState; actions: UiAction[] } {
   const actions: UiAction[] = [];
   let ui = from;
   for (const key of keys) {
@@ -96,9 +96,9 @@ test('Ctrl-C aborts the run from any dashboard view', () => {
 test('a violation opens its dashboard panel at once, and the user is asked only once whether to continue', () => {
   const [calmState, violated] = [stateOfScene('calm'), stateOfScene('violation')];
   const reading = pressKeys(calmState, ['?']).ui;
-  const nextUi = uiForState(reading, calmState, violated);
+  const nextUi = focusFirstViolation(reading, calmState, violated);
   expect(nextUi).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });
-  expect(uiForState({ ...nextUi, tab: 'log' }, violated, violated).tab).toBe('log');
+  expect(focusFirstViolation({ ...nextUi, tab: 'log' }, violated, violated).tab).toBe('log');
   expect(pressKeys(calmState, ['s', 'c', 'i']).actions).toEqual([]);
   expect(pressKeys(violated, ['c', 's'], nextUi).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
   expect(pressKeys(violated, ['i'], nextUi).ui.decision).toBe('inspect');

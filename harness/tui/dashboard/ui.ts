@@ -6,7 +6,7 @@ import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
 import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../faults/manual.ts';
-import { manualFault, type DashboardState } from './state.ts';
+import { activeManualFault, type DashboardState } from './state.ts';
 
 const TABS = ['faults', 'log', 'checks', 'violation'] as const;
 export type Tab = (typeof TABS)[number];
@@ -21,7 +21,7 @@ export type Overlay =
 /** What to do after a violation. The value is `asked` until the user answers. */
 export type ViolationDecision = 'asked' | 'stop' | 'continue' | 'inspect';
 
-export interface Ui {
+export interface UiState {
   readonly tab: Tab;
   readonly scrolls: Readonly<Record<Tab, Scroll>>;
   /** The index of the node whose log is shown. */
@@ -32,7 +32,7 @@ export interface Ui {
   readonly hint: string | undefined;
 }
 
-export const INITIAL_UI: Ui = {
+export const INITIAL_UI: UiState = {
   tab: 'faults',
   scrolls: { faults: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, violation: AT_TOP },
   node: 0,
@@ -56,12 +56,12 @@ export interface ScreenContext {
 }
 
 export interface KeyResult {
-  readonly ui: Ui;
+  readonly ui: UiState;
   readonly action?: UiAction;
 }
 
-export function handleKey(before: Ui, key: KeyName, screenContext: ScreenContext): KeyResult {
-  const ui: Ui = { ...before, hint: undefined };
+export function handleKey(before: UiState, key: KeyName, screenContext: ScreenContext): KeyResult {
+  const ui: UiState = { ...before, hint: undefined };
   // Ctrl-C always aborts, even while an overlay is open.
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
   switch (ui.overlay.kind) {
@@ -77,9 +77,9 @@ export function handleKey(before: Ui, key: KeyName, screenContext: ScreenContext
   }
 }
 
-function pressWithoutOverlay(ui: Ui, key: KeyName, screenContext: ScreenContext): KeyResult {
+function pressWithoutOverlay(ui: UiState, key: KeyName, screenContext: ScreenContext): KeyResult {
   const { state } = screenContext;
-  const tabs = tabsOf(state);
+  const tabs = availableTabs(state);
   const moved = applyScrollKey(ui.scrolls[ui.tab], key, screenContext.length, screenContext.height);
   if (moved !== undefined) return { ui: { ...ui, scrolls: { ...ui.scrolls, [ui.tab]: moved } } };
   const decides = state.violation !== undefined && ui.decision === 'asked' && isRunActive(state);
@@ -107,10 +107,11 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, screenContext: ScreenContext)
       return { ui, action: { kind: state.isPaused ? 'resume' : 'pause' } };
     case 'f':
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
-      if (manualFault(state)) return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
+      if (activeManualFault(state))
+        return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
-      if (manualFault(state)) return { ui, action: { kind: 'heal' } };
+      if (activeManualFault(state)) return { ui, action: { kind: 'heal' } };
       return { ui: { ...ui, hint: 'no manual fault is active' } };
     case 'e':
     case 'q':
@@ -129,13 +130,18 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, screenContext: ScreenContext)
   }
 }
 
-function handleHelpKey(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: ScreenContext): KeyResult {
+function handleHelpKey(
+  ui: UiState,
+  scroll: Scroll,
+  key: KeyName,
+  { length, height }: ScreenContext,
+): KeyResult {
   const moved = applyScrollKey(scroll, key, length, height);
   return { ui: moved === undefined ? closeOverlay(ui) : { ...ui, overlay: { kind: 'help', scroll: moved } } };
 }
 
 function handleMenuKey(
-  ui: Ui,
+  ui: UiState,
   menu: Extract<Overlay, { kind: 'menu' }>,
   key: KeyName,
   { menu: kinds, state }: ScreenContext,
@@ -171,7 +177,7 @@ function handleMenuKey(
   }
 }
 
-function closeOverlay(ui: Ui): Ui {
+function closeOverlay(ui: UiState): UiState {
   return { ...ui, overlay: { kind: 'none' } };
 }
 
@@ -181,12 +187,12 @@ export function isRunActive({ phase }: DashboardState): boolean {
 }
 
 /** Returns the available tabs. The violation tab appears only after a violation. */
-export function tabsOf({ violation }: DashboardState): readonly Tab[] {
+export function availableTabs({ violation }: DashboardState): readonly Tab[] {
   return violation === undefined ? TABS.filter((tab) => tab !== 'violation') : TABS;
 }
 
 /** Switches to the violation tab when the first violation arrives. */
-export function uiForState(ui: Ui, before: DashboardState, after: DashboardState): Ui {
+export function focusFirstViolation(ui: UiState, before: DashboardState, after: DashboardState): UiState {
   if (before.violation !== undefined || after.violation === undefined) return ui;
   return { ...closeOverlay(ui), tab: 'violation' };
 }

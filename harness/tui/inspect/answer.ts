@@ -8,12 +8,12 @@ import { Matcher } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import type { Row } from './rows.ts';
 import type { Run } from './run.ts';
-import { findRuns, stateOf, type RunSummary } from './runs.ts';
+import { findRuns, readRunState, type RunSummary } from './runs.ts';
 import type { FaultWindow } from './windows.ts';
 import { forEachRowMatch } from './search.ts';
 import type { Line } from '../spans.ts';
 
-export interface RunAnswer {
+export interface RunDescription {
   readonly folder: string | null;
   readonly history: string;
   readonly format: string;
@@ -41,7 +41,7 @@ export type ListedRun = { readonly folder: string; readonly latest: boolean } & 
 /** Lists the runs under `root`, newest first. */
 export function listRuns(root: string): readonly ListedRun[] {
   return findRuns(root).map((place) => {
-    const state = stateOf(place);
+    const state = readRunState(place);
     return {
       folder: place.path,
       latest: place.isLatest,
@@ -50,7 +50,7 @@ export function listRuns(root: string): readonly ListedRun[] {
   });
 }
 
-export async function describeRun(run: Run): Promise<RunAnswer> {
+export async function describeRun(run: Run): Promise<RunDescription> {
   await run.history.load(() => undefined);
   const { folder, history, verdict, problem } = run;
   return {
@@ -65,7 +65,7 @@ export async function describeRun(run: Run): Promise<RunAnswer> {
     violations: run.violations,
     counterexamples: await run.counterexamples(),
     faults: run.windows,
-    reproduce: run.reproduce,
+    reproduce: run.reproduceCommands,
   };
 }
 

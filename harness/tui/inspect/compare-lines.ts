@@ -1,6 +1,6 @@
 /** Renders the comparison of two runs in two columns. */
 import { findHost } from '../../hosts/registry.ts';
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { isSameFault, type Comparison, type FieldDifference, type HistoryDivergence } from './compare.ts';
@@ -38,7 +38,7 @@ export function comparisonLines(comparison: Comparison, width: number): readonly
     ),
     ...sectionLines('environment', differenceLines(environment, width), 'the same version and machine'),
     ...faultLines(comparison, width),
-    ...measureLines(comparison, width),
+    ...metricLines(comparison, width),
     line('explanation', 'bold'),
     ...sides(explanationLines(verdicts.one, half), explanationLines(verdicts.other, half)),
   ];
@@ -90,20 +90,20 @@ function divergenceLines({ histories, verdicts }: Comparison, width: number): re
     case 'parts':
       return [
         [title, span(`the first op that differs is ${histories.index}`, 'bad')],
-        ...(isExact(verdicts) || histories.index > 0
+        ...(shareDeterministicHost(verdicts) || histories.index > 0
           ? []
           : [line('  Timestamps always differ between runs on real processes.', 'dim')]),
-        ...partLines(histories, width),
+        ...divergingRowLines(histories, width),
       ];
   }
 }
 
 /** Returns whether both runs are on a deterministic host, and so are identical for the same plan, seed and version. */
-function isExact({ one, other }: Comparison['verdicts']): boolean {
+function shareDeterministicHost({ one, other }: Comparison['verdicts']): boolean {
   return one?.host === other?.host && findHost(one?.host)?.isDeterministic === true;
 }
 
-function partLines(
+function divergingRowLines(
   { before, one, other }: Extract<HistoryDivergence, { kind: 'parts' }>,
   width: number,
 ): readonly Line[] {
@@ -149,11 +149,11 @@ function windowText(window: FaultWindow | undefined): string {
   return `${name}${wasOn ? '' : ' (never on)'} ${momentText(from)} – ${end} ${about}`;
 }
 
-function measureLines({ measures }: Comparison, width: number): readonly Line[] {
+function metricLines({ measures }: Comparison, width: number): readonly Line[] {
   const name = Math.max(10, ...measures.map((one) => Math.min(24, one.name.length)));
   const room = Math.max(8, Math.min(16, (width - name - 4) >> 1));
   const text = (n: number | undefined): string =>
-    n === undefined ? '–' : Number.isInteger(n) ? count(n) : n.toFixed(3);
+    n === undefined ? '–' : Number.isInteger(n) ? formatWithCommas(n) : n.toFixed(3);
   return [
     line('measured', 'bold'),
     ...measures.map(({ name: label, one, other }): Line => {

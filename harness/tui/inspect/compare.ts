@@ -50,7 +50,7 @@ export interface Comparison {
 /** Reads both histories, yielding to the event loop regularly. */
 export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
   await Promise.all([one.history.load(() => undefined), other.history.load(() => undefined)]);
-  const plans = [planOf(one), planOf(other)] as const;
+  const plans = [readPlanFields(one), readPlanFields(other)] as const;
   return {
     runs: { one: one.name, other: other.name },
     verdicts: { one: one.verdict, other: other.verdict },
@@ -60,7 +60,7 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
       new Map(Object.entries(other.verdict?.environment ?? {})),
     ),
     faults: zipPairs(one.windows, other.windows),
-    measures: measuresOf(one, other),
+    measures: compareMetrics(one, other),
     histories: await findDivergence(one, other),
   };
 }
@@ -91,7 +91,7 @@ function differingFields(
 }
 
 /** Returns the run's plan as a map from field path to value. Saved plans include all defaults. */
-function planOf({ folder }: Run): ReadonlyMap<string, string> | undefined {
+function readPlanFields({ folder }: Run): ReadonlyMap<string, string> | undefined {
   if (folder === undefined) return undefined;
   try {
     const fields = new Map<string, string>();
@@ -111,8 +111,8 @@ function flattenFields(value: unknown, path: string, result: Map<string, string>
   for (const [name, item] of entries) flattenFields(item, path === '' ? name : `${path}.${name}`, result);
 }
 
-function measuresOf(one: Run, other: Run): Comparison['measures'] {
-  const [a, b] = [numbersOf(one), numbersOf(other)];
+function compareMetrics(one: Run, other: Run): Comparison['measures'] {
+  const [a, b] = [collectRunMetrics(one), collectRunMetrics(other)];
   return [...new Set([...a.keys(), ...b.keys()])].map((name) => ({
     name,
     one: a.get(name),
@@ -120,7 +120,7 @@ function measuresOf(one: Run, other: Run): Comparison['measures'] {
   }));
 }
 
-function numbersOf({ history, verdict }: Run): ReadonlyMap<string, number> {
+function collectRunMetrics({ history, verdict }: Run): ReadonlyMap<string, number> {
   const { counts } = history;
   const numbers = new Map<string, number>([
     ['operations', counts.invoke],
@@ -160,7 +160,7 @@ async function findRowDivergence(one: Run, other: Run): Promise<HistoryDivergenc
   let historyDivergence: HistoryDivergence | undefined;
   const before: string[] = [];
   await one.history.scan((row, at) => {
-    const [first, second] = [textOf(row), textOf(other.history.rows(at, 1)[0])];
+    const [first, second] = [formatRow(row), formatRow(other.history.rows(at, 1)[0])];
     if (first !== second) {
       historyDivergence = { kind: 'parts', index: at, one: first, other: second, before };
       return 'stop';
@@ -176,12 +176,12 @@ async function findRowDivergence(one: Run, other: Run): Promise<HistoryDivergenc
         kind: 'parts',
         index: length,
         one: undefined,
-        other: textOf(other.history.rows(length, 1)[0]),
+        other: formatRow(other.history.rows(length, 1)[0]),
         before,
       }
     : { kind: 'identical' };
 }
 
-function textOf(row: Row | undefined): string | undefined {
+function formatRow(row: Row | undefined): string | undefined {
   return row === undefined ? undefined : row.kind === 'op' ? JSON.stringify(row.op) : row.text;
 }

@@ -11,7 +11,14 @@ import { fitToWidth, line, span, wrapText, type Line } from '../spans.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { logsPane } from './logs-pane.ts';
 import type { Run } from './run.ts';
-import { faultRows, layoutOf, progressOf, scaleLine, timelineLines, TIMELINE_LABEL } from './timeline.ts';
+import {
+  faultRows,
+  computeLayout,
+  progressAtStep,
+  scaleLine,
+  timelineLines,
+  TIMELINE_LABEL_WIDTH,
+} from './timeline.ts';
 
 /** Below this many columns, the header omits secondary details. */
 const MIN_DETAIL_COLUMNS = 80;
@@ -93,7 +100,7 @@ export class CounterexamplePane implements Pane {
         this.#jumpToOp(this.#steps[this.#step]?.operation ?? counterexample.blocked);
         return true;
       case 'l': {
-        const { from, until } = rangeOf(counterexample);
+        const { from, until } = counterexampleTimeRange(counterexample);
         this.#host.open(logsPane(this.#run, from * 1e6, until * 1e6));
         return true;
       }
@@ -161,23 +168,23 @@ export class CounterexamplePane implements Pane {
     const progress =
       order === undefined
         ? { statuses: new Map(), currentOperation: undefined }
-        : progressOf(order, this.#step);
-    const layout = layoutOf(shownCounterexample, columns - TIMELINE_LABEL);
+        : progressAtStep(order, this.#step);
+    const layout = computeLayout(shownCounterexample, columns - TIMELINE_LABEL_WIDTH);
     // On the last step, where the pane opens, focus on the failing operation instead of the last one linearized.
     const focusId = this.#step >= this.#steps.length - 1 ? blocked : (progress.currentOperation ?? blocked);
     const focus = layout.placedOperations.find(({ operation }) => operation.id === focusId);
-    const visible = columns - TIMELINE_LABEL;
+    const visible = columns - TIMELINE_LABEL_WIDTH;
     const from =
       layout.width <= visible || focus === undefined
         ? 0
         : Math.max(0, Math.min(layout.width - visible, focus.left - (visible >> 2)));
-    const range = rangeOf(shownCounterexample);
+    const range = counterexampleTimeRange(shownCounterexample);
     const head = headerLines(shownCounterexample, orders, this.#orderIndex, columns);
     const faults = faultRows(layout, this.#run.windows, from, columns, range, 3);
     const detailLines = [
       [],
       ...(step === undefined
-        ? whyNoOrder(shownCounterexample, columns)
+        ? explainMissingLinearization(shownCounterexample, columns)
         : stepLines(shownCounterexample, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
@@ -265,7 +272,7 @@ function stepLines(
 }
 
 /** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
-function whyNoOrder(shownCounterexample: Counterexample, width: number): readonly Line[] {
+function explainMissingLinearization(shownCounterexample: Counterexample, width: number): readonly Line[] {
   const operation = shownCounterexample.operations.find(({ id }) => id === shownCounterexample.blocked);
   return wrapText(
     `No valid order allows op ${shownCounterexample.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
@@ -273,7 +280,10 @@ function whyNoOrder(shownCounterexample: Counterexample, width: number): readonl
   );
 }
 
-function rangeOf({ operations, blocked }: Counterexample): { readonly from: number; readonly until: number } {
+function counterexampleTimeRange({ operations, blocked }: Counterexample): {
+  readonly from: number;
+  readonly until: number;
+} {
   const last = operations.find(({ id }) => id === blocked);
   return {
     from: Math.min(...operations.map(({ from }) => from)),

@@ -1,9 +1,9 @@
 /** Renders throughput and faults along the time axis of a run. */
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import { sparkline } from '../sparkline.ts';
 import { cell, numberCell, span, type Line, type Span } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
-import { lanesOf, type FaultWindow } from './windows.ts';
+import { groupWindowsByLane, type FaultWindow } from './windows.ts';
 
 const LABEL_WIDTH = 12;
 const LANES_MARGIN = LABEL_WIDTH + 1;
@@ -18,7 +18,7 @@ export function laneLines(
 ): readonly Line[] {
   const columns = Math.max(1, width - LANES_MARGIN);
   const column = (ns: number): number => Math.floor(((ns - from) / Math.max(1, until - from)) * columns);
-  return [...lanesOf(windows)].map(([lane, all]): Line => {
+  return [...groupWindowsByLane(windows)].map(([lane, all]): Line => {
     const spans: Span[] = [cell(lane.replace(/^nemesis-/, 'faults '), LABEL_WIDTH, 'dim'), span(' ')];
     let at = 0;
     for (const window of all) {
@@ -62,7 +62,7 @@ export function activityLines(
       const maxCount = Math.max(...counts);
       const style = ending === 'ok' ? 'chart' : 'unsure';
       const height = ending === 'ok' ? 3 : 1;
-      const peak = perColumn > 0 ? `${count(Math.round(maxCount / perColumn))}/s` : '';
+      const peak = perColumn > 0 ? `${formatWithCommas(Math.round(maxCount / perColumn))}/s` : '';
       const lines = sparkline(
         counts.map((value) => ({ value, style })),
         maxCount,

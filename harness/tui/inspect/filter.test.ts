@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { parseFilter } from './filter.ts';
-import { Matcher, unknownFault } from './matcher.ts';
+import { Matcher, unknownFaultProblem } from './matcher.ts';
 import type { Row } from './rows.ts';
 import type { FaultWindow } from './windows.ts';
 
@@ -82,7 +82,7 @@ test.each([
   ['fault=crash', 'there was no fault crash: this run had partition, pause'],
 ])('the filter %s is rejected, because the run had no such fault', (text, problem) => {
   const parsed = parseFilter(text);
-  expect('filter' in parsed && unknownFault(parsed.filter, text, faultWindows)?.problem).toBe(problem);
+  expect('filter' in parsed && unknownFaultProblem(parsed.filter, text, faultWindows)?.problem).toBe(problem);
 });
 
 test("a history line that is not an operation matches only the inspector's text filters", () => {

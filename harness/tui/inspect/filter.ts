@@ -4,7 +4,7 @@
  * All terms must match. Commas separate alternatives, `!=` negates a term, `*` is a wildcard, and quotes protect
  * spaces. A bare word means `text=WORD`, a case-insensitive search in the op's JSON.
  */
-import { nearest } from '../../fields/nearest.ts';
+import { findClosestWord } from '../../fields/nearest.ts';
 import { parseDuration } from '../../fields/units.ts';
 
 /** The fields that a filter can test. */
@@ -68,7 +68,7 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
       return reject('expected a closing quote', match.indexOf('"'));
     const field = name === undefined ? 'text' : FILTER_FIELDS.find((one) => one === name.toLowerCase());
     if (field === undefined) {
-      const suggestion = nearest(name!, FILTER_FIELDS);
+      const suggestion = findClosestWord(name!, FILTER_FIELDS);
       return reject(
         `there is no ${name}: ${suggestion === undefined ? FILTER_FIELDS.join(', ') : `did you mean ${suggestion}=?`}`,
         0,
@@ -76,7 +76,7 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
       );
     }
     if (written === '') return reject(`expected ${exampleByField[field]}`);
-    const test = field === 'time' ? parseTimeSpan(written) : patternsOf(field, written);
+    const test = field === 'time' ? parseTimeSpan(written) : parsePatterns(field, written);
     if ('problem' in test) return reject(test.problem, match.length - written.length);
     terms.push({ field, isNegated: sign === '!=', test });
     at += match.length;
@@ -96,7 +96,10 @@ const exampleByField: { readonly [field in FilterField]: string } = {
 };
 
 /** Splits a value at the commas outside quotes. */
-function patternsOf(field: FilterField, written: string): FilterTerm['test'] | { readonly problem: string } {
+function parsePatterns(
+  field: FilterField,
+  written: string,
+): FilterTerm['test'] | { readonly problem: string } {
   const patterns = [...written.matchAll(/((?:"[^"]*"|[^,"])*)(?:,|$)/g)]
     .map(([, pattern]) => pattern!.replaceAll('"', ''))
     .filter((pattern) => pattern !== '');
@@ -104,7 +107,7 @@ function patternsOf(field: FilterField, written: string): FilterTerm['test'] | {
   if (field === 'type') {
     const unknownType = patterns.find((pattern) => !OP_TYPES.includes(pattern));
     if (unknownType !== undefined) {
-      const suggestion = nearest(unknownType, OP_TYPES);
+      const suggestion = findClosestWord(unknownType, OP_TYPES);
       return {
         problem: `expected ${OP_TYPES.join(', ')}${suggestion === undefined ? '' : `: did you mean ${suggestion}?`}`,
       };

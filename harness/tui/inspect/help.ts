@@ -1,7 +1,7 @@
 /** The inspector's help screen: keys, filter syntax and symbols. */
 import { line, span, wrapText, type Line } from '../spans.ts';
 
-const KEYS: readonly (readonly [string, string])[] = [
+const KEY_BINDINGS: readonly (readonly [string, string])[] = [
   ['↑ ↓  j k', 'move one row; PgUp and PgDn move a page; Home, End'],
   ['Enter', 'open the selected run, op or fault'],
   ['Tab  1 – 4', 'summary, ops, faults, counterexample'],
@@ -29,7 +29,7 @@ const FILTER_EXAMPLES: readonly (readonly [string, string])[] = [
 export function helpLines(width: number): readonly Line[] {
   return [
     line('Keys', 'title'),
-    ...twoColumnLines(KEYS, width),
+    ...twoColumnLines(KEY_BINDINGS, width),
     [],
     line('Filters', 'title'),
     ...twoColumnLines(FILTER_EXAMPLES, width),

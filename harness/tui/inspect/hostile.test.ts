@@ -114,10 +114,10 @@ test('escape sequences from a run folder never reach the screen, in any view', a
     await pressAndCapture(/▶ .*other/, '\x1b[B');
     await pressAndCapture('histories', 'd');
     const copied = /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/;
-    expect(terminal.raw()).toMatch(copied);
-    expectHarmless(terminal.raw().replace(copied, ''));
+    expect(terminal.rawOutput()).toMatch(copied);
+    expectHarmless(terminal.rawOutput().replace(copied, ''));
     // The screen is cleared only once, when the inspector opens.
-    expect(terminal.raw().split('\x1b[2J')).toHaveLength(2);
+    expect(terminal.rawOutput().split('\x1b[2J')).toHaveLength(2);
     for (const screen of seen) expect(screen).not.toContain('RED\u202e');
     expect(seen.filter((screen) => screen.includes(ESCAPED_PREFIX)).length).toBe(seen.length);
   } finally {
@@ -136,7 +136,7 @@ test("escape sequences in a history's file name and lines never reach the screen
     const screen = await terminal.frame('[2 ops]');
     expect(screen).toContain('the line is truncated');
     expect(screen.split(ESCAPED_PREFIX).length).toBeGreaterThan(2);
-    expectHarmless(terminal.raw());
+    expectHarmless(terminal.rawOutput());
   } finally {
     terminal.close();
   }

@@ -90,7 +90,7 @@ test('the inspector navigates from the list of runs to the counterexample, and s
   await terminal.frame('2 runs in results');
   terminal.type('q');
   expect(await terminal.whenExited).toBe(0);
-  expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
+  expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
 test('the ops view jumps to the violation, applies filters with inline errors, and shows faults', async () => {
@@ -170,7 +170,7 @@ test(
     await terminal.frame('[1 summary]');
     terminal.type('y');
     expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER_RUN}`);
-    const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.raw())?.[1];
+    const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.rawOutput())?.[1];
     expect(Buffer.from(copied ?? '', 'base64').toString()).toBe(`faultline replay ${EARLIER_RUN}`);
   },
 );
@@ -191,7 +191,7 @@ test('the inspector restores the terminal when a signal ends it', { tags: ['deep
   await terminal.frame('[1 summary]');
   terminal.signal('SIGTERM');
   expect(await terminal.whenExited).toBe(130);
-  expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
+  expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
 test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] }, async () => {
@@ -204,7 +204,7 @@ test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] 
   });
   openTerminals.push(plain);
   expect(await plain.frame('[1 summary]')).toBe(await coloured.frame('[1 summary]'));
-  expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
+  expect(plain.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);
 });
 
 test('the inspector shows how to create a run if its list of runs is empty', async () => {
@@ -215,7 +215,7 @@ test('the inspector reports a missing path before it takes over the terminal', a
   const terminal = startInspector(['results/gone']);
   expect(await terminal.whenExited).toBe(254);
   expect(terminal.text()).toContain('no run at results/gone');
-  expect(terminal.raw()).not.toContain('\x1b[?1049h');
+  expect(terminal.rawOutput()).not.toContain('\x1b[?1049h');
 });
 
 test("the inspector's piped output shows the list, a run, ops and differences, as text and as JSON", async () => {

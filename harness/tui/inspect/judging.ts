@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { z } from 'zod';
-import { modelNamed } from '../../../checkers/linearizable/models.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { builtModule } from '../../built.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -22,7 +22,7 @@ export type FindingsOrProblem =
   | { readonly problem: string };
 
 /** The fields of the `check --json` output that are used here. */
-const answerSchema = z.object({
+const checkOutputSchema = z.object({
   model: z.string(),
   meaning: z.object({
     initial: z.object({ value: z.unknown() }),
@@ -57,25 +57,25 @@ export async function judgeHistory(
     // In `inspect`, the `--key` option of `check` is called `--keys`.
     return { problem: problem.replaceAll('--key ', '--keys ') };
   }
-  const read = answerSchema.safeParse(json);
+  const read = checkOutputSchema.safeParse(json);
   if (!read.success)
     return { problem: `the check returned a result in an unknown format: ${read.error.message}` };
   const { model, meaning, verdict, ops, checks, explanation } = read.data;
   return {
     // The cast is safe because the output comes from this same program.
     findings: { verdict, ops, checks, explanation } as CheckFindings,
-    model: modelFor(model, meaning),
+    model: recreateModel(model, meaning),
   };
 }
 
 /** Recreates the model that `check` used. */
-function modelFor(
+function recreateModel(
   name: string,
-  { initial, nilReads }: z.infer<typeof answerSchema>['meaning'],
+  { initial, nilReads }: z.infer<typeof checkOutputSchema>['meaning'],
 ): Model | undefined {
   const options: ModelOptions = {
     ...(initial.value !== null && { initial: initial.value as Value }),
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
   };
-  return modelNamed(name, options) ?? workloads[name]?.model;
+  return createModelByName(name, options) ?? workloads[name]?.model;
 }

@@ -8,7 +8,7 @@
  */
 import { closeSync, openSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
-import { contentOf, type RandomAccessContent } from '../../../history/blocks.ts';
+import { createContentReader, type RandomAccessContent } from '../../../history/blocks.ts';
 import { Activity, type CompletionType } from './activity.ts';
 import type { Counts, HistorySource } from './history-source.ts';
 import { FaultCollector } from './windows.ts';
@@ -52,7 +52,7 @@ export class LineHistory implements HistorySource {
   constructor(file: string) {
     this.file = file;
     this.#fd = openSync(file, 'r');
-    this.#content = contentOf(this.#fd);
+    this.#content = createContentReader(this.#fd);
     this.#size = this.#content.size;
     this.#indexingPass = this.#buildIndex();
     this.#indexNextChunk();
@@ -150,7 +150,7 @@ export class LineHistory implements HistorySource {
 
   /** Updates the counts, faults and last time from one line. */
   #recordLine(buffer: Buffer, from: number, to: number, isEnded: boolean): void {
-    const header = isEnded ? headerOf(buffer, from, to) : undefined;
+    const header = isEnded ? parseOpTimeAndType(buffer, from, to) : undefined;
     if (header === undefined) {
       const row = this.#reader.read(buffer, from, to, this.length, isEnded);
       if (row.kind !== 'op') return;
@@ -234,7 +234,7 @@ export class LineHistory implements HistorySource {
  * Extracts the time and type of a client op directly from the bytes that Faultline's writer produces. Returns undefined
  * for any other line, including nemesis ops, which must be parsed in full.
  */
-function headerOf(
+function parseOpTimeAndType(
   buffer: Buffer,
   from: number,
   to: number,

@@ -1,6 +1,6 @@
 /** Matches the rows of a history against a filter. */
 import type { Op, ProcessId } from '../../../history/op.ts';
-import { nearest } from '../../fields/nearest.ts';
+import { findClosestWord } from '../../fields/nearest.ts';
 import type { FilterField, Filter, FilterProblem, FilterTerm } from './filter.ts';
 import type { Row } from './rows.ts';
 import { windowsAt, type FaultWindow } from './windows.ts';
@@ -8,7 +8,7 @@ import { windowsAt, type FaultWindow } from './windows.ts';
 /** Rows must be passed in order, because a completion without a key inherits the key of its invocation. */
 export class Matcher {
   readonly #predicates: readonly ((op: Op) => boolean)[];
-  readonly #texts: readonly string[];
+  readonly #searchTexts: readonly string[];
   /** The key of each process's latest invocation. */
   readonly #keysByProcess = new Map<ProcessId, string>();
   readonly #needsKeys: boolean;
@@ -27,7 +27,7 @@ export class Matcher {
       return term.isNegated ? (op: Op): boolean => !test(op) : test;
     });
     // A malformed row has no fields, so only text terms can match it.
-    this.#texts = filter.every(({ field, isNegated }) => field === 'text' && !isNegated)
+    this.#searchTexts = filter.every(({ field, isNegated }) => field === 'text' && !isNegated)
       ? filter.flatMap(({ test }) => (test.kind === 'patterns' ? [test.patterns.join('\0')] : []))
       : [];
   }
@@ -40,8 +40,8 @@ export class Matcher {
       const text = row.text.toLowerCase();
       return (
         this.#predicates.length === 0 ||
-        (this.#texts.length > 0 &&
-          this.#texts.every((any) => any.split('\0').some((one) => text.includes(one.toLowerCase()))))
+        (this.#searchTexts.length > 0 &&
+          this.#searchTexts.every((any) => any.split('\0').some((one) => text.includes(one.toLowerCase()))))
       );
     }
     const { op } = row;
@@ -65,17 +65,17 @@ export class Matcher {
       };
     }
     if (field === 'fault') {
-      const isMeant = faultTest(patterns);
+      const isMeant = createFaultPredicate(patterns);
       return ({ time }) => isMeant(windowsAt(windows, time));
     }
-    const tests = patterns.map(patternTest);
+    const tests = patterns.map(compileWildcardPattern);
     return (op) => {
-      const text = this.#textOf(op, field);
+      const text = this.#fieldText(op, field);
       return text !== undefined && tests.some((is) => is(text));
     };
   }
 
-  #textOf(op: Op, field: FilterField): string | undefined {
+  #fieldText(op: Op, field: FilterField): string | undefined {
     switch (field) {
       case 'process':
         return String(op.process);
@@ -92,7 +92,7 @@ export class Matcher {
 }
 
 /** Returns an error if the filter names a fault that the run never had, which is probably a typo. */
-export function unknownFault(
+export function unknownFaultProblem(
   filter: Filter,
   text: string,
   windows: readonly FaultWindow[],
@@ -105,10 +105,10 @@ export function unknownFault(
       const number = /^#(\d+)$/.exec(pattern)?.[1];
       const isThere =
         number === undefined
-          ? names.some(patternTest(pattern))
+          ? names.some(compileWildcardPattern(pattern))
           : Number(number) in [0, ...windows] && number !== '0';
       if (isThere) continue;
-      const suggestion = nearest(pattern, [...names, 'any', 'none']);
+      const suggestion = findClosestWord(pattern, [...names, 'any', 'none']);
       const faultsText = names.length === 0 ? 'this run had no fault' : `this run had ${names.join(', ')}`;
       const problem = `there was no fault ${pattern}: ${suggestion === undefined ? faultsText : `did you mean ${suggestion}?`}`;
       return { at: Math.max(0, text.indexOf(pattern)), length: pattern.length, problem };
@@ -117,20 +117,22 @@ export function unknownFault(
   return undefined;
 }
 
-function faultTest(patterns: readonly string[]): (faultWindows: readonly FaultWindow[]) => boolean {
+function createFaultPredicate(
+  patterns: readonly string[],
+): (faultWindows: readonly FaultWindow[]) => boolean {
   const tests = patterns.map((pattern): ((faultWindows: readonly FaultWindow[]) => boolean) => {
     if (pattern === 'any') return (on) => on.length > 0;
     if (pattern === 'none') return (on) => on.length === 0;
     const number = /^#(\d+)$/.exec(pattern)?.[1];
     if (number !== undefined) return (on) => on.some((window) => window.number === Number(number));
-    const isName = patternTest(pattern);
+    const isName = compileWildcardPattern(pattern);
     return (on) => on.some(({ name }) => isName(name));
   });
   return (on) => tests.some((test) => test(on));
 }
 
 /** Compiles a pattern in which `*` is a wildcard. */
-function patternTest(pattern: string): (text: string) => boolean {
+function compileWildcardPattern(pattern: string): (text: string) => boolean {
   if (!pattern.includes('*')) return (text) => text === pattern;
   const parts = pattern.split('*').map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
   const expression = new RegExp(`^${parts.join('[^]*')}$`);

@@ -3,7 +3,7 @@ import { formatValue } from '../../../history/notation.ts';
 import type { Json, Op, OpType } from '../../../history/op.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './rows.ts';
-import { lanesOf, type FaultWindow } from './windows.ts';
+import { groupWindowsByLane, type FaultWindow } from './windows.ts';
 
 /** Values are truncated to this length, which is more than any screen can show. */
 const MAX_VALUE_LENGTH = 400;
@@ -29,7 +29,7 @@ export class OpTable {
 
   constructor(windows: readonly FaultWindow[], marks: OpMarks) {
     this.#marks = marks;
-    this.#lanes = [...lanesOf(windows)].slice(0, MAX_LANES);
+    this.#lanes = [...groupWindowsByLane(windows)].slice(0, MAX_LANES);
   }
 
   header(indexWidth: number): Line {

@@ -2,7 +2,7 @@
  * The inspector pane for one op: its fields, its matching invocation or completion, active faults, messages and logs.
  */
 import { formatValue } from '../../../history/notation.ts';
-import { milliseconds } from '../../words/text.ts';
+import { formatMilliseconds } from '../../words/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { drawTrace } from '../../messages/diagram.ts';
 import { findMessageLog } from '../../messages/recorded.ts';
@@ -69,7 +69,7 @@ function counterpartLines(op: Op, other: Op | undefined, width: number): readonl
     if (op.type !== 'invoke') return [];
     return [line(`No completion in the next ${MAX_SEARCHED_ROWS} ops.`, 'unsure'), []];
   }
-  const latencyText = milliseconds(Math.abs(other.time - op.time) / 1e6);
+  const latencyText = formatMilliseconds(Math.abs(other.time - op.time) / 1e6);
   const title =
     op.type === 'invoke'
       ? `${other.type} after ${latencyText}: op ${other.index}`
@@ -132,7 +132,7 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
   const node = op.node ?? other?.node;
   const all = Object.entries(run.logs(from, until));
   const logs = node === undefined ? all : all.filter(([name]) => name === node);
-  const margin = milliseconds(LOG_MARGIN_NS / 1e6);
+  const margin = formatMilliseconds(LOG_MARGIN_NS / 1e6);
   return (width) => {
     if (run.folder === undefined) return [];
     if (logs.every(([, lines]) => lines.length === 0))

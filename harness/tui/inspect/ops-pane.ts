@@ -1,11 +1,11 @@
 /** The inspector pane that lists and filters ops. Only the visible rows are read. */
-import { count } from '../../words/text.ts';
+import { formatWithCommas } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { span, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import { FILTER_FIELDS, parseTime, parseFilter, type Filter } from './filter.ts';
-import { Matcher, unknownFault } from './matcher.ts';
+import { Matcher, unknownFaultProblem } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import { opPane } from './op-pane.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
@@ -156,17 +156,17 @@ export class OpsPane implements Pane {
   #statusLine(length: number): Line {
     const { history } = this.#run;
     const percent = (share: number): string => `${Math.floor(share * 100)} %`;
-    const place = length === 0 ? '0' : count(this.#cursor.position + 1);
+    const place = length === 0 ? '0' : formatWithCommas(this.#cursor.position + 1);
     const reading = history.isComplete ? '' : ` · reading ${percent(history.progress)}`;
     if (this.#terms.length === 0) {
       const problemSpans = history.problem === undefined ? [] : [span(`  ${history.problem}`, 'bad')];
-      return [span(` ${place} of ${count(length)} ops${reading}`), ...problemSpans];
+      return [span(` ${place} of ${formatWithCommas(length)} ops${reading}`), ...problemSpans];
     }
     const search = this.#search;
     const share = search === undefined || history.length === 0 ? 0 : search.scannedCount / history.length;
     const searching = search?.isComplete === true ? '' : ` · searching ${percent(share)}`;
     return [
-      span(` ${place} of ${count(length)} that match `),
+      span(` ${place} of ${formatWithCommas(length)} that match `),
       span(this.#filter, 'bold'),
       span(`${reading === '' ? searching : reading}`),
     ];
@@ -196,7 +196,7 @@ export class OpsPane implements Pane {
     const parsed = parseFilter(text);
     if ('problem' in parsed) return parsed.problem;
     const { history, windows } = this.#run;
-    return history.isComplete ? unknownFault(parsed.filter, text, windows) : undefined;
+    return history.isComplete ? unknownFaultProblem(parsed.filter, text, windows) : undefined;
   }
 
   #promptForPosition(): void {

@@ -1,9 +1,9 @@
 /** The inspector pane for one run, with tabs for its summary, ops, faults and counterexample. */
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { withRunnableCommands } from '../../words/own-name.ts';
+import { makeCommandsRunnable } from '../../words/own-name.ts';
 import { span, type Line, type Span } from '../spans.ts';
-import { proofsIn } from '../../report/proofs.ts';
+import { extractTransactionProofs } from '../../report/proofs.ts';
 import { CounterexamplePane } from './counterexample-pane.ts';
 import { FaultsPane } from './faults-pane.ts';
 import { OpsPane } from './ops-pane.ts';
@@ -20,10 +20,10 @@ type Tab = (typeof TABS)[number];
 export class RunPane implements Pane {
   readonly #run: Run;
   readonly #host: PaneHost;
-  readonly #ops: OpsPane;
+  readonly #opsPane: OpsPane;
   readonly #summary: TextPane;
   readonly #faults: FaultsPane;
-  #counterexample: Pane | undefined;
+  #counterexamplePane: Pane | undefined;
   #tab: Tab;
   #isJudging = false;
 
@@ -31,13 +31,13 @@ export class RunPane implements Pane {
   constructor(run: Run, host: PaneHost, filter = '') {
     this.#run = run;
     this.#host = host;
-    this.#ops = new OpsPane(run, host, filter);
+    this.#opsPane = new OpsPane(run, host, filter);
     this.#summary = new TextPane((width) =>
       summaryLines(run, width, 'Press J to check it, as faultline check does.'),
     );
     this.#faults = new FaultsPane(run, ({ number }) => {
       this.#tab = 'ops';
-      this.#ops.filterBy(`fault=#${number}`);
+      this.#opsPane.filterBy(`fault=#${number}`);
     });
     this.#tab = run.verdict === undefined || filter !== '' ? 'ops' : 'summary';
     void this.#load();
@@ -64,7 +64,7 @@ export class RunPane implements Pane {
       case 'v':
       case 'g':
         this.#tab = 'ops';
-        return this.#ops.key(name);
+        return this.#opsPane.key(name);
       case 'c':
         this.#tab = 'counterexample';
         return true;
@@ -72,7 +72,7 @@ export class RunPane implements Pane {
         void this.#checkHistory();
         return true;
       case 'y':
-        this.#host.copy(withRunnableCommands(this.#run.reproduce[0]!));
+        this.#host.copy(makeCommandsRunnable(this.#run.reproduceCommands[0]!));
         return true;
       default:
         return false;
@@ -94,11 +94,11 @@ export class RunPane implements Pane {
 
   async #load(): Promise<void> {
     await this.#run.history.load(() => {
-      this.#ops.onHistoryGrown();
+      this.#opsPane.onHistoryGrown();
       this.#host.changed();
     });
     // Preload the counterexample's model while the user reads the summary.
-    if (this.#run.violations.length > 0) this.#counterexampleShown();
+    if (this.#run.violations.length > 0) this.#ensureCounterexamplePane();
   }
 
   async #checkHistory(): Promise<void> {
@@ -108,14 +108,14 @@ export class RunPane implements Pane {
     this.#host.showMessage('judging …');
     const problem = await run.judge().catch((error: unknown) => String(error));
     this.#isJudging = false;
-    this.#counterexample = undefined;
+    this.#counterexamplePane = undefined;
     if (problem !== undefined) this.#host.showMessage(`not checked: ${problem}`, 'bad');
     else this.#host.showMessage('checked: see the summary');
     this.#host.changed();
   }
 
   close(): void {
-    this.#ops.close();
+    this.#opsPane.close();
     this.#run.close();
   }
 
@@ -124,26 +124,26 @@ export class RunPane implements Pane {
       case 'summary':
         return this.#summary;
       case 'ops':
-        return this.#ops;
+        return this.#opsPane;
       case 'faults':
         return this.#faults;
       case 'counterexample':
-        return this.#counterexampleShown();
+        return this.#ensureCounterexamplePane();
     }
   }
 
-  #counterexampleShown(): Pane {
-    if (this.#counterexample !== undefined) return this.#counterexample;
+  #ensureCounterexamplePane(): Pane {
+    if (this.#counterexamplePane !== undefined) return this.#counterexamplePane;
     const jump = (index: number): void => {
       this.#tab = 'ops';
-      this.#ops.filterBy('');
-      this.#ops.goTo({ kind: 'op', index });
+      this.#opsPane.filterBy('');
+      this.#opsPane.goTo({ kind: 'op', index });
     };
     const { findings } = this.#run;
-    const proofs = findings?.verdict === 'invalid' ? proofsIn(findings.checks) : [];
-    this.#counterexample =
+    const proofs = findings?.verdict === 'invalid' ? extractTransactionProofs(findings.checks) : [];
+    this.#counterexamplePane =
       proofs.length > 0 ? new ProofPane(proofs, jump) : new CounterexamplePane(this.#run, this.#host, jump);
-    return this.#counterexample;
+    return this.#counterexamplePane;
   }
 
   #titleLine(): Line {

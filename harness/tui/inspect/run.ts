@@ -5,9 +5,9 @@ import { logEpochOf } from '../../store/log-epoch.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { resolveHistoryPath } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
-import { hasIndependentLines } from '../../../history/reader.ts';
+import { canParseLinesSeparately } from '../../../history/reader.ts';
 import { counterexampleOf, invalidKeys, modelOf } from '../../report/counterexample.ts';
-import { logsAround } from '../../report/node-logs.ts';
+import { readLogsInInterval } from '../../report/node-logs.ts';
 import type { Counterexample, LogLine } from '../../report/page/data.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
@@ -110,7 +110,7 @@ export class Run {
   }
 
   /** Commands that reproduce the run, most faithful first. Never empty. */
-  get reproduce(): readonly string[] {
+  get reproduceCommands(): readonly string[] {
     const { folder, verdict } = this;
     const name = shellWord(this.name);
     const commands =
@@ -125,7 +125,7 @@ export class Run {
   logs(from: number, until: number): { readonly [node: string]: readonly LogLine[] } {
     if (this.folder === undefined) return {};
     const epoch = this.verdict === undefined ? NaN : logEpochOf(this.folder.path, this.verdict);
-    return Number.isNaN(epoch) ? {} : logsAround(this.folder.nodes, from / 1e6, until / 1e6, epoch);
+    return Number.isNaN(epoch) ? {} : readLogsInInterval(this.folder.nodes, from / 1e6, until / 1e6, epoch);
   }
 
   #recordFindings({ checks }: CheckFindings, seen: number | undefined): void {
@@ -181,11 +181,11 @@ export function openRun(path: string, checkArguments: readonly string[] = []): R
     return new Run(
       path,
       checkArguments.length > 0 ? undefined : folder,
-      historyOf(folder.history),
+      openHistorySource(folder.history),
       checkArguments,
     );
   try {
-    return new Run(path, undefined, historyOf(resolveHistoryPath(path)), checkArguments);
+    return new Run(path, undefined, openHistorySource(resolveHistoryPath(path)), checkArguments);
   } catch (error) {
     if (!(error instanceof NoHistoryError)) throw error;
     throw new NoRunOrHistoryError(
@@ -194,6 +194,6 @@ export function openRun(path: string, checkArguments: readonly string[] = []): R
   }
 }
 
-function historyOf(file: string): HistorySource {
-  return hasIndependentLines(file) ? new LineHistory(file) : new LoadedHistory(file, statSync(file).size);
+function openHistorySource(file: string): HistorySource {
+  return canParseLinesSeparately(file) ? new LineHistory(file) : new LoadedHistory(file, statSync(file).size);
 }

@@ -1,14 +1,14 @@
 /** The inspector pane that lists runs, newest first. Verdicts are loaded in the background. */
 import { relative } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { withRunnableCommands } from '../../words/own-name.ts';
-import { count, plural } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../words/own-name.ts';
+import { formatWithCommas, plural } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
-import { stateOf, type RunLocation, type RunState } from './runs.ts';
+import { readRunState, type RunLocation, type RunState } from './runs.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
 
 const YIELD_INTERVAL_MS = 8;
@@ -55,7 +55,7 @@ export class RunsPane implements Pane {
       span(this.#runLocations.some(({ isLatest }) => isLatest) ? '   * is the latest' : '', 'dim'),
     ];
     if (length === 0) {
-      const hint = withRunnableCommands(
+      const hint = makeCommandsRunnable(
         'No runs yet. faultline run PLAN starts one; faultline inspect FILE opens a history.',
       );
       return [title, [], ...wrapText(hint, columns)];
@@ -125,7 +125,7 @@ export class RunsPane implements Pane {
 
   #runLine(runLocation: RunLocation, at: number, widths: ColumnWidths): Line {
     const isChosen = at === this.#cursor.position;
-    const state = (this.#states[at] ??= stateOf(runLocation));
+    const state = (this.#states[at] ??= readRunState(runLocation));
     const begin = [
       span(isChosen ? '▶' : ' ', 'bold'),
       span(runLocation === this.#markedRun ? 'd' : ' ', 'fault'),
@@ -150,7 +150,7 @@ export class RunsPane implements Pane {
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
-      numberCell(count(ops), OPS_WIDTH),
+      numberCell(formatWithCommas(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
@@ -161,7 +161,7 @@ export class RunsPane implements Pane {
     let until = performance.now() + YIELD_INTERVAL_MS;
     for (const [at, place] of this.#runLocations.entries()) {
       if (this.#isClosed) return;
-      this.#states[at] ??= stateOf(place);
+      this.#states[at] ??= readRunState(place);
       if (performance.now() < until) continue;
       await turn();
       until = performance.now() + YIELD_INTERVAL_MS;

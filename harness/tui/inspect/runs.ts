@@ -3,7 +3,7 @@ import { isRunHistory } from '../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
-import { whyUnsafe } from '../../store/run-files.ts';
+import { unsafeFileReason } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 
@@ -38,7 +38,7 @@ export interface RunSummary {
 export type RunState = { readonly headline: RunSummary } | { readonly problem: string };
 
 /** Validates only the fields that the list shows, because check details can be large. */
-const headSchema = z.object({
+const runSummarySchema = z.object({
   ...runVerdictSchema.pick({
     plan: true,
     seed: true,
@@ -55,8 +55,8 @@ const headSchema = z.object({
 
 /** Returns the runs, newest first. Unreadable directories are skipped. */
 export function findRuns(root: string): readonly RunLocation[] {
-  const latest = latestOf(root);
-  return runsBelow(root, 0)
+  const latest = resolveLatestLink(root);
+  return findRunFolders(root, 0)
     .map((path) => ({ path, stamp: timestampOf(path) }))
     .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
     .map(({ path, stamp }) => ({
@@ -67,9 +67,9 @@ export function findRuns(root: string): readonly RunLocation[] {
     }));
 }
 
-export function stateOf({ path }: RunLocation): RunState {
+export function readRunState({ path }: RunLocation): RunState {
   const { verdict } = new RunFolder(path);
-  const unsafe = whyUnsafe(path, verdict);
+  const unsafe = unsafeFileReason(path, verdict);
   if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };
   let text: string;
   try {
@@ -78,7 +78,7 @@ export function stateOf({ path }: RunLocation): RunState {
     return { problem: 'not finished' };
   }
   try {
-    const { explanation, ...head } = headSchema.parse(JSON.parse(text));
+    const { explanation, ...head } = runSummarySchema.parse(JSON.parse(text));
     return { headline: { ...head, pattern: explanation?.pattern ?? null } };
   } catch {
     return { problem: 'verdict.json is damaged or from another version' };
@@ -86,7 +86,7 @@ export function stateOf({ path }: RunLocation): RunState {
 }
 
 /** Does not follow symbolic links, so the run that `latest` points to is listed only once. */
-function runsBelow(folder: string, depth: number): readonly string[] {
+function findRunFolders(folder: string, depth: number): readonly string[] {
   let entries: readonly Dirent[];
   try {
     entries = readdirSync(folder, { withFileTypes: true });
@@ -97,7 +97,7 @@ function runsBelow(folder: string, depth: number): readonly string[] {
   if (depth === MAX_DEPTH) return [];
   return entries
     .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
-    .flatMap((entry) => runsBelow(join(folder, entry.name), depth + 1));
+    .flatMap((entry) => findRunFolders(join(folder, entry.name), depth + 1));
 }
 
 /** Returns the timestamp in the folder's name, or else its modification time. */
@@ -107,7 +107,7 @@ function timestampOf(path: string): Date {
   return Number.isNaN(dateFromName.getTime()) ? statSync(path).mtime : dateFromName;
 }
 
-function latestOf(root: string): string | undefined {
+function resolveLatestLink(root: string): string | undefined {
   const link = join(root, 'latest');
   try {
     return lstatSync(link).isSymbolicLink() ? realpathSync(link) : undefined;

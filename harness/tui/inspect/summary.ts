@@ -2,8 +2,8 @@
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import { isMeasurement } from '../../report/measurement.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
-import { withRunnableCommands } from '../../words/own-name.ts';
-import { count, milliseconds } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../words/own-name.ts';
+import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import type { CheckFindings } from './judging.ts';
@@ -24,7 +24,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
       verdictSpan(verdict.verdict, verdict.verdict.toUpperCase()),
       span(', '),
       expectationSpan(verdict),
-      span(` · ${count(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
+      span(` · ${formatWithCommas(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
     ],
     [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],
     ...truncatedHistoryLines(run, verdict, width),
@@ -58,7 +58,7 @@ function uncheckedHistoryLines(run: Run, width: number): readonly Line[] {
     ...(problem === undefined ? [] : wrapText(problem, width, 'bad')),
     [],
     line(
-      `${count(length)} ops in ${format}${isComplete ? '' : ' so far'}: ${count(counts.invoke)} operations invoked, ${count(counts.ok)} ok, ${count(counts.fail)} fail, ${count(counts.info)} info`,
+      `${formatWithCommas(length)} ops in ${format}${isComplete ? '' : ' so far'}: ${formatWithCommas(counts.invoke)} operations invoked, ${formatWithCommas(counts.ok)} ok, ${formatWithCommas(counts.fail)} fail, ${formatWithCommas(counts.info)} info`,
     ),
     [],
   ];
@@ -118,22 +118,22 @@ function statsLines({ checks }: CheckFindings): readonly Line[] {
     [cell('operations', columnWidth, 'dim'), ...head.map((name) => numberCell(name, 10, 'dim'))],
     ...rows.map(([f, { ok, fail, info, open, latency }]): Line => [
       cell(f, columnWidth),
-      ...[ok, fail, info + open].map((n) => numberCell(count(n), 10)),
+      ...[ok, fail, info + open].map((n) => numberCell(formatWithCommas(n), 10)),
       ...(latency === null
         ? []
-        : [latency.p50, latency.p99, latency.max].map((ms) => numberCell(milliseconds(ms), 10))),
+        : [latency.p50, latency.p99, latency.max].map((ms) => numberCell(formatMilliseconds(ms), 10))),
     ]),
     [],
   ];
 }
 
 /** Renders the commands that reproduce the run, without wrapping, so that they can be copied. */
-function commandLines({ reproduce }: Run, width: number): readonly Line[] {
+function commandLines({ reproduceCommands }: Run, width: number): readonly Line[] {
   return [
     line('to reproduce (y copies the first):', 'dim'),
-    ...reproduce.map((command): Line => [
+    ...reproduceCommands.map((command): Line => [
       span(width > 4 ? '  ' : ''),
-      span(withRunnableCommands(command), 'bold'),
+      span(makeCommandsRunnable(command), 'bold'),
     ]),
   ];
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Counterexample, Operation } from '../../report/page/data.ts';
 import { widthOf } from '../spans.ts';
-import { layoutOf, progressOf, timelineLines } from './timeline.ts';
+import { computeLayout, progressAtStep, timelineLines } from './timeline.ts';
 
 function counterexampleOf(operations: readonly Operation[], blocked: number): Counterexample {
   return { key: 'x', of: operations.length, minimal: true, blocked, operations, orders: [] };
@@ -21,9 +21,9 @@ const operation = (id: number, end: number | null, process: string, text: string
 
 const renderTimeline = (counterexample: Counterexample, width: number): readonly string[] =>
   timelineLines(
-    layoutOf(counterexample, width - 13),
+    computeLayout(counterexample, width - 13),
     counterexample.blocked,
-    progressOf(
+    progressAtStep(
       {
         steps: [
           {
@@ -82,7 +82,7 @@ test('timeline positions preserve the order of events, and bars stay on the scre
       }
       const operations = open.map(({ id, end, process, text }) => operation(id, end, process, text));
       const counterexample = counterexampleOf(operations, operations.at(-1)!.id);
-      const { placedOperations } = layoutOf(counterexample, width);
+      const { placedOperations } = computeLayout(counterexample, width);
       for (const one of placedOperations) {
         expect(one.left).toBeLessThan(one.right);
         for (const other of placedOperations) {
@@ -91,7 +91,7 @@ test('timeline positions preserve the order of events, and bars stay on the scre
         }
       }
       const lines = timelineLines(
-        layoutOf(counterexample, width),
+        computeLayout(counterexample, width),
         counterexample.blocked,
         { statuses: new Map(), currentOperation: undefined },
         undefined,
@@ -110,7 +110,7 @@ test.each([5, 40])(
       operation(2 * n, 2 * n + 1, '0', `put x "a long value ${n}" → ok`),
     );
     const failing = operation(2 * length, 2 * length + 1, '1', 'get x → "stale"');
-    const { left, right } = layoutOf(
+    const { left, right } = computeLayout(
       counterexampleOf([...earlier, failing], failing.id),
       80 - 13,
     ).placedOperations.at(-1)!;

@@ -6,10 +6,10 @@ import type { Counterexample, Operation, LinearizationOrder } from '../../report
 import { fitToWidth, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
 import type { FaultWindow } from './windows.ts';
 
-export const TIMELINE_LABEL = 13;
+export const TIMELINE_LABEL_WIDTH = 13;
 /** The minimum number of columns between two consecutive events. */
 const MIN_GAP_COLUMNS = 2;
-const WIDEST_LABEL = 28;
+const MAX_LABEL_WIDTH = 28;
 
 export interface PlacedOperation {
   readonly operation: Operation;
@@ -26,7 +26,7 @@ export interface Layout {
 }
 
 /** Fits the operations into `width` columns if possible. The failing operation always gets room for its label. */
-export function layoutOf({ operations, blocked }: Counterexample, width: number): Layout {
+export function computeLayout({ operations, blocked }: Counterexample, width: number): Layout {
   // Op indexes give the real-time order. An operation without a completion extends past all others.
   const moments = [...new Set(operations.flatMap(({ id, end }) => (end === null ? [id] : [id, end])))].sort(
     (a, b) => a - b,
@@ -47,7 +47,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   for (const { operation, from, until } of [...ends].sort(
     (a, b) => isFailing(b) - isFailing(a) || a.until - b.until,
   )) {
-    const wantedWidth = Math.min(WIDEST_LABEL, operation.text.length) + 6;
+    const wantedWidth = Math.min(MAX_LABEL_WIDTH, operation.text.length) + 6;
     const missing = wantedWidth - widthBetween(from, until);
     const room = Math.max(0, width - 2 - total());
     const extraWidth = operation.id === blocked ? missing : Math.min(missing, room);
@@ -83,7 +83,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   };
 }
 
-export interface Progress {
+export interface LinearizationProgress {
   /** The state of each operation after a step: its 1-based place in the order, or whether it can come next. */
   readonly statuses: ReadonlyMap<number, OperationStatus>;
   /** The operation that this step added to the order. */
@@ -95,7 +95,7 @@ export type OperationStatus =
   | { readonly kind: 'possible' }
   | { readonly kind: 'impossible' };
 
-export function progressOf(order: LinearizationOrder, step: number): Progress {
+export function progressAtStep(order: LinearizationOrder, step: number): LinearizationProgress {
   const standing = new Map<number, OperationStatus>();
   const now = order.steps[step];
   for (const { operation, possible } of now?.remaining ?? [])
@@ -109,12 +109,12 @@ export function progressOf(order: LinearizationOrder, step: number): Progress {
 export function timelineLines(
   layout: Layout,
   blocked: number,
-  progress: Progress,
+  progress: LinearizationProgress,
   selected: number | undefined,
   from: number,
   width: number,
 ): readonly Line[] {
-  const columns = Math.max(1, width - TIMELINE_LABEL);
+  const columns = Math.max(1, width - TIMELINE_LABEL_WIDTH);
   return layout.processes.map((process): Line => {
     const spans: Span[] = [];
     let at = 0;
@@ -128,7 +128,7 @@ export function timelineLines(
       spans.push(renderBar(one, right - one.left, blocked, progress, selected));
       at = right;
     }
-    const label = fitToWidth([span(`process ${process}`, 'dim')], TIMELINE_LABEL);
+    const label = fitToWidth([span(`process ${process}`, 'dim')], TIMELINE_LABEL_WIDTH);
     return [...label, ...sliceColumns(spans, from, columns)];
   });
 }
@@ -141,7 +141,7 @@ function renderBar(
   { operation }: PlacedOperation,
   width: number,
   blocked: number,
-  { statuses, currentOperation }: Progress,
+  { statuses, currentOperation }: LinearizationProgress,
   selected: number | undefined,
 ): Span {
   const { id, text, end } = operation;
@@ -194,7 +194,7 @@ export function faultRows(
   range: { readonly from: number; readonly until: number },
   maxRows: number,
 ): readonly Line[] {
-  const columns = Math.max(1, width - TIMELINE_LABEL);
+  const columns = Math.max(1, width - TIMELINE_LABEL_WIDTH);
   const on = windows.filter(
     (window) => window.wasOn && window.from / 1e6 <= range.until && window.until / 1e6 >= range.from,
   );
@@ -205,7 +205,7 @@ export function faultRows(
     const label = truncateToWidth(span(`${window.name} ${window.about}`).text, width - 2);
     const text = width < 3 ? '▒'.repeat(width) : `▒${label}${'▒'.repeat(width - 1 - span(label).width)}`;
     return [
-      ...fitToWidth([span(`fault #${window.number}`, 'dim')], TIMELINE_LABEL),
+      ...fitToWidth([span(`fault #${window.number}`, 'dim')], TIMELINE_LABEL_WIDTH),
       ...sliceColumns([span(' '.repeat(left)), span(text, 'fault')], from, columns),
     ];
   });
@@ -215,10 +215,10 @@ export function faultRows(
 export function scaleLine(range: { readonly from: number; readonly until: number }, width: number): Line {
   const [first, last] = [range.from, range.until].map((ms) => `${(ms / 1000).toFixed(4)} s`);
   const middle = ' not to scale ';
-  const room = width - TIMELINE_LABEL - first!.length - last!.length - middle.length;
+  const room = width - TIMELINE_LABEL_WIDTH - first!.length - last!.length - middle.length;
   const dots = Math.max(0, room);
   return [
-    span(' '.repeat(TIMELINE_LABEL)),
+    span(' '.repeat(TIMELINE_LABEL_WIDTH)),
     span(
       `${first}${'·'.repeat(dots >> 1)}${room < 0 ? ' ' : middle}${'·'.repeat(dots - (dots >> 1))}${last}`,
       'dim',

@@ -32,11 +32,11 @@ export class FaultCollector {
 
   /** Returns the faults collected so far. */
   windows(): readonly FaultWindow[] {
-    return windowsOf(this.#log.faults);
+    return buildFaultWindows(this.#log.faults);
   }
 }
 
-function windowsOf(faults: readonly Fault[]): readonly FaultWindow[] {
+function buildFaultWindows(faults: readonly Fault[]): readonly FaultWindow[] {
   return faults.map((fault, at) => ({
     number: at + 1,
     lane: fault.lane,
@@ -64,7 +64,9 @@ export function faultsStartingAt(windows: readonly FaultWindow[], time: number):
 }
 
 /** Groups the windows by nemesis entry, keeping their order. */
-export function lanesOf(windows: readonly FaultWindow[]): ReadonlyMap<string, readonly FaultWindow[]> {
+export function groupWindowsByLane(
+  windows: readonly FaultWindow[],
+): ReadonlyMap<string, readonly FaultWindow[]> {
   const lanes = new Map<string, FaultWindow[]>();
   for (const window of windows) {
     const lane = lanes.get(window.lane);

@@ -23,7 +23,7 @@ export interface SvgOptions {
 export function renderSvg(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
   const width = Math.ceil(columns * CELL_WIDTH + 2 * MARGIN_PIXELS);
   const height = Math.ceil(rows.length * CELL_HEIGHT + TITLE_BAR_HEIGHT + MARGIN_PIXELS);
-  const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
+  const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawStyledText(run, row)));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
     `<rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND_COLOUR}"/>`,
@@ -38,7 +38,7 @@ export function renderSvg(rows: readonly (readonly StyledRun[])[], { title, colu
   ].join('\n');
 }
 
-function drawRun({ column, width, text, style }: StyledRun, row: number): string[] {
+function drawStyledText({ column, width, text, style }: StyledRun, row: number): string[] {
   const { foreground, background } = coloursOf(style);
   const x = roundPixels(MARGIN_PIXELS + column * CELL_WIDTH);
   const top = TITLE_BAR_HEIGHT + row * CELL_HEIGHT;

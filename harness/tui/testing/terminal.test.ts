@@ -16,7 +16,7 @@ function startShell(script: string, size = { columns: 40, rows: 5 }): Terminal {
 it('in the test terminal, text that a command has erased is in the raw output but not on the screen', async () => {
   const terminal = startShell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
   expect(await terminal.waitForScreen('second')).not.toContain('first');
-  expect(terminal.raw()).toContain('first');
+  expect(terminal.rawOutput()).toContain('first');
   terminal.type('yes\r');
   await terminal.waitForScreen('got yes');
   expect(await terminal.whenExited).toBe(3);

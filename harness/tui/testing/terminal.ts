@@ -127,7 +127,7 @@ export class Terminal {
   }
 
   /** Returns each row as runs of cells with the same style. */
-  runs(): readonly (readonly StyledRun[])[] {
+  styledRows(): readonly (readonly StyledRun[])[] {
     const { active } = this.#screen.buffer;
     return Array.from({ length: this.#screen.rows }, (_, row) => {
       const line = active.getLine(active.baseY + row);
@@ -154,7 +154,7 @@ export class Terminal {
   }
 
   /** Returns all output so far, including escape sequences. */
-  raw(): string {
+  rawOutput(): string {
     return this.#rawOutput;
   }
 

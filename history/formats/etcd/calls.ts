@@ -7,7 +7,7 @@ import type { Json } from '../../op.ts';
 import type { Call } from '../call.ts';
 import { functionKind } from '../function-kind.ts';
 import { parseWatchChanges, type RequestWithResponse } from './records.ts';
-import { withRevisions } from './revisions.ts';
+import { inferRevisions } from './revisions.ts';
 
 /**
  * Returns a call for each exchange, or undefined for one that does not matter. The exchanges must be in the order of
@@ -19,8 +19,8 @@ export function etcdCalls(
 ): readonly (Call | undefined)[] {
   const simple = exchanges.map(keyValueCall);
   if (!simple.includes('other')) return simple as readonly (Call | undefined)[];
-  return withRevisions(exchanges, readWatches(path).flatMap(parseWatchChanges)).map((exchange) =>
-    callOf(exchange, exchange.request.f, undefined, exchange.request.value, exchange.response),
+  return inferRevisions(exchanges, readWatches(path).flatMap(parseWatchChanges)).map((exchange) =>
+    createCall(exchange, exchange.request.f, undefined, exchange.request.value, exchange.response),
   );
 }
 
@@ -34,13 +34,19 @@ function keyValueCall(exchange: RequestWithResponse): Call | 'other' | undefined
   if (request.f === 'etcd.txn' && (request.value.if.length > 0 || request.value.then.length !== 1))
     return 'other';
   const step = request.f === 'etcd.range' ? { get: request.value } : request.value.then[0]!;
-  if ('put' in step) return callOf(exchange, 'put', step.put, step.value, undefined);
-  if ('delete' in step) return callOf(exchange, 'delete', step.delete, undefined, undefined);
+  if ('put' in step) return createCall(exchange, 'put', step.put, step.value, undefined);
+  if ('delete' in step) return createCall(exchange, 'delete', step.delete, undefined, undefined);
   if (step.get.end !== undefined || step.get.keysOnly) return 'other';
-  return callOf(exchange, 'get', step.get.key, undefined, response?.results[0]?.entries[0]?.value ?? null);
+  return createCall(
+    exchange,
+    'get',
+    step.get.key,
+    undefined,
+    response?.results[0]?.entries[0]?.value ?? null,
+  );
 }
 
-function callOf(
+function createCall(
   { error }: RequestWithResponse,
   f: string,
   key: string | undefined,

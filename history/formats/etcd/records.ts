@@ -33,31 +33,34 @@ export function parseExchange(
   input: Json | undefined,
   output: Json | undefined,
 ): RequestWithResponse | undefined {
-  const request = requestOf(asObject(input));
+  const request = parseRequest(asObject(input));
   if (request === undefined) return undefined;
   const { Error: error, Persisted: persisted, PartialResponse: partial } = asObject(output);
   if (typeof error === 'string' && error !== '') return { request, error };
   if (persisted === true || partial === true) return { request, error: 'persisted, but not answered' };
   if (!isObject(output)) return { request, error: 'not answered' };
-  return { request, response: responseOf(request, output) };
+  return { request, response: parseResponse(request, output) };
 }
 
-function requestOf(input: JsonFields): EtcdRequest | undefined {
+function parseRequest(input: JsonFields): EtcdRequest | undefined {
   const lease = (name: string) => ({ lease: formatValue(asObject(input[name])['LeaseID'] ?? 0) });
   switch (input['Type']) {
     case 'range': {
       const revision = asInteger(asObject(input['Range'])['Revision']);
-      return { f: 'etcd.range', value: { ...rangeOf(input['Range']), ...(revision > 0 && { revision }) } };
+      return {
+        f: 'etcd.range',
+        value: { ...parseKeyRange(input['Range']), ...(revision > 0 && { revision }) },
+      };
     }
     case 'txn': {
       const txn = asObject(input['Txn']);
-      const conditions = listOf(txn['Conditions']).map((condition) => {
+      const conditions = asList(txn['Conditions']).map((condition) => {
         const { Key: key, ExpectedRevision: revision, ExpectedVersion: version } = asObject(condition);
         return asInteger(version) > 0
           ? { key: asString(key), version: asInteger(version) }
           : { key: asString(key), revision: asInteger(revision) };
       });
-      const steps = (name: string): readonly EtcdStep[] => listOf(txn[name]).map(stepOf);
+      const steps = (name: string): readonly EtcdStep[] => asList(txn[name]).map(parseTransactionStep);
       const value = {
         if: conditions,
         then: steps('OperationsOnSuccess'),
@@ -81,19 +84,23 @@ function requestOf(input: JsonFields): EtcdRequest | undefined {
   }
 }
 
-function stepOf(operation: Json): EtcdStep {
+function parseTransactionStep(operation: Json): EtcdStep {
   const { Type: type, Put: put, Delete: deletion, Range: range } = asObject(operation);
-  if (type === 'range-operation') return { get: rangeOf(range) };
+  if (type === 'range-operation') return { get: parseKeyRange(range) };
   if (type === 'delete-operation') return { delete: asString(asObject(deletion)['Key']) };
   if (type !== 'put-operation')
     throw new FieldError(
       `expected a range, put or delete in an etcd transaction, but found ${excerpt(type)}`,
     );
   const { Key: key, LeaseID: lease = 0 } = asObject(put);
-  return { put: asString(key), value: valueOf(put), ...(lease !== 0 && { lease: formatValue(lease) }) };
+  return {
+    put: asString(key),
+    value: parseValueOrHash(put),
+    ...(lease !== 0 && { lease: formatValue(lease) }),
+  };
 }
 
-function rangeOf(range: Json | undefined): EtcdRange {
+function parseKeyRange(range: Json | undefined): EtcdRange {
   const { Start: start, End: end, Limit: limit, KeysOnly: keysOnly } = asObject(range);
   if (start === undefined)
     throw new FieldError(`expected Start, the first key of an etcd range, but found ${excerpt(range)}`);
@@ -105,22 +112,22 @@ function rangeOf(range: Json | undefined): EtcdRange {
   };
 }
 
-function responseOf(request: EtcdRequest, output: JsonFields): EtcdResponse {
+function parseResponse(request: EtcdRequest, output: JsonFields): EtcdResponse {
   const { Failure: failed, Results: results } = asObject(output['Txn']);
   const refusal = asString(output['ClientError']);
   return {
     revision: asInteger(output['Revision']),
     ...(failed === true && { failed }),
-    results: (request.f === 'etcd.range' ? [output['Range']] : listOf(results)).map(resultOf),
+    results: (request.f === 'etcd.range' ? [output['Range']] : asList(results)).map(parseResult),
     ...(refusal !== '' && { refused: refusal.includes('future') ? 'future' : 'compacted' }),
   };
 }
 
-function resultOf(result: Json | undefined): EtcdResult {
+function parseResult(result: Json | undefined): EtcdResult {
   const { KVs: pairs, Count: count, Deleted: deleted } = asObject(result);
-  const entries = listOf(pairs).map((pair): EtcdEntry => {
+  const entries = asList(pairs).map((pair): EtcdEntry => {
     const { Key: key, ModRevision: revision, Version: version } = asObject(pair);
-    const entry = { key: asString(key), value: valueOf(pair), revision: asInteger(revision) };
+    const entry = { key: asString(key), value: parseValueOrHash(pair), revision: asInteger(revision) };
     return asInteger(version) > 0 ? { ...entry, version: asInteger(version) } : entry;
   });
   return { entries, count: asInteger(count) + asInteger(deleted) };
@@ -128,16 +135,16 @@ function resultOf(result: Json | undefined): EtcdResult {
 
 /** Returns the changes that one watch reported. */
 export function parseWatchChanges(watch: Json): readonly KeyChange[] {
-  return listOf(asObject(watch)['Responses'])
-    .flatMap((response) => listOf(asObject(response)['Events']))
+  return asList(asObject(watch)['Responses'])
+    .flatMap((response) => asList(asObject(response)['Events']))
     .map((event) => {
       const { Type: type, Key: key, Revision: revision } = asObject(event);
-      const value = type === 'put-operation' ? valueOf(event) : undefined;
+      const value = type === 'put-operation' ? parseValueOrHash(event) : undefined;
       return { key: asString(key), value, revision: asInteger(revision) };
     });
 }
 
-function valueOf(holder: Json | undefined): string {
+function parseValueOrHash(holder: Json | undefined): string {
   const { Value: value, Hash: hash } = asObject(asObject(holder)['Value']);
   if (asInteger(hash) !== 0) return `hash ${asInteger(hash)}`;
   const bytes = Buffer.from(asString(value));
@@ -147,6 +154,6 @@ function valueOf(holder: Json | undefined): string {
 }
 
 const asObject = (value: Json | undefined): JsonFields => (isObject(value) ? value : {});
-const listOf = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
+const asList = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
 const asString = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 const asInteger = (value: Json | undefined): number => (typeof value === 'number' ? value : 0);

@@ -10,24 +10,24 @@ import type { KeyChange, RequestWithResponse } from './records.ts';
 const MAX_REVISIONS = 1000;
 
 /** Identifies a put of a value, or a deletion. */
-const idOf = (key: string, value: string | undefined): string => JSON.stringify([key, value]);
+const keyChangeId = (key: string, value: string | undefined): string => JSON.stringify([key, value]);
 
 /** Returns the exchanges with `revisions` on their transactions. They must be in the order of their calls. */
-export function withRevisions(
+export function inferRevisions(
   exchanges: readonly RequestWithResponse[],
   watchedChanges: readonly KeyChange[],
 ): readonly RequestWithResponse[] {
-  const { changesAt, acknowledged, last } = evidenceOf(exchanges, watchedChanges);
+  const { changesAt, acknowledged, last } = collectRevisionEvidence(exchanges, watchedChanges);
   const revisionsOf = new Map<string, number[]>();
   for (const [revision, ids] of changesAt) for (const id of ids) addToList(revisionsOf, id, revision);
   const writers = new Map<string, RequestWithResponse[]>();
-  for (const exchange of exchanges) for (const id of changesOf(exchange)) addToList(writers, id, exchange);
+  for (const exchange of exchanges) for (const id of keyChangeIds(exchange)) addToList(writers, id, exchange);
   const unseen: number[] = [];
   for (let revision = 2; revision <= last && unseen.length <= MAX_REVISIONS; revision++)
     if (!changesAt.has(revision) && !acknowledged.has(revision)) unseen.push(revision);
 
   const possible = (exchange: RequestWithResponse): readonly number[] | undefined => {
-    const ownChanges = changesOf(exchange);
+    const ownChanges = keyChangeIds(exchange);
     if (exchange.response !== undefined) return isWrite(exchange) ? [exchange.response.revision] : [];
     const seen = [...new Set([...ownChanges].flatMap((id) => revisionsOf.get(id) ?? []))].filter(
       (revision) =>
@@ -58,11 +58,14 @@ export function withRevisions(
 }
 
 /** `acknowledged` holds the revisions that answered writes created, and `last` is the highest one that matters. */
-function evidenceOf(exchanges: readonly RequestWithResponse[], watchedChanges: readonly KeyChange[]) {
+function collectRevisionEvidence(
+  exchanges: readonly RequestWithResponse[],
+  watchedChanges: readonly KeyChange[],
+) {
   const changesAt = new Map<number, Set<string>>();
   const acknowledged = new Set<number>();
   const note = ({ key, value, revision }: KeyChange): void => {
-    changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(idOf(key, value)));
+    changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(keyChangeId(key, value)));
   };
   watchedChanges.forEach(note);
   let last = 1;
@@ -74,7 +77,7 @@ function evidenceOf(exchanges: readonly RequestWithResponse[], watchedChanges: r
       request.f === 'etcd.compact' && !response.refused ? request.value.revision : response.revision,
     );
     if (isWrite(exchange)) acknowledged.add(response.revision);
-    const steps = request.f === 'etcd.range' ? [{ get: request.value }] : stepsOf(exchange);
+    const steps = request.f === 'etcd.range' ? [{ get: request.value }] : possiblyExecutedSteps(exchange);
     for (const [at, step] of steps.entries())
       if ('get' in step && !step.get.keysOnly) response.results[at]?.entries.forEach(note);
   }
@@ -82,16 +85,20 @@ function evidenceOf(exchanges: readonly RequestWithResponse[], watchedChanges: r
 }
 
 /** Returns the steps that ran, or those of both branches if the outcome is unknown. */
-function stepsOf({ request, response }: RequestWithResponse): readonly EtcdStep[] {
+function possiblyExecutedSteps({ request, response }: RequestWithResponse): readonly EtcdStep[] {
   if (request.f !== 'etcd.txn') return [];
   const { then, else: otherwise }: EtcdTransaction = request.value;
   return response === undefined ? [...then, ...otherwise] : response.failed ? otherwise : then;
 }
 
-function changesOf(exchange: RequestWithResponse): ReadonlySet<string> {
+function keyChangeIds(exchange: RequestWithResponse): ReadonlySet<string> {
   return new Set(
-    stepsOf(exchange).flatMap((step) =>
-      'put' in step ? idOf(step.put, step.value) : 'delete' in step ? idOf(step.delete, undefined) : [],
+    possiblyExecutedSteps(exchange).flatMap((step) =>
+      'put' in step
+        ? keyChangeId(step.put, step.value)
+        : 'delete' in step
+          ? keyChangeId(step.delete, undefined)
+          : [],
     ),
   );
 }
@@ -99,7 +106,7 @@ function changesOf(exchange: RequestWithResponse): ReadonlySet<string> {
 /** Whether the response shows that the request changed a key. */
 function isWrite(exchange: RequestWithResponse): boolean {
   const results = exchange.response?.results;
-  return stepsOf(exchange).some(
+  return possiblyExecutedSteps(exchange).some(
     (step, at) => 'put' in step || ('delete' in step && (results?.[at]?.count ?? 0) > 0),
   );
 }

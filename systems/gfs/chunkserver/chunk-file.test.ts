@@ -8,7 +8,7 @@ import { Chunk } from './chunk.ts';
 const FILE = 'chunk-7';
 
 /** Returns a disk whose pending operations become durable when `flush` is called. */
-function diskWith(onDone: (token: DiskToken) => void): {
+function createFlushableDisk(onDone: (token: DiskToken) => void): {
   readonly disk: SimDisk;
   readonly flush: () => void;
 } {
@@ -26,7 +26,7 @@ function diskWith(onDone: (token: DiskToken) => void): {
   return { disk, flush };
 }
 
-function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
+function createChunk(disk: SimDisk, compactAfter = 10_000): Chunk {
   return new Chunk(disk, 7, {
     size: 1024,
     isStronglyConsistent: true,
@@ -37,8 +37,8 @@ function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
 
 /** Returns a chunk with three mutations on disk, two of them committed. */
 function chunkWithMutations(compactAfter?: number) {
-  const { disk, flush } = diskWith((token) => void chunk.file.onDiskCompletion(token));
-  const chunk = chunkOn(disk, compactAfter);
+  const { disk, flush } = createFlushableDisk((token) => void chunk.file.onDiskCompletion(token));
+  const chunk = createChunk(disk, compactAfter);
   chunk.raiseVersion(3, false);
   chunk.beginVersion(3, 0, 0, []);
   chunk.prepare([1, 'write', 0, 11, 1, textToBytes('one')]);
@@ -59,7 +59,7 @@ describe.each([
 ])('%s', (_, compactAfter) => {
   test('GFS chunkserver recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
     const { disk } = chunkWithMutations(compactAfter);
-    const recoveredChunk = chunkOn(disk);
+    const recoveredChunk = createChunk(disk);
     expect(recoveredChunk.recover(true)).toEqual({ torn: 0 });
     expect({
       version: recoveredChunk.version,
@@ -81,7 +81,7 @@ describe.each([
     for (let offset = 0; offset < size; offset++) {
       const { disk } = chunkWithMutations(compactAfter);
       disk.flipBit(FILE, offset, offset % 8);
-      const recoveredChunk = chunkOn(disk);
+      const recoveredChunk = createChunk(disk);
       const found = recoveredChunk.recover(true);
       if (found !== undefined && 'damagedAt' in found) continue;
       recoveredChunk.commitTo(3);
@@ -102,7 +102,7 @@ test('GFS chunkserver recovery drops a torn write at any position and keeps the 
     const { chunk, disk } = chunkWithMutations();
     chunk.prepare([4, 'write', 0, 11, 3, textToBytes('torn')]);
     disk.crash(() => ({ operations: 0, tornBytes }));
-    const recoveredChunk = chunkOn(disk);
+    const recoveredChunk = createChunk(disk);
     const found = recoveredChunk.recover(true);
     // Recovery succeeds: after the last complete mutation, only the end-of-sync marker is missing.
     expect(found).toBeDefined();
@@ -144,7 +144,7 @@ test('GFS chunkserver recovery drops a long write that is torn in its data or at
 });
 
 test('recovery of a long chunk file restores the committed content and leaves few mutations pending', () => {
-  const { disk, flush } = diskWith((token) => void chunk.file.onDiskCompletion(token));
+  const { disk, flush } = createFlushableDisk((token) => void chunk.file.onDiskCompletion(token));
   const options = {
     size: 8_000_000,
     isStronglyConsistent: true,
@@ -178,7 +178,7 @@ test("a new GFS primary's first message keeps a secondary's matching mutations a
     [4, 'append', 7, 14, 1, textToBytes('kept')],
   ]);
   flush();
-  const recoveredChunk = chunkOn(disk);
+  const recoveredChunk = createChunk(disk);
   recoveredChunk.recover(true);
   recoveredChunk.commitTo(4);
   expect(contentOf(recoveredChunk)).toBe('ONE-twokept');
@@ -191,7 +191,7 @@ test('a crash while a new GFS primary starts never loses mutations that both rep
     const { chunk, disk } = chunkWithMutations();
     chunk.beginVersion(4, 0, 3, chunk.tail);
     disk.crash(() => ({ operations: survivingOperations, tornBytes: 0 }));
-    const recoveredChunk = chunkOn(disk);
+    const recoveredChunk = createChunk(disk);
     recoveredChunk.recover(true);
     expect({ kept: survivingOperations, last: recoveredChunk.lastSerial }).toEqual({
       kept: survivingOperations,

@@ -73,7 +73,10 @@ export class Chunk {
 
   /** The length of the content including the tail. */
   get end(): number {
-    return this.tail.reduce((end, mutation) => Math.max(end, this.#endOf(mutation)), this.#committedLength);
+    return this.tail.reduce(
+      (end, mutation) => Math.max(end, this.#mutationEndOffset(mutation)),
+      this.#committedLength,
+    );
   }
 
   get tailBytes(): number {
@@ -234,7 +237,7 @@ export class Chunk {
 
   #apply(mutation: Mutation): void {
     const [serial, kind, offset, client, seq, data] = mutation;
-    const end = this.#endOf(mutation);
+    const end = this.#mutationEndOffset(mutation);
     this.#reserve(end);
     if (data !== null) this.#buffer.set(data, offset);
     this.#committedLength = Math.max(this.#committedLength, end);
@@ -246,7 +249,7 @@ export class Chunk {
     if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(this.#sessions.keys().next().value!);
   }
 
-  #endOf([, kind, offset, , , data]: Mutation): number {
+  #mutationEndOffset([, kind, offset, , , data]: Mutation): number {
     return kind === 'pad' ? this.#options.size : offset + (data?.length ?? 0);
   }
 

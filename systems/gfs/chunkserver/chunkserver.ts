@@ -14,7 +14,7 @@ import type {
 import type { Bugs } from '../bugs.ts';
 import { factsOfChunks } from '../facts.ts';
 import type { MarkingEnv } from '../marks.ts';
-import { parseMessage, type FromMaster, type Handle, type Version } from '../messages.ts';
+import { parseMessage, type MessageFromMaster, type Handle, type Version } from '../messages.ts';
 import { parseChunkRequest } from '../requests.ts';
 import { MASTER } from '../roles.ts';
 import type { Settings } from '../settings.ts';
@@ -138,7 +138,7 @@ export class Chunkserver implements Node {
     });
   }
 
-  #onLease({ since, duration, grants, garbage }: FromMaster & { readonly type: 'lease' }): void {
+  #onLease({ since, duration, grants, garbage }: MessageFromMaster & { readonly type: 'lease' }): void {
     const expires = since + duration * (1 - this.#settings.leaseMargin / 100);
     for (const grant of grants) {
       const [handle, version] = grant;

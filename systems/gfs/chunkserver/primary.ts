@@ -17,10 +17,10 @@ import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import {
   toWireMessage,
-  type FromPrimary,
+  type MessageFromPrimary,
   type Grant,
   type Mutation,
-  type ToPrimary,
+  type MessageToPrimary,
   type Version,
 } from '../messages.ts';
 import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES, type Response } from '../requests.ts';
@@ -179,7 +179,7 @@ export class ChunkPrimary {
     this.#advanceCommit();
   }
 
-  onAnswer(from: NodeId, message: ToPrimary): void {
+  onAnswer(from: NodeId, message: MessageToPrimary): void {
     const follower = this.#followers.find(({ id }) => id === from);
     if (follower === undefined) return;
     switch (message.type) {
@@ -306,7 +306,7 @@ export class ChunkPrimary {
     return mutations;
   }
 
-  #send(to: NodeId, message: FromPrimary): void {
+  #send(to: NodeId, message: MessageFromPrimary): void {
     this.#env.send(to, toWireMessage(message));
   }
 

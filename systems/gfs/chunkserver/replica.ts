@@ -9,7 +9,14 @@
  */
 import type { NodeId } from '../../contract.ts';
 import { concatenate } from '../bytes.ts';
-import type { FromPrimary, Handle, Mutation, RaiseVersionMessage, Session, Version } from '../messages.ts';
+import type {
+  MessageFromPrimary,
+  Handle,
+  Mutation,
+  RaiseVersionMessage,
+  Session,
+  Version,
+} from '../messages.ts';
 import type { Chunk } from './chunk.ts';
 import type { ChunkserverState } from './holdings.ts';
 import { pushId } from './push-buffer.ts';
@@ -46,7 +53,7 @@ export class Replica {
     holdings.chunks.get(handle)?.file.whenDurable(() => this.#confirmVersionRaise(master, raise, true));
   }
 
-  onMessage(from: NodeId, message: FromPrimary): void {
+  onMessage(from: NodeId, message: MessageFromPrimary): void {
     const chunk = this.#serverState.chunks.get(message.handle);
     if (chunk === undefined || chunk.isDamaged || chunk.version !== message.version) return;
     switch (message.type) {
@@ -154,7 +161,7 @@ export class Replica {
     });
   }
 
-  #installCopy(from: NodeId, chunk: Chunk, message: FromPrimary & { readonly type: 'install' }): void {
+  #installCopy(from: NodeId, chunk: Chunk, message: MessageFromPrimary & { readonly type: 'install' }): void {
     const { handle, version, commit, size, offset, data, sessions, tail } = message;
     let installing = this.#pendingInstalls.get(handle);
     if (installing?.version !== version || installing.commit !== commit || installing.size !== size) {

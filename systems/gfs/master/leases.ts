@@ -16,12 +16,12 @@
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
-import type { Grant, Handle, ToMaster, Version } from '../messages.ts';
+import type { Grant, Handle, MessageToMaster, Version } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 import type { Lease, LeaseState, PendingVersionRaise, VersionRaiseOptions } from './lease-state.ts';
-import type { Ledger } from './ledger.ts';
+import type { MetadataStore } from './ledger.ts';
 import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './placement.ts';
-import type { Servers } from './servers.ts';
+import type { ChunkserverRegistry } from './servers.ts';
 
 /** The limit on concurrent re-replications. */
 const MAX_CONCURRENT_REPLICATIONS = 4;
@@ -30,8 +30,8 @@ export class Leases {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #bugs: Bugs;
-  readonly #ledger: Ledger;
-  readonly #servers: Servers;
+  readonly #metadataStore: MetadataStore;
+  readonly #servers: ChunkserverRegistry;
   readonly #states = new Map<Handle, LeaseState>();
   /** The chunks whose leases are being revoked. Their leases are neither granted nor extended. */
   #revokedChunks: ReadonlySet<Handle> = new Set();
@@ -43,14 +43,14 @@ export class Leases {
     env: MarkingEnv,
     settings: Settings,
     bugs: Bugs,
-    ledger: Ledger,
-    servers: Servers,
+    ledger: MetadataStore,
+    servers: ChunkserverRegistry,
     onChange: () => void,
   ) {
     this.#env = env;
     this.#settings = settings;
     this.#bugs = bugs;
-    this.#ledger = ledger;
+    this.#metadataStore = ledger;
     this.#servers = servers;
     this.#onChange = onChange;
   }
@@ -87,7 +87,7 @@ export class Leases {
     const { inForce, raised } = this.#versionsOf(handle);
     const state = this.#stateOf(handle);
     if (state.lease !== undefined) state.lease = { ...state.lease, expiresAt: -Infinity };
-    if (inForce > 0) this.#ledger.record(['raise', handle, raised + 1]);
+    if (inForce > 0) this.#metadataStore.record(['raise', handle, raised + 1]);
   }
 
   /** Replaces the set of blocked chunks and revokes the leases of those newly blocked. */
@@ -132,7 +132,7 @@ export class Leases {
     this.#raiseVersion(handle, state.pendingRaise);
   }
 
-  onVersionRaised(from: NodeId, message: ToMaster & { readonly type: 'raised' }): void {
+  onVersionRaised(from: NodeId, message: MessageToMaster & { readonly type: 'raised' }): void {
     const { handle, version, ok, whole, sentAt } = message;
     const { pendingRaise } = this.#stateOf(handle);
     if (
@@ -160,7 +160,7 @@ export class Leases {
     this.#onChange();
   }
 
-  onDrop(from: NodeId, { handle, version, failed }: ToMaster & { readonly type: 'drop' }): void {
+  onDrop(from: NodeId, { handle, version, failed }: MessageToMaster & { readonly type: 'drop' }): void {
     const { lease } = this.#stateOf(handle);
     if (lease?.primary !== from || lease.version !== version) return;
     this.#env.reached('replica-dropped');
@@ -183,7 +183,7 @@ export class Leases {
 
   /** Returns whether a chunkserver's replica is no longer needed. */
   isGarbage(from: NodeId, handle: Handle, version: Version, isDamaged: boolean): boolean {
-    const row = this.#ledger.tables.chunks.get(handle);
+    const row = this.#metadataStore.tables.chunks.get(handle);
     if (row === undefined) return true;
     if (this.#stateOf(handle).pendingRaise?.instructionByNode.has(from) === true) return false;
     if (isDamaged) return this.upToDateReplicas(handle).some(([id]) => id !== from);
@@ -209,7 +209,7 @@ export class Leases {
     ).length;
     const { liveServers } = this.#servers;
     const targetReplicaCount = Math.min(this.#settings.replicas, liveServers.length);
-    for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
+    for (const [handle, { inForce }] of this.#metadataStore.tables.chunks) {
       if (activeReplications >= MAX_CONCURRENT_REPLICATIONS) return;
       const completeReplicas = this.upToDateReplicas(handle);
       if (
@@ -266,8 +266,8 @@ export class Leases {
     pendingVersionRaise.confirmations = new Map();
     pendingVersionRaise.phase = 'logging';
     this.#env.reached('version-raised');
-    this.#ledger.record(['raise', handle, pendingVersionRaise.version]);
-    this.#ledger.log.whenDurable(() => {
+    this.#metadataStore.record(['raise', handle, pendingVersionRaise.version]);
+    this.#metadataStore.log.whenDurable(() => {
       if (this.#stateOf(handle).pendingRaise !== pendingVersionRaise) return;
       pendingVersionRaise.phase = 'telling';
       pendingVersionRaise.deadline = this.#env.now() + this.#settings.secondaryTimeout;
@@ -305,7 +305,7 @@ export class Leases {
   #abandonVersionRaise(handle: Handle): void {
     const state = this.#stateOf(handle);
     // If the raise was for a copy, abandon the copy, because no file will ever reference it.
-    if (state.pendingRaise?.options.copy !== undefined) this.#ledger.record(['abandon', handle]);
+    if (state.pendingRaise?.options.copy !== undefined) this.#metadataStore.record(['abandon', handle]);
     state.pendingRaise = undefined;
     state.earliestRetryTime = this.#env.now() + this.#settings.resend;
     this.#onChange();
@@ -333,13 +333,13 @@ export class Leases {
       return;
     }
     pendingVersionRaise.phase = 'coming-into-force';
-    this.#ledger.record(['in-force', handle, pendingVersionRaise.version]);
+    this.#metadataStore.record(['in-force', handle, pendingVersionRaise.version]);
     // Log `in-force` first: a file's chunk with no version in force would be treated as empty.
     if (options.copy !== undefined) {
       this.end(options.copy.sourceHandle);
-      this.#ledger.record(options.copy.change);
+      this.#metadataStore.record(options.copy.change);
     }
-    this.#ledger.log.whenDurable(() => this.#grantLease(handle, pendingVersionRaise));
+    this.#metadataStore.log.whenDurable(() => this.#grantLease(handle, pendingVersionRaise));
   }
 
   #grantLease(handle: Handle, { version, confirmations }: PendingVersionRaise): void {
@@ -371,7 +371,7 @@ export class Leases {
   /** Adopts a lease granted before the master restarted, if its version is in force and no higher one was raised. */
   #adoptLease(from: NodeId, [handle, version, members, learners]: Grant): void {
     const state = this.#stateOf(handle);
-    const row = this.#ledger.tables.chunks.get(handle);
+    const row = this.#metadataStore.tables.chunks.get(handle);
     if (state.lease !== undefined || state.pendingRaise !== undefined || row === undefined) return;
     if (row.inForce !== version || row.raised !== version) return;
     // The lease predates the restart, so it expires by the end of the grace period unless extended.
@@ -385,7 +385,7 @@ export class Leases {
   }
 
   #versionsOf(handle: Handle): { readonly inForce: Version; readonly raised: Version } {
-    return this.#ledger.tables.chunks.get(handle) ?? { inForce: 0, raised: 0 };
+    return this.#metadataStore.tables.chunks.get(handle) ?? { inForce: 0, raised: 0 };
   }
 
   #stateOf(handle: Handle): LeaseState {

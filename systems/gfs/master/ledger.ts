@@ -4,10 +4,10 @@ import type { MarkingEnv } from '../marks.ts';
 import type { Settings } from '../settings.ts';
 import type { DiskToken } from '../../contract.ts';
 import { OperationLog } from './operation-log.ts';
-import { parseLogRecord, Tables, type LastResponse, type MetadataChange } from './tables.ts';
+import { parseLogRecord, MetadataTables, type LastResponse, type MetadataChange } from './tables.ts';
 
-export class Ledger {
-  readonly tables = new Tables();
+export class MetadataStore {
+  readonly tables = new MetadataTables();
   readonly log: OperationLog;
   readonly #env: MarkingEnv;
   readonly #settings: Settings;

@@ -12,7 +12,7 @@ import type { Handle } from '../messages.ts';
 import type { Location, MasterRequest, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
-import type { Ledger } from './ledger.ts';
+import type { MetadataStore } from './ledger.ts';
 
 export type Lookup = MasterRequest & { readonly f: 'locate' };
 
@@ -28,7 +28,7 @@ const MAX_WAITING_LOOKUPS = 10_000;
 export class Lookups {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #ledger: Ledger;
+  readonly #metadataStore: MetadataStore;
   readonly #leases: Leases;
   #pendingLookups: PendingLookup[] = [];
   /** The copy-on-write operations in progress. */
@@ -41,10 +41,10 @@ export class Lookups {
   /** Copies that all replicas have confirmed. Each waits for the original chunk's lease to end before replacing it. */
   readonly #confirmedCopies = new Set<Handle>();
 
-  constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
+  constructor(env: MarkingEnv, settings: Settings, ledger: MetadataStore, leases: Leases) {
     this.#env = env;
     this.#settings = settings;
-    this.#ledger = ledger;
+    this.#metadataStore = ledger;
     this.#leases = leases;
   }
 
@@ -77,14 +77,14 @@ export class Lookups {
 
   /** Answers a lookup if possible. Returns false if the lookup must wait. */
   #tryToAnswer(request: RequestId, lookup: Lookup): boolean {
-    const { tables } = this.#ledger;
+    const { tables } = this.#metadataStore;
     const { path, create } = lookup;
     if (!tables.files.has(path)) {
       if (!create) {
         this.#answer(request, { refused: 'no-such-file' });
         return true;
       }
-      this.#ledger.record(['create', path]);
+      this.#metadataStore.record(['create', path]);
     }
     const chunks = tables.files.get(path) ?? [];
     const isMutation = lookup.for === 'mutate';
@@ -100,7 +100,7 @@ export class Lookups {
         return true;
       }
       handle = tables.nextHandle;
-      this.#ledger.record(['allocate', path, index, handle]);
+      this.#metadataStore.record(['allocate', path, index, handle]);
     }
     if (isMutation && (tables.chunks.get(handle)?.referenceCount ?? 0) > 1) {
       this.#copySharedChunk(path, index, handle);
@@ -128,7 +128,7 @@ export class Lookups {
 
   #locationOf(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
     const completeReplicas = this.#leases.upToDateReplicas(handle).map(([id]) => id);
-    const version = this.#ledger.tables.chunks.get(handle)?.inForce ?? 0;
+    const version = this.#metadataStore.tables.chunks.get(handle)?.inForce ?? 0;
     if (completeReplicas.length === 0 || version === 0) return undefined;
     return {
       version,
@@ -146,7 +146,7 @@ export class Lookups {
       this.#leases.requestVersionRaise(sharedHandle, {});
       return;
     }
-    const copy = this.#ledger.tables.nextHandle;
+    const copy = this.#metadataStore.tables.nextHandle;
     this.#leases.requestVersionRaise(copy, {
       copy: {
         sourceHandle: sharedHandle,
@@ -168,7 +168,7 @@ export class Lookups {
    * cached location are forced to look up the copy.
    */
   #mayReplaceShared(path: string, index: number, sharedHandle: Handle): 'yes' | 'wait' | 'no' {
-    const { files, chunks } = this.#ledger.tables;
+    const { files, chunks } = this.#metadataStore.tables;
     if (files.get(path)?.[index] !== sharedHandle || (chunks.get(sharedHandle)?.referenceCount ?? 0) < 2)
       return 'no';
     return this.#leases.isLeased(sharedHandle) ? 'wait' : 'yes';
@@ -179,7 +179,7 @@ export class Lookups {
   }
 
   #answer(request: RequestId, response: Response | { readonly refused: Refusal }): void {
-    this.#ledger.log.whenSafeToAnswer(() => this.#env.reply(request, response));
+    this.#metadataStore.log.whenSafeToAnswer(() => this.#env.reply(request, response));
   }
 }
 

@@ -22,18 +22,18 @@ import { parseMessage, type Message } from '../messages.ts';
 import { isMasterRequest } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import { Leases } from './leases.ts';
-import { Ledger } from './ledger.ts';
+import { MetadataStore } from './ledger.ts';
 import { Lookups } from './lookups.ts';
-import { Names } from './names.ts';
-import { Servers } from './servers.ts';
+import { NamespaceHandler } from './names.ts';
+import { ChunkserverRegistry } from './servers.ts';
 
 export class Master implements Node {
-  readonly ledger: Ledger;
+  readonly metadataStore: MetadataStore;
   readonly leases: Leases;
-  readonly servers: Servers;
+  readonly servers: ChunkserverRegistry;
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #names: Names;
+  readonly #namespaceHandler: NamespaceHandler;
   readonly #lookups: Lookups;
   #ticker: TimerId | undefined;
   #housekeeper: TimerId | undefined;
@@ -43,28 +43,35 @@ export class Master implements Node {
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
     this.#settings = settings;
-    this.ledger = new Ledger(env, settings, bugs);
-    this.servers = new Servers(env, settings.deadAfter);
-    this.leases = new Leases(env, settings, bugs, this.ledger, this.servers, () => (this.#isChanged = true));
-    this.#names = new Names(env, settings, this.ledger, this.leases);
-    this.#lookups = new Lookups(env, settings, this.ledger, this.leases);
+    this.metadataStore = new MetadataStore(env, settings, bugs);
+    this.servers = new ChunkserverRegistry(env, settings.deadAfter);
+    this.leases = new Leases(
+      env,
+      settings,
+      bugs,
+      this.metadataStore,
+      this.servers,
+      () => (this.#isChanged = true),
+    );
+    this.#namespaceHandler = new NamespaceHandler(env, settings, this.metadataStore, this.leases);
+    this.#lookups = new Lookups(env, settings, this.metadataStore, this.leases);
   }
 
   onStart(): void {
     try {
-      this.ledger.recover();
+      this.metadataStore.recover();
     } catch (error) {
       if (!(error instanceof CorruptFile)) throw error;
       this.#env.halt(error.message);
       return;
     }
-    this.ledger.record(['start']);
+    this.metadataStore.record(['start']);
     // Discard copies that were not attached to a file before the restart.
-    for (const [handle, { referenceCount }] of [...this.ledger.tables.chunks]) {
-      if (referenceCount === 0) this.ledger.record(['abandon', handle]);
+    for (const [handle, { referenceCount }] of [...this.metadataStore.tables.chunks]) {
+      if (referenceCount === 0) this.metadataStore.record(['abandon', handle]);
     }
     this.leases.start();
-    const { epoch, files, chunks } = this.ledger.tables;
+    const { epoch, files, chunks } = this.metadataStore.tables;
     this.#env.log('started', { epoch, files: files.size, chunks: chunks.size });
     this.#ticker = this.#env.setTimer(this.#settings.resend);
     this.#housekeeper = this.#env.setTimer(this.#settings.heartbeat);
@@ -93,21 +100,21 @@ export class Master implements Node {
   onRequest(id: RequestId, body: AnyMessage): void {
     if (!isMasterRequest(body)) this.#env.reply(id, { refused: 'bad-request' });
     else if (body.f === 'list') {
-      const paths = [...this.ledger.tables.files.keys()].sort();
-      this.ledger.log.whenSafeToAnswer(() => this.#env.reply(id, { ok: paths }));
+      const paths = [...this.metadataStore.tables.files.keys()].sort();
+      this.metadataStore.log.whenSafeToAnswer(() => this.#env.reply(id, { ok: paths }));
     } else if (body.f === 'locate') this.#lookups.onRequest(id, body);
-    else this.#names.onRequest(id, body);
+    else this.#namespaceHandler.onRequest(id, body);
     this.#afterChange();
   }
 
   onDisk({ token, error }: DiskCompletion): void {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
-    else this.ledger.onDiskCompletion(token);
+    else this.metadataStore.onDiskCompletion(token);
     this.#afterChange();
   }
 
   status(): NodeStatus {
-    const { log, tables } = this.ledger;
+    const { log, tables } = this.metadataStore;
     const leases = this.leases.facts.map(([handle, { version, primary }]): [string, Json] => [
       String(handle),
       { version, primary },
@@ -153,19 +160,19 @@ export class Master implements Node {
   }
 
   #purgeTrash(): void {
-    const { trash } = this.ledger.tables;
+    const { trash } = this.metadataStore.tables;
     const before = this.#env.now() - this.#settings.trash;
     const count = trash.findIndex(({ at }) => at > before);
     const due = count < 0 ? trash.length : count;
     if (due === 0) return;
     this.#env.reached('file-purged');
-    this.ledger.record(['purge', due]);
+    this.metadataStore.record(['purge', due]);
   }
 
   #afterChange(): void {
     if (!this.#isChanged) return;
     this.#isChanged = false;
-    this.#names.advance(this.#lookups.chunksBeingReplaced);
+    this.#namespaceHandler.advance(this.#lookups.chunksBeingReplaced);
     this.#lookups.advance();
   }
 }

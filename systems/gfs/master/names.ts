@@ -12,7 +12,7 @@ import type { Handle } from '../messages.ts';
 import type { Requester, NameChange, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
-import type { Ledger } from './ledger.ts';
+import type { MetadataStore } from './ledger.ts';
 import type { LastResponse, MetadataChange } from './tables.ts';
 
 interface PendingNameChange {
@@ -25,18 +25,18 @@ interface PendingNameChange {
 /** The limit on changes waiting for leases. Further changes are refused. */
 const MAX_WAITING_CHANGES = 1000;
 
-export class Names {
+export class NamespaceHandler {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #ledger: Ledger;
+  readonly #metadataStore: MetadataStore;
   readonly #leases: Leases;
   #pendingChanges: PendingNameChange[] = [];
   #additionalBlockedChunks: readonly Handle[] = [];
 
-  constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
+  constructor(env: MarkingEnv, settings: Settings, ledger: MetadataStore, leases: Leases) {
     this.#env = env;
     this.#settings = settings;
-    this.#ledger = ledger;
+    this.#metadataStore = ledger;
     this.#leases = leases;
   }
 
@@ -83,37 +83,37 @@ export class Names {
     const { f, path } = change;
     if (f === 'create' || this.#outcomeOf(change) !== 'ok') return [];
     if (!this.#settings.isStronglyConsistent && f !== 'snapshot') return [];
-    const chunks = this.#ledger.tables.files.get(path) ?? [];
+    const chunks = this.#metadataStore.tables.files.get(path) ?? [];
     return chunks.flatMap((handle) => (handle === null ? [] : [handle]));
   }
 
   #applyChange({ request, attempt, change }: PendingNameChange): void {
     const { client, seq } = change;
-    const [lastSeq, lastOutcome] = this.#ledger.tables.lastResponseByClient.get(client) ?? [0, ''];
+    const [lastSeq, lastOutcome] = this.#metadataStore.tables.lastResponseByClient.get(client) ?? [0, ''];
     if (lastSeq >= seq) {
       this.#env.reached('dedup-hit');
-      this.#answer(request, lastSeq > seq ? { refused: 'late' } : responseOf(lastOutcome));
+      this.#answer(request, lastSeq > seq ? { refused: 'late' } : outcomeToResponse(lastOutcome));
       return;
     }
     const outcome = this.#outcomeOf(change);
     const lastResponse: LastResponse = [client, seq, outcome];
     if (outcome === 'ok') {
-      this.#ledger.record(this.#recordOf(change), lastResponse);
+      this.#metadataStore.record(this.#buildMetadataChange(change), lastResponse);
       if (change.f === 'snapshot') this.#env.reached('snapshot-taken');
     }
     // Log the refusal, so that a delayed earlier attempt cannot take effect afterwards.
-    else if (attempt > 1) this.#ledger.record(['answer'], lastResponse);
-    this.#answer(request, responseOf(outcome));
+    else if (attempt > 1) this.#metadataStore.record(['answer'], lastResponse);
+    this.#answer(request, outcomeToResponse(outcome));
   }
 
   #outcomeOf(change: NameChange): 'ok' | 'exists' | 'no-such-file' {
-    const { files } = this.#ledger.tables;
+    const { files } = this.#metadataStore.tables;
     if (change.f === 'create') return files.has(change.path) ? 'exists' : 'ok';
     if (!files.has(change.path)) return 'no-such-file';
     return 'to' in change && files.has(change.to) ? 'exists' : 'ok';
   }
 
-  #recordOf(change: NameChange): MetadataChange {
+  #buildMetadataChange(change: NameChange): MetadataChange {
     switch (change.f) {
       case 'create':
         return ['create', change.path];
@@ -126,11 +126,11 @@ export class Names {
   }
 
   #answer(request: RequestId, response: Response): void {
-    this.#ledger.log.whenSafeToAnswer(() => this.#env.reply(request, response));
+    this.#metadataStore.log.whenSafeToAnswer(() => this.#env.reply(request, response));
   }
 }
 
-function responseOf(outcome: string): Response {
+function outcomeToResponse(outcome: string): Response {
   return outcome === 'ok' ? { ok: null } : { refused: refusalFor(outcome) };
 }
 

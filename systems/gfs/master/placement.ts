@@ -2,11 +2,11 @@
 import type { NodeId } from '../../contract.ts';
 import type { RaiseVersionMessage } from '../messages.ts';
 import type { VersionRaiseOptions } from './lease-state.ts';
-import type { Servers } from './servers.ts';
+import type { ChunkserverRegistry } from './servers.ts';
 
 export type Placement = Map<NodeId, RaiseVersionMessage['how']>;
 
-export function placeNewChunk(servers: Servers, replicas: number): Placement {
+export function placeNewChunk(servers: ChunkserverRegistry, replicas: number): Placement {
   return new Map(servers.choose(replicas, []).map((id) => [id, 'create']));
 }
 
@@ -14,7 +14,7 @@ export function placeNewChunk(servers: Servers, replicas: number): Placement {
  * Places the copy of a shared chunk. The source chunk's `primary` makes the copy locally and sends it to the other
  * replicas.
  */
-export function placeCopy(servers: Servers, replicas: number, primary: NodeId): Placement {
+export function placeCopy(servers: ChunkserverRegistry, replicas: number, primary: NodeId): Placement {
   const others = servers.choose(replicas - 1, [primary]);
   return new Map([[primary, 'copy'], ...others.map((id) => [id, 'learn'] as const)]);
 }
@@ -24,7 +24,7 @@ export function placeCopy(servers: Servers, replicas: number, primary: NodeId): 
  * replica.
  */
 export function placeNextVersion(
-  servers: Servers,
+  servers: ChunkserverRegistry,
   replicas: number,
   current: readonly NodeId[],
   { excludedReplicas = [], replicate }: VersionRaiseOptions,

@@ -11,7 +11,7 @@ export interface ReplicaState {
   readonly state: ReplicaReport[2];
 }
 
-export class Servers {
+export class ChunkserverRegistry {
   readonly #env: MarkingEnv;
   readonly #deadTimeout: number;
   readonly #lastHeardAt = new Map<NodeId, number>();

@@ -48,7 +48,7 @@ type ChunkHandles = readonly (Handle | null)[];
 /** The number of clients kept for deduplication. The least recently active one is evicted. */
 const MAX_REMEMBERED_CLIENTS = 10_000;
 
-export class Tables {
+export class MetadataTables {
   /** The number of times the master has started. */
   epoch = 0;
   nextHandle: Handle = 1;

@@ -4,10 +4,10 @@ import { Cluster, type ClusterOptions } from '../../testing/cluster.ts';
 import { system } from '../index.ts';
 import { Master } from '../master/master.ts';
 
-export type DriveOptions = Partial<Omit<ClusterOptions, 'system'>>;
+export type ClusterOverrides = Partial<Omit<ClusterOptions, 'system'>>;
 
 /** Starts a cluster and runs it until the master has had time to discover its chunkservers. */
-export function startedCluster({ nodes = 5, seed = 1, ...overrides }: DriveOptions = {}): Cluster {
+export function startedCluster({ nodes = 5, seed = 1, ...overrides }: ClusterOverrides = {}): Cluster {
   const cluster = new Cluster({ system, nodes, seed, ...overrides });
   cluster.start();
   cluster.queue.run(50);

@@ -74,7 +74,7 @@ export class Transcript extends TranscriptPlayer {
   protected override statusOf(id: NodeId): string {
     const { node } = this.cluster.getNode(id);
     if (node instanceof Master) {
-      const { epoch, files, chunks } = node.ledger.tables;
+      const { epoch, files, chunks } = node.metadataStore.tables;
       const leases = node.leases.facts.map(
         ([handle, { version, primary }]) => ` ${handle}@${version}=${primary}`,
       );

@@ -29,7 +29,7 @@ export interface JobSpec {
 const MAX_SPLITS = 1000;
 const MAX_REDUCERS = 100;
 const MAX_SPLIT_SIZE = 64 * 1024 * 1024;
-const MAX_TEXTS = 1024 * 1024;
+const MAX_TOTAL_TEXT_LENGTH = 1024 * 1024;
 const FILE_NAME_PATTERN = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 /** Parses a job specification, or returns an error message. `module` is the path of the user's job module, or ''. */
@@ -38,13 +38,13 @@ export function parseSpec(json: Json | undefined, module: string): JobSpec | str
     return 'a job must be an object with a kind';
   const { kind, pattern, reducers } = json;
   if (!isIntegerBetween(reducers, 1, MAX_REDUCERS)) return `a job has 1 to ${MAX_REDUCERS} reducers`;
-  const job = jobOf(kind, pattern, module);
+  const job = resolveJob(kind, pattern, module);
   if (typeof job === 'string') return job;
-  const input = inputOf(json);
+  const input = parseJobInput(json);
   return typeof input === 'string' ? input : { job, reducers, ...input, json };
 }
 
-function jobOf(kind: Json | undefined, pattern: Json | undefined, module: string): Job | string {
+function resolveJob(kind: Json | undefined, pattern: Json | undefined, module: string): Job | string {
   switch (kind) {
     case 'word-count':
       return wordCount;
@@ -64,15 +64,15 @@ function jobOf(kind: Json | undefined, pattern: Json | undefined, module: string
   }
 }
 
-function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits' | 'textOf'> | string {
+function parseJobInput(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits' | 'textOf'> | string {
   const { seed, size, splits, texts, files } = json;
-  if (isTexts(texts)) {
+  if (isStringArray(texts)) {
     const length = texts.reduce((sum, text) => sum + text.length, 0);
-    if (texts.length === 0 || texts.length > MAX_SPLITS || length > MAX_TEXTS)
-      return `a job has 1 to ${MAX_SPLITS} texts, of at most ${MAX_TEXTS} characters in total`;
+    if (texts.length === 0 || texts.length > MAX_SPLITS || length > MAX_TOTAL_TEXT_LENGTH)
+      return `a job has 1 to ${MAX_SPLITS} texts, of at most ${MAX_TOTAL_TEXT_LENGTH} characters in total`;
     return { splits: texts.length, textOf: (split) => texts[split]! };
   }
-  if (isTexts(files)) {
+  if (isStringArray(files)) {
     if (
       files.length === 0 ||
       files.length > MAX_SPLITS ||
@@ -100,6 +100,6 @@ function isIntegerBetween(value: Json | undefined, min: number, max: number): va
   return Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
 }
 
-function isTexts(value: Json | undefined): value is readonly string[] {
+function isStringArray(value: Json | undefined): value is readonly string[] {
   return Array.isArray(value) && value.every((text) => typeof text === 'string');
 }

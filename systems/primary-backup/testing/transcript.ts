@@ -35,7 +35,7 @@ export class Transcript extends TranscriptPlayer {
 
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
     const callText = [f, node, ...words].join(' ');
-    this.cluster.request(node, bodyOf(f, words), Infinity, (reply) => {
+    this.cluster.request(node, parseRequestBody(f, words), Infinity, (reply) => {
       if (reply !== undefined) this.print(`client: ${callText}:${formatFields(reply)}`);
     });
   }
@@ -59,7 +59,7 @@ export class Transcript extends TranscriptPlayer {
   }
 }
 
-function bodyOf(f: string, words: readonly string[]): Json {
+function parseRequestBody(f: string, words: readonly string[]): Json {
   if (f === 'register' || f === 'tick') return { f };
   if (f === 'get') return { f, key: words[0] ?? '' };
   const [session = NaN, seq = NaN] = (words[0] ?? '').split('/').map(Number);

@@ -3,7 +3,7 @@ import type { Json, NodeId } from '../../contract.ts';
 import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
 import { statusText } from '../kit/http.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { perRun } from '../kit/run-state.ts';
+import { definePerRunState } from '../kit/run-state.ts';
 import { sendAdminRequest, hasAuth, sendAsRoot, USER } from './gateway.ts';
 import { compactionRequest, toBase64, fieldOf, revisionOf } from './requests.ts';
 
@@ -13,14 +13,14 @@ const callAsRoot = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}
 /** The learner never starts. Its address is a socket file that does not exist, so members connect to nothing. */
 const LEARNER_ADDRESS = { peerURLs: ['unix://learner:2380'], isLearner: true };
 
-const grantCounter = perRun(() => ({ count: 0 }));
+const grantCounter = definePerRunState(() => ({ count: 0 }));
 
 /** Returns a handler for rejections that ignores errors whose message contains `text`. */
-const ignoreErrorsWith = (text: string) => (error: Error) => {
+const ignoreErrorsContaining = (text: string) => (error: Error) => {
   if (!error.message.includes(text)) throw error;
 };
 
-async function membersOf(env: ProgramEnv, node: NodeId): Promise<readonly Json[]> {
+async function fetchMembers(env: ProgramEnv, node: NodeId): Promise<readonly Json[]> {
   return fieldOf(await callAsRoot(env, node, 'cluster/member/list'), 'members') as readonly Json[];
 }
 
@@ -32,7 +32,7 @@ function compactAction(description: string, physical: boolean): Action {
     async run(env, node) {
       const revision = Number(revisionOf(await callAsRoot(env, node, 'maintenance/status')));
       await sendAdminRequest(env, node, compactionRequest(revision, physical)).catch(
-        ignoreErrorsWith('has been compacted'),
+        ignoreErrorsContaining('has been compacted'),
       );
       return { revision };
     },
@@ -60,7 +60,7 @@ export const actions: { readonly [name: string]: Action } = {
   'move-leader': {
     about: 'make the leader hand over to the next member',
     async run(env, node) {
-      const members = (await membersOf(env, node)).filter((member) => !isLearner(member));
+      const members = (await fetchMembers(env, node)).filter((member) => !isLearner(member));
       const next = members[(members.findIndex((one) => fieldOf(one, 'name') === node) + 1) % members.length];
       await callAsRoot(env, node, 'maintenance/transfer-leadership', { targetID: fieldOf(next, 'ID') });
       return { to: fieldOf(next, 'name') };
@@ -71,7 +71,7 @@ export const actions: { readonly [name: string]: Action } = {
     async run(env, node) {
       // Older releases ignore `isLearner` and would add a voting member.
       if (!isAtLeast(env.versionOf?.(node), '3.4')) throw new ActionSkipped('this release has no learners');
-      const learner = (await membersOf(env, node)).find(isLearner);
+      const learner = (await fetchMembers(env, node)).find(isLearner);
       try {
         if (learner === undefined) await callAsRoot(env, node, 'cluster/member/add', LEARNER_ADDRESS);
         else await callAsRoot(env, node, 'cluster/member/remove', { ID: fieldOf(learner, 'ID') });
@@ -88,7 +88,7 @@ export const actions: { readonly [name: string]: Action } = {
     async run(env, node) {
       if (!hasAuth())
         await callAsRoot(env, node, 'auth/role/add', { name: USER }).catch(
-          ignoreErrorsWith('already exists'),
+          ignoreErrorsContaining('already exists'),
         );
       const perm = { permType: 'READ', key: toBase64(`unused-${++grantCounter().count}`) };
       await callAsRoot(env, node, 'auth/role/grant', { name: USER, perm });

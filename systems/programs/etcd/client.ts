@@ -9,7 +9,7 @@ import {
   decodeNumber,
   decodeValue,
   newClientName,
-  storeOperation,
+  parseStoreOperation,
   type StoreOperation,
 } from '../kit/store.ts';
 import { Gateway, INVALID_TOKEN } from './gateway.ts';
@@ -82,7 +82,7 @@ export class EtcdAdapter implements Adapter {
         return okOutcome(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
       return await this.#perform(
-        storeOperation(invocation, this.#name),
+        parseStoreOperation(invocation, this.#name),
         attempt,
         this.#serializable && !final,
       );

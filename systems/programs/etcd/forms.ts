@@ -26,7 +26,7 @@ const ALWAYS_FALSE = { key: toBase64('never'), target: 'VERSION', result: 'LESS'
 /** The time to live of a lease that outlasts every run, in seconds. */
 const LONG_TTL_SECONDS = 30 * 86_400;
 
-const withBodyFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
+const addBodyFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
   path,
   body: { ...(body as object), ...fields },
 });
@@ -44,41 +44,41 @@ function wrapInTransaction(branch: 'success' | 'failure', others: readonly Json[
   };
 }
 
-const FORMS: { readonly [name: string]: RequestForm } = {
+const REQUEST_FORMS: { readonly [name: string]: RequestForm } = {
   plain: (request, send) => send(request),
   transaction: wrapInTransaction('success'),
   'else-branch': wrapInTransaction('failure'),
   // Reading revision 1 fails once it is compacted, and every member must then reject the whole transaction.
   'beside-history': wrapInTransaction('success', [{ requestRange: { key: toBase64('never'), revision: 1 } }]),
   'previous-value': (request, send) =>
-    send([PUT, DELETE].includes(request.path) ? withBodyFields(request, { prev_kv: true }) : request),
+    send([PUT, DELETE].includes(request.path) ? addBodyFields(request, { prev_kv: true }) : request),
   interval(request, send) {
     const { path, body } = request;
     if (![RANGE, DELETE].includes(path) || fieldOf(body, 'range_end') !== null) return send(request);
     const end = Buffer.concat([Buffer.from(String(fieldOf(body, 'key')), 'base64'), Buffer.of(0)]);
-    return send(withBodyFields(request, { range_end: end.toString('base64') }));
+    return send(addBodyFields(request, { range_end: end.toString('base64') }));
   },
   async 'past-revision'(request, send) {
     if (request.path !== RANGE) return send(request);
-    const revision = revisionOf(await send(withBodyFields(request, { count_only: true })));
-    return send(withBodyFields(request, { revision, serializable: true }));
+    const revision = revisionOf(await send(addBodyFields(request, { count_only: true })));
+    return send(addBodyFields(request, { revision, serializable: true }));
   },
   async leased(request, send) {
     if (request.path !== PUT) return send(request);
     const lease = fieldOf(await send({ path: LEASE_GRANT_PATH, body: { TTL: LONG_TTL_SECONDS } }), 'ID');
-    return send(withBodyFields(request, { lease }));
+    return send(addBodyFields(request, { lease }));
   },
   // Lease IDs are signed, so half of the random IDs are negative.
   'chosen-lease': (request, send, random) =>
     send(
       request.path === LEASE_GRANT_PATH
-        ? withBodyFields(request, { ID: String(Math.round((random() - 0.5) * 2 ** 52)) })
+        ? addBodyFields(request, { ID: String(Math.round((random() - 0.5) * 2 ** 52)) })
         : request,
     ),
   [PROGRESS_REQUEST]: (request, send) => send(request),
 };
 
-export const FORM_NAMES = Object.keys(FORMS);
+export const FORM_NAMES = Object.keys(REQUEST_FORMS);
 /** The forms that never make a request fail. */
 export const NON_FAILING_FORMS = FORM_NAMES.filter((name) => name !== 'beside-history');
 
@@ -88,11 +88,11 @@ export function formNames(option: string): readonly string[] {
 }
 
 /** Sends the plain request if the form does not apply to it. */
-export function sendInForm(
+export function sendRequestVariant(
   form: string,
   request: Request,
   send: SendRequest,
   random: () => number,
 ): Promise<Json> {
-  return FORMS[form]!(request, send, random);
+  return REQUEST_FORMS[form]!(request, send, random);
 }

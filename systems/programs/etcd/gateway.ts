@@ -5,8 +5,8 @@ import type { Attempt } from '../kit/attempt.ts';
 import { sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
 import { PlainHttpSender } from '../kit/plain-http.ts';
-import { perRun } from '../kit/run-state.ts';
-import { sendInForm } from './forms.ts';
+import { definePerRunState } from '../kit/run-state.ts';
+import { sendRequestVariant } from './forms.ts';
 import { fieldOf, gatewayPath, type Request } from './requests.ts';
 
 export const CLIENT_PORT = 2379;
@@ -23,11 +23,11 @@ const NEEDS_LOGIN = /user name is empty|invalid auth token|revision (of auth sto
 /**
  * The authentication token for each member. All clients share the tokens, because authenticating is slow.
  */
-export const tokenByMember = perRun(() => new Map<NodeId, string>());
+export const tokenByMember = definePerRunState(() => new Map<NodeId, string>());
 /** The same for root, if the run has enabled authentication. */
-const rootTokens = perRun(() => new Map<NodeId, string>());
+const rootTokens = definePerRunState(() => new Map<NodeId, string>());
 
-const authState = perRun(() => ({ isEnabled: false }));
+const authState = definePerRunState(() => ({ isEnabled: false }));
 
 export function httpRequest(
   env: ProgramEnv,
@@ -43,7 +43,7 @@ export function httpRequest(
 }
 
 /** Returns the body of a successful response, or throws the server's error. */
-function resultOf({ status, body }: HttpResponse): Json {
+function unwrapResponse({ status, body }: HttpResponse): Json {
   const json = decodeElement(body);
   // A streaming call wraps each message in a `result` field.
   const result = fieldOf(json, 'result') ?? json;
@@ -65,7 +65,7 @@ export function addressOf(env: ProgramEnv, node: NodeId): Address {
 }
 
 /** Returns the request that logs in with the plan's `system.login`, if there is one. */
-function planLoginRequest(env: ProgramEnv, node: NodeId): Request | undefined {
+function configuredLoginRequest(env: ProgramEnv, node: NodeId): Request | undefined {
   const planLogin = env.reach(node, CLIENT_PORT).login;
   return planLogin && loginRequest(planLogin.user ?? 'root', planLogin.password ?? '');
 }
@@ -82,7 +82,7 @@ export async function sendAsObserver(
 ): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout, new PlainHttpSender());
-  const planLogin = planLoginRequest(env, node);
+  const planLogin = configuredLoginRequest(env, node);
   const tokens = planLogin === undefined ? rootTokens() : tokenByMember();
   if (planLogin === undefined || tokens.has(node)) {
     const response = await send(request, tokens.get(node));
@@ -95,7 +95,7 @@ export async function sendAsObserver(
 }
 
 function parseToken(response: HttpResponse): string {
-  return String(fieldOf(resultOf(response), 'token'));
+  return String(fieldOf(unwrapResponse(response), 'token'));
 }
 
 export class Gateway {
@@ -107,7 +107,7 @@ export class Gateway {
   constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
     this.#env = env;
     this.#requestForms = forms;
-    this.#hasAuth = hasAuth || planLoginRequest(env, env.nodes[0]!) !== undefined;
+    this.#hasAuth = hasAuth || configuredLoginRequest(env, env.nodes[0]!) !== undefined;
   }
 
   /** `canTakeEffect` is false for a request that only reads. */
@@ -115,7 +115,7 @@ export class Gateway {
     const token = this.#hasAuth ? await this.token(attempt) : undefined;
     const send = (one: Request): Promise<Json> => this.#send(one, attempt, canTakeEffect, token);
     try {
-      return await sendInForm(this.drawForm(), request, send, () => this.#env.random('form'));
+      return await sendRequestVariant(this.drawForm(), request, send, () => this.#env.random('form'));
     } catch (error) {
       // A member forgets its tokens when it restarts.
       if (error instanceof Error && /auth/.test(error.message)) tokenByMember().delete(attempt.node!);
@@ -143,7 +143,7 @@ export class Gateway {
         node,
         String(
           fieldOf(
-            await this.#send(planLoginRequest(this.#env, node) ?? loginRequest(USER), attempt, false),
+            await this.#send(configuredLoginRequest(this.#env, node) ?? loginRequest(USER), attempt, false),
             'token',
           ),
         ),
@@ -158,7 +158,7 @@ export class Gateway {
   async #send(request: Request, attempt: Attempt, canTakeEffect: boolean, token?: string): Promise<Json> {
     const [env, node] = [this.#env, attempt.node!];
     const message = httpRequest(env, node, request, token);
-    return resultOf(await this.#http.send(addressOf(env, node), message, attempt, canTakeEffect));
+    return unwrapResponse(await this.#http.send(addressOf(env, node), message, attempt, canTakeEffect));
   }
 }
 
@@ -173,7 +173,7 @@ export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request
 export async function sendAdminRequest(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {
   const response = await sendAsRoot(env, node, request);
   // Some maintenance calls respond with `{}`, without the usual `header` field.
-  return response.status === 200 && response.body.trim() === '{}' ? {} : resultOf(response);
+  return response.status === 200 && response.body.trim() === '{}' ? {} : unwrapResponse(response);
 }
 
 /** Creates root and a user who may read and write every key, and enables authentication. */

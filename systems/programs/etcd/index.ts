@@ -8,14 +8,14 @@ import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
 import { FORM_NAMES, formNames, NON_FAILING_FORMS } from './forms.ts';
 import { CLIENT_PORT, enableAuth } from './gateway.ts';
-import { allHaveLeader, statusOf } from './status.ts';
+import { allHaveLeader, fetchStatus } from './status.ts';
 
 const PEER_PORT = 2380;
 
-const count = (description: string) =>
+const countOption = (description: string) =>
   ({ about: `${description}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
 const durationOption = (description: string) =>
-  ({ ...count(description), kind: 'duration', max: 50_000 }) as const;
+  ({ ...countOption(description), kind: 'duration', max: 50_000 }) as const;
 
 export const system: ProgramSystem = {
   name: 'etcd',
@@ -66,10 +66,10 @@ export const system: ProgramSystem = {
       kind: 'flag',
       default: false,
     },
-    snapshotCount: count('entries between snapshots of the Raft log'),
-    compactionBatch: count('versions that a compaction removes at a time'),
+    snapshotCount: countOption('entries between snapshots of the Raft log'),
+    compactionBatch: countOption('versions that a compaction removes at a time'),
     commitInterval: durationOption('longest time between commits of the database file'),
-    commitBatch: count('maximum number of changes between commits of the database file'),
+    commitBatch: countOption('maximum number of changes between commits of the database file'),
     electionTimeout: durationOption('election timeout; the heartbeat interval is a tenth of it'),
     progressInterval: durationOption('time between progress notices on an idle watch (3.4.13 and later)'),
   },
@@ -110,7 +110,7 @@ export const system: ProgramSystem = {
         '--initial-cluster',
         nodes.map((node) => `${node}=http://${at(node, PEER_PORT)}`).join(','),
         ...(isAtLeast(version, '3.4') ? ['--logger', 'zap', '--log-outputs', 'stderr'] : []),
-        ...flagsOf(options, version),
+        ...buildServerFlags(options, version),
       ],
     }),
     shows: {
@@ -123,7 +123,7 @@ export const system: ProgramSystem = {
     actions,
     prepare: async (env, _, options) => (options['auth'] === true ? enableAuth(env) : undefined),
     ready: allHaveLeader,
-    status: statusOf,
+    status: fetchStatus,
   },
   createClient: (env, { options }) =>
     createAdapterClient(
@@ -138,7 +138,7 @@ export const system: ProgramSystem = {
 };
 
 /** Returns the flags for the options that are set and that the release has. */
-function flagsOf(options: OptionValues, version: string | undefined): readonly string[] {
+function buildServerFlags(options: OptionValues, version: string | undefined): readonly string[] {
   const flag = (option: string, minVersion: string, text: (value: number) => string): readonly string[] => {
     const value = Math.round(Number(options[option] ?? 0));
     return value > 0 && isAtLeast(version, minVersion) ? text(value).split(' ') : [];

@@ -2,7 +2,7 @@
 import type { Invocation, Json } from '../../contract.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import { DECLINED_ERRORS, type Outcome } from '../kit/outcome.ts';
-import { perRun } from '../kit/run-state.ts';
+import { definePerRunState } from '../kit/run-state.ts';
 import type { Gateway } from './gateway.ts';
 import {
   toBase64,
@@ -16,7 +16,7 @@ import {
 } from './requests.ts';
 
 /** The lease ID of each lock holder. Module state is safe here, because every run has its own process. */
-const leases = perRun(() => new Map<Json, Json>());
+const leases = definePerRunState(() => new Map<Json, Json>());
 
 const ALREADY_HELD: Outcome = { kind: 'declined', error: DECLINED_ERRORS.acquire };
 const NOT_HELD: Outcome = { kind: 'declined', error: DECLINED_ERRORS.release };

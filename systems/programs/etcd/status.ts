@@ -2,7 +2,7 @@
 import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { sendOnce, statusText } from '../kit/http.ts';
-import { perRun } from '../kit/run-state.ts';
+import { definePerRunState } from '../kit/run-state.ts';
 import { addressOf, sendAsObserver } from './gateway.ts';
 import { fieldOf } from './requests.ts';
 
@@ -18,9 +18,9 @@ interface MemberStatus {
  * Member ID → node, learned from each member's own status. A member reports its leader only by ID. The ID is a hash of
  * the member's peer URL, and every run has a sandbox process of its own.
  */
-const nodesById = perRun(() => new Map<string, NodeId>());
+const nodesById = definePerRunState(() => new Map<string, NodeId>());
 
-export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
+export async function fetchStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
   return (await fetchMemberStatus(env, node)).status;
 }
 

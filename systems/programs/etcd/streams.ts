@@ -6,7 +6,7 @@ import type { Attempt } from '../kit/attempt.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { perRun } from '../kit/run-state.ts';
+import { definePerRunState } from '../kit/run-state.ts';
 import { PROGRESS_REQUEST } from './forms.ts';
 import { CLIENT_PORT, httpRequest, tokenByMember, type Gateway } from './gateway.ts';
 import {
@@ -26,7 +26,7 @@ const KEY_PREFIX = 'watch/';
 const PREFIX_END = 'watch0';
 
 /** The open streams by name. They belong to no client, because a client is replaced after a timeout. */
-const streams = perRun(() => new Map<string, WatchStream>());
+const streams = definePerRunState(() => new Map<string, WatchStream>());
 
 export async function performOnStream(
   { f, key = '', value = null }: Invocation,
@@ -159,7 +159,7 @@ class WatchStream {
     if (this.#hasEnded) return;
     if (oldest > 0) this.#endStream({ ended: true, oldest });
     else if (result === null || fieldOf(result, 'canceled') === true) this.#endStream({ ended: true });
-    else if (Array.isArray(events)) this.#items.push(events.map(eventOf));
+    else if (Array.isArray(events)) this.#items.push(events.map(parseWatchEvent));
     else if (fieldOf(result, 'created') !== true) this.#items.push({ progress: Number(revisionOf(result)) });
   }
 
@@ -169,7 +169,7 @@ class WatchStream {
   }
 }
 
-function eventOf(event: Json) {
+function parseWatchEvent(event: Json) {
   const kv = fieldOf(event, 'kv');
   return {
     position: Number(fieldOf(kv, 'mod_revision')),

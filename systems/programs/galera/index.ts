@@ -83,19 +83,19 @@ const galeraServer: Server = {
       await run({ argv: ['mariadb-install-db', ...words] });
     },
     command(node) {
-      const argv = [node.pathOf('mariadbd'), '--no-defaults', ...settingsOf(node)];
+      const argv = [node.pathOf('mariadbd'), '--no-defaults', ...buildServerSettings(node)];
       if (node.restarted) return { argv: ['sh', '-c', RECOVERY_SCRIPT, 'faultline', ...argv] };
       return { argv: [...argv, ...(node.id === node.nodes[0] ? ['--wsrep-new-cluster'] : [])] };
     },
     async ready(env, nodes) {
-      const all = await Promise.all(nodes.map((node) => variablesOf(env, node)));
+      const all = await Promise.all(nodes.map((node) => fetchWsrepVariables(env, node)));
       return all.every(
         (variables) =>
           variables.get('wsrep_local_state_comment') === 'Synced' &&
           variables.get('wsrep_cluster_size') === String(nodes.length),
       );
     },
-    status: statusOf,
+    status: fetchStatus,
   },
 };
 
@@ -113,7 +113,7 @@ export const system = withSqlClient(galeraServer, {
   }),
 });
 
-function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
+function buildServerSettings({ id, nodes, address, addressOf, data, options }: ProgramNode): string[] {
   const provider = [
     // By default, a silent node is evicted only after 5 s.
     'evs.keepalive_period=PT0.5S',
@@ -148,7 +148,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
   ];
 }
 
-async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
+async function fetchWsrepVariables(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
   const { rows = [] } = await queryOnNewConnection(
     mysql,
     env,
@@ -160,8 +160,8 @@ async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<u
   return new Map(rows.map((row) => [row['Variable_name'], row['Value']]));
 }
 
-async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const variables = await variablesOf(env, node);
+async function fetchStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
+  const variables = await fetchWsrepVariables(env, node);
   const applied = Number(variables.get('wsrep_last_committed'));
   const role = ROLE_BY_STATE[String(variables.get('wsrep_local_state_comment'))] ?? 'joining';
   return { role, leader: null, ...(applied > 0 && { applied }) };

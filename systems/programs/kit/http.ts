@@ -24,14 +24,14 @@ export interface HttpResponse {
   readonly body: string;
 }
 
-export type Progress = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
+export type RequestProgressTracker = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
 
 export interface RequestSender {
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
   send(
     address: Address,
     message: HttpRequest,
-    attempt: Progress,
+    attempt: RequestProgressTracker,
     canTakeEffect?: boolean,
   ): Promise<HttpResponse>;
   close(): void;
@@ -45,7 +45,7 @@ export class HttpSender implements RequestSender {
   send(
     address: Address,
     message: HttpRequest,
-    attempt: Progress,
+    attempt: RequestProgressTracker,
     canTakeEffect = true,
   ): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
@@ -106,7 +106,7 @@ export function authorizationOf({ user = '', password, token, header }: Credenti
   return { authorization: `Basic ${Buffer.from(`${user}:${password ?? ''}`).toString('base64')}` };
 }
 
-const NO_PROGRESS_TRACKING: Progress = { onAbort() {}, markConnected() {}, markSending() {} };
+const NO_PROGRESS_TRACKING: RequestProgressTracker = { onAbort() {}, markConnected() {}, markSending() {} };
 
 /** Sends one request on a connection of its own, for probes and actions. Rejects after `timeout` ms. */
 export async function sendOnce(

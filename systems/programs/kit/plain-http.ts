@@ -11,7 +11,7 @@ import {
   MAX_RESPONSE_MB,
   type HttpRequest,
   type HttpResponse,
-  type Progress,
+  type RequestProgressTracker,
   type RequestSender,
 } from './http.ts';
 
@@ -21,7 +21,7 @@ export class PlainHttpSender implements RequestSender {
   async send(
     address: Address,
     message: HttpRequest,
-    attempt: Progress,
+    attempt: RequestProgressTracker,
     canTakeEffect = true,
   ): Promise<HttpResponse> {
     // Throws after the deadline, before a connection exists.
@@ -81,7 +81,7 @@ class Connection {
     return this.#pendingExchange === undefined;
   }
 
-  exchange(text: string, attempt: Progress, canTakeEffect: boolean): Promise<HttpResponse> {
+  exchange(text: string, attempt: RequestProgressTracker, canTakeEffect: boolean): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const send = (): void => {
         if (canTakeEffect) attempt.markSending();

@@ -6,7 +6,7 @@
 const resetCallbacks: (() => void)[] = [];
 
 /** Returns a function that gives the current run's state, which `create` makes on first use. */
-export function perRun<State extends object>(create: () => State): () => State {
+export function definePerRunState<State extends object>(create: () => State): () => State {
   let state: State | undefined;
   resetCallbacks.push(() => (state = undefined));
   return () => (state ??= create());

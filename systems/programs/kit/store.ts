@@ -3,7 +3,7 @@
  * different things for different object types. Values are stored as text and are read back with their JSON type.
  */
 import type { Invocation, Json } from '../../contract.ts';
-import { perRun } from './run-state.ts';
+import { definePerRunState } from './run-state.ts';
 
 /** For each function that depends on the object type: object type → store operation. */
 const OPERATION_BY_OBJECT = {
@@ -27,7 +27,7 @@ export type StoreOperation = { readonly key: string } & (
   | { readonly name: 'transfer'; readonly from: string; readonly to: string; readonly amount: number }
 );
 
-const clientCounter = perRun(() => ({ count: 0 }));
+const clientCounter = definePerRunState(() => ({ count: 0 }));
 
 /** Returns a name that is unique in this run. The name holds a lock if the workload names no holder. */
 export function newClientName(): string {
@@ -35,7 +35,7 @@ export function newClientName(): string {
 }
 
 /** Throws if a store has no such operation, or if the value has the wrong shape. */
-export function storeOperation(
+export function parseStoreOperation(
   { f, key = 'k1', value = null, object }: Invocation,
   client: string,
 ): StoreOperation {

@@ -5,10 +5,10 @@ import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
-import { decodeElement, decodeValue, storeOperation } from '../kit/store.ts';
+import { decodeElement, decodeValue, parseStoreOperation } from '../kit/store.ts';
 import {
   connect,
-  databaseOf,
+  databaseName,
   disconnect,
   type Database,
   type Document,
@@ -41,7 +41,7 @@ export class MongoAdapter implements Adapter {
   constructor(env: ProgramEnv, options: MongoOptions) {
     const { retries, socketTimeout } = options;
     this.#options = options;
-    this.#database = databaseOf(env);
+    this.#database = databaseName(env);
     this.#connections = new Connections({
       open: async (node) => {
         const client = await connect(env, node, {
@@ -100,7 +100,7 @@ export class MongoAdapter implements Adapter {
   }
 
   async #runOperation(client: MongoClient, invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const operation = storeOperation(invocation, '');
+    const operation = parseStoreOperation(invocation, '');
     const { writeConcern } = this.#options.concerns;
     // The final reads show which writes were kept. Only the current primary answers at this level, so they cannot lag.
     const readConcern = invocation.final ? { level: 'linearizable' } : this.#options.concerns['readConcern'];

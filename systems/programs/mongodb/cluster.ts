@@ -4,7 +4,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { NodesByKind, ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import { COLLECTIONS } from './client.ts';
-import { runCommand, databaseOf, MONGODB_PORT, type Document, type MongoError } from './library.ts';
+import { runCommand, databaseName, MONGODB_PORT, type Document, type MongoError } from './library.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const CLUSTER_SETUP_TIMEOUT_MS = 120_000;
@@ -53,7 +53,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
   );
   const routers = env.kinds?.['router'];
   if (routers === undefined) return createCollections(env);
-  const database = databaseOf(env);
+  const database = databaseName(env);
   for (const [name, nodes] of sets)
     if (name !== CONFIG_SET)
       await sendUntilAccepted(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
@@ -73,7 +73,7 @@ export async function createCollections(env: ProgramEnv, timeout = CLUSTER_SETUP
       env,
       env.nodes,
       { create, writeConcern: { w: 'majority' } },
-      databaseOf(env),
+      databaseName(env),
       timeout,
     );
 }

@@ -12,10 +12,10 @@ const PRIMARY_TIMEOUT_MS = 10_000;
 
 const readinessAndStatus: NodeProgram = {
   async ready(env, nodes) {
-    const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
+    const all = await Promise.all(nodes.map((node) => fetchStatus(env, node)));
     return all.every(({ role }) => role !== 'starting');
   },
-  status: statusOf,
+  status: fetchStatus,
 };
 
 export const system: ProgramSystem = {
@@ -31,7 +31,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [MONGODB_PORT],
     options: ['readConcern', 'writeConcern', 'retries', 'socketTimeout'],
-    hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT_MS) },
+    hooks: { status: fetchStatus, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT_MS) },
   },
   options: {
     readConcern: {
@@ -186,7 +186,7 @@ function fastShutdownArguments({ version }: ProgramNode, parameter: string): rea
   return isAtLeast(version, '5') ? [`--setParameter=${parameter}=1000`] : [];
 }
 
-async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
+async function fetchStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
   const { ismaster, secondary, msg } = await runCommand(env, node, { isMaster: 1 });
   const role =
     msg === 'isdbgrid'

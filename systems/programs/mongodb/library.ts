@@ -6,7 +6,7 @@ import { requireFromProject } from '../wire/project-module.ts';
 export const MONGODB_PORT = 27_017;
 
 /** On a running system, each run has a database of its own. */
-export function databaseOf({ prefix }: ProgramEnv): string {
+export function databaseName({ prefix }: ProgramEnv): string {
   return prefix ?? 'faultline';
 }
 

@@ -17,7 +17,7 @@ import {
   type Server,
 } from '../sql/system.ts';
 import { followPrimary, promote, queryRows } from './replication.ts';
-import { commandOf, INIT_FILE, setUp } from './server.ts';
+import { buildServerCommand, INIT_FILE, setUp } from './server.ts';
 
 const mysqlServer: Server = {
   name: 'mysql',
@@ -71,16 +71,16 @@ const mysqlServer: Server = {
     within: 300_000,
     setup: setUp,
     files: () => ({ 'init.sql': INIT_FILE }),
-    command: commandOf,
+    command: buildServerCommand,
     async ready(env, nodes) {
-      await Promise.all(nodes.map((node) => roleOf(env, node)));
+      await Promise.all(nodes.map((node) => fetchRole(env, node)));
       return true;
     },
     async prepare(env, runOn) {
       await Promise.all(env.nodes.slice(1).map((node) => followPrimary(env, node, runOn)));
     },
     async status(env, node) {
-      const role = await roleOf(env, node);
+      const role = await fetchRole(env, node);
       return { role, leader: role === 'primary' ? node : null };
     },
     actions: { promote: { about: 'apply what a standby has received, and make it a primary', run: promote } },
@@ -99,7 +99,7 @@ export const system = withSqlClient(mysqlServer, {
   }),
 });
 
-async function roleOf(env: ProgramEnv, node: NodeId): Promise<string> {
+async function fetchRole(env: ProgramEnv, node: NodeId): Promise<string> {
   const [row] = await queryRows(env, node, `select if(@@global.read_only, 'standby', 'primary') as role`);
   return String(row?.['role']);
 }

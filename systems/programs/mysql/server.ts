@@ -38,7 +38,7 @@ export async function setUp(node: ProgramNode, run: (command: Command) => Promis
   });
 }
 
-export function commandOf(node: ProgramNode): Command {
+export function buildServerCommand(node: ProgramNode): Command {
   const { id, nodes, address, data, options, version } = node;
   return {
     argv: [

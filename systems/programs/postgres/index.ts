@@ -105,14 +105,19 @@ const postgresServer: Server = {
     },
     files: () => ({ 'hba.conf': 'host all all all trust\nhost replication all all trust\n' }),
     command: (node) => ({
-      argv: ['postgres', '-D', `${node.data}/pg`, ...settingsOf(node).flatMap((setting) => ['-c', setting])],
+      argv: [
+        'postgres',
+        '-D',
+        `${node.data}/pg`,
+        ...buildServerSettings(node).flatMap((setting) => ['-c', setting]),
+      ],
     }),
     async ready(env, nodes) {
-      await Promise.all(nodes.map((node) => rowsOf(env, node, 'select 1')));
+      await Promise.all(nodes.map((node) => queryRows(env, node, 'select 1')));
       const query = `select 1 from pg_stat_replication where state = 'streaming'`;
-      return (await rowsOf(env, nodes[0]!, query)).length === nodes.length - 1;
+      return (await queryRows(env, nodes[0]!, query)).length === nodes.length - 1;
     },
-    status: statusOf,
+    status: fetchStatus,
     cannotUpgrade: (from, to) =>
       majorVersion(from) === majorVersion(to)
         ? undefined
@@ -124,7 +129,7 @@ const postgresServer: Server = {
           // `pg_promote()` exists only since version 12, and `pg_ctl` waits only since version 10.
           await runOn(node, { argv: ['pg_ctl', 'promote', '-D', 'pg', '-W'] });
           const deadline = env.now() + 30_000;
-          while ((await statusOf(env, node))?.role !== 'primary') {
+          while ((await fetchStatus(env, node))?.role !== 'primary') {
             if (env.now() > deadline) throw new Error(`${node} was not promoted in time`);
             await sleep(50);
           }
@@ -146,12 +151,12 @@ export const system = withSqlClient(postgresServer, {
   }),
 });
 
-async function rowsOf(env: ProgramEnv, node: NodeId, text: string): Promise<readonly Row[]> {
+async function queryRows(env: ProgramEnv, node: NodeId, text: string): Promise<readonly Row[]> {
   return (await queryOnNewConnection(postgres, env, node, LOGIN, [text], TIMEOUT_MS)).rows ?? [];
 }
 
 /** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */
-function settingsOf({ id, nodes, at, address, data, options, version }: ProgramNode): string[] {
+function buildServerSettings({ id, nodes, at, address, data, options, version }: ProgramNode): string[] {
   const [first = id, ...standbys] = nodes;
   const [host, port] = at(first, POSTGRES_PORT).split(':');
   const isSync = options['replication'] === 'sync' && standbys.length > 0;
@@ -190,8 +195,8 @@ function majorVersion(version: string): string | undefined {
   return /^9\.\d+|^\d+/.exec(version)?.[0];
 }
 
-async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const rows = await rowsOf(env, node, 'select pg_is_in_recovery() as standby');
+async function fetchStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
+  const rows = await queryRows(env, node, 'select pg_is_in_recovery() as standby');
   const isStandby = rows[0]?.['standby'] === true;
   return { role: isStandby ? 'standby' : 'primary', leader: isStandby ? null : node };
 }

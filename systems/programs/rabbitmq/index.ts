@@ -60,12 +60,12 @@ export const system: ProgramSystem = {
       // Erlang rejects a cookie file that other users can read.
       await run({ argv: ['sh', '-c', 'umask 077; printf %s "$0" > .erlang.cookie', ERLANG_COOKIE] });
     },
-    files: (node) => ({ 'rabbitmq.conf': settingsOf(node) }),
+    files: (node) => ({ 'rabbitmq.conf': buildBrokerConfig(node) }),
     command: ({ id, data }) => ({
       argv: ['rabbitmq-server'],
       env: {
         HOME: data,
-        RABBITMQ_NODENAME: nameOf(id),
+        RABBITMQ_NODENAME: erlangNodeName(id),
         RABBITMQ_MNESIA_BASE: `${data}/mnesia`,
         RABBITMQ_LOG_BASE: `${data}/log`,
         RABBITMQ_CONFIG_FILE: `${data}/rabbitmq.conf`,
@@ -89,18 +89,30 @@ export const system: ProgramSystem = {
       const policy = JSON.stringify({ 'ha-mode': 'all', 'ha-sync-mode': 'automatic' });
       // HOME holds the cookie. Some packages wrap the command in a script that changes the directory.
       const HOME = env.describe?.(first).data ?? '.';
-      const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
+      const words = [
+        '-n',
+        erlangNodeName(first),
+        'set_policy',
+        'mirrored',
+        '.*',
+        policy,
+        '--apply-to',
+        'queues',
+      ];
       await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME } });
     },
     ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && allAcceptLogins(env, nodes),
     async status(env, node, runOn) {
       const output = await evalOnBroker(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
-      const leader = env.nodes.find((other) => output.includes(nameOf(other))) ?? null;
+      const leader = env.nodes.find((other) => output.includes(erlangNodeName(other))) ?? null;
       return { role: leader === node ? 'leader' : 'follower', leader };
     },
   },
   createClient: (env, { options }) =>
-    createAdapterClient(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
+    createAdapterClient(
+      env,
+      new RabbitAdapter(env as ProgramEnv, buildQueueArguments(options, env.nodes.length)),
+    ),
 };
 
 /** Returns why the release cannot apply an option. Only a running broker knows its version quickly. */
@@ -117,18 +129,20 @@ async function allAcceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promi
   return true;
 }
 
-function argumentsOf({ queues }: OptionValues, nodes: number): { readonly [argument: string]: Json } {
+function buildQueueArguments({ queues }: OptionValues, nodes: number): { readonly [argument: string]: Json } {
   if (queues === 'mirrored') return {};
   // Since 4.0, a queue by default drops a message that was returned 20 times, which failed dequeues can cause.
   return { 'x-queue-type': 'quorum', 'x-quorum-initial-group-size': nodes, 'x-delivery-limit': 1_000_000 };
 }
 
-function settingsOf({ nodes, address, options }: ProgramNode): string {
+function buildBrokerConfig({ nodes, address, options }: ProgramNode): string {
   return [
     `listeners.tcp.default = ${address}:${AMQP_PORT}`,
     'loopback_users = none',
     'cluster_formation.peer_discovery_backend = classic_config',
-    ...nodes.map((node, index) => `cluster_formation.classic_config.nodes.${index + 1} = ${nameOf(node)}`),
+    ...nodes.map(
+      (node, index) => `cluster_formation.classic_config.nodes.${index + 1} = ${erlangNodeName(node)}`,
+    ),
     'cluster_formation.discovery_retry_interval = 500',
     `cluster_partition_handling = ${String(options['partitions'])}`,
     'net_ticktime = 5', // by default, a silent node is detected only after a minute
@@ -139,7 +153,7 @@ function settingsOf({ nodes, address, options }: ProgramNode): string {
   ].join('\n');
 }
 
-function nameOf(node: NodeId): string {
+function erlangNodeName(node: NodeId): string {
   return `rabbit@${node}`;
 }
 
@@ -148,10 +162,10 @@ async function isCluster(nodes: readonly NodeId[], runOn: RunOn): Promise<boolea
   const all = await Promise.all(
     nodes.map((node) => evalOnBroker(node, runOn, 'rabbit_nodes all_running []').catch(() => '')),
   );
-  return all.every((running) => nodes.every((node) => running.includes(nameOf(node))));
+  return all.every((running) => nodes.every((node) => running.includes(erlangNodeName(node))));
 }
 
 /** Calls an Erlang function on a broker and returns the printed result. */
 function evalOnBroker(node: NodeId, runOn: RunOn, call: string): Promise<string> {
-  return runOn(node, { argv: ['erl_call', '-sname', nameOf(node), '-c', ERLANG_COOKIE, '-a', call] });
+  return runOn(node, { argv: ['erl_call', '-sname', erlangNodeName(node), '-c', ERLANG_COOKIE, '-a', call] });
 }

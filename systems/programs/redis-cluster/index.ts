@@ -11,7 +11,7 @@ import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_CLI, REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, sendCommand, statusOf } from '../redis/probes.ts';
+import { answersPing, sendCommand, fetchStatus } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -45,7 +45,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [REDIS_PORT],
     options: ['commands', 'sets', 'wait'],
-    hooks: { status: statusOf, cleanUp: deleteLibrary },
+    hooks: { status: fetchStatus, cleanUp: deleteLibrary },
   },
   options: {
     nodeTimeout: {
@@ -97,7 +97,7 @@ export const system: ProgramSystem = {
         (await countSyncedReplicas(env, nodes)) === Math.ceil(nodes.length / 2)
       );
     },
-    status: statusOf,
+    status: fetchStatus,
     actions: {
       ...ACTIONS,
       ...REPLICATION_ACTIONS,

@@ -11,7 +11,7 @@ import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, sendCommand, statusOf } from '../redis/probes.ts';
+import { answersPing, sendCommand, fetchStatus } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -38,7 +38,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [REDIS_PORT],
     options: ['commands', 'sets', 'wait', 'group'],
-    hooks: { status: statusOf, prepare: checkSentinels, cleanUp: deleteLibrary },
+    hooks: { status: fetchStatus, prepare: checkSentinels, cleanUp: deleteLibrary },
   },
   options: {
     group: {
@@ -67,14 +67,14 @@ export const system: ProgramSystem = {
     files: (node) => writeConfiguration(node, { 'redis.conf': redisConf, 'sentinel.conf': sentinelConf }),
     ready: async (env, nodes) => (await answersPing(env, nodes)) && (await haveSentinelsDiscoveredAll(env)),
     readyAfterRestart: isSentinelUp,
-    status: statusOf,
+    status: fetchStatus,
     kinds: {
       redis: {
         nodes: { default: 3, min: 2, max: 9 },
         command: serverCommand,
         files: (node) => writeConfiguration(node, { 'redis.conf': redisConf }),
         ready: answersPing,
-        status: statusOf,
+        status: fetchStatus,
       },
       sentinel: {
         nodes: { default: 3, min: 1, max: 9 },
@@ -92,7 +92,7 @@ export const system: ProgramSystem = {
       failover: {
         about: 'make the Sentinel on the node promote a replica',
         run: (env, node, runOn) =>
-          commandAction('', ['sentinel', 'failover', groupOf(env, node)], SENTINEL_PORT).run(
+          commandAction('', ['sentinel', 'failover', masterGroupName(env, node)], SENTINEL_PORT).run(
             env,
             node,
             runOn,
@@ -130,7 +130,7 @@ function writeConfiguration(
     : Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text(node)]));
 }
 
-function groupOf(env: ProgramEnv, node: NodeId): string {
+function masterGroupName(env: ProgramEnv, node: NodeId): string {
   return String(env.describe!(node).options['group']);
 }
 
@@ -141,7 +141,7 @@ async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
 async function haveSentinelsDiscoveredAll(env: ProgramEnv): Promise<boolean> {
   const [servers, sentinels] = [nodesWithProcess('redis', env), nodesWithProcess('sentinel', env)];
-  const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, groupOf(env, node))));
+  const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, masterGroupName(env, node))));
   return all.every(
     (info) =>
       info.get('num-other-sentinels') === String(sentinels.length - 1) &&

@@ -5,15 +5,15 @@ import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
-import { newClientName, storeOperation } from '../kit/store.ts';
+import { newClientName, parseStoreOperation } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
+import { ErrorReply, RespConnection, type RespValue } from '../wire/resp.ts';
 import type { Batch, CommandWords } from './batch.ts';
 import { redisCommandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
-import { FORMS, formNames } from './forms.ts';
+import { COMMAND_FORMS, formNames } from './forms.ts';
 import { leaseCommand } from './leases.ts';
-import { transactionFor } from './transactions.ts';
+import { buildTransaction } from './transactions.ts';
 
 export const REDIS_PORT = 6379;
 const MAX_REDIRECTS = 4;
@@ -49,7 +49,7 @@ export class RedisAdapter implements Adapter {
   readonly #setType: string;
   readonly #confirmation: RedisClientOptions['confirmation'];
   readonly #name = newClientName();
-  readonly #connections: Connections<NodeId, Resp>;
+  readonly #connections: Connections<NodeId, RespConnection>;
   /** Nodes that have been asked. If one of them has no connection now, it may no longer be the master. */
   readonly #contactedNodes = new Set<NodeId>();
 
@@ -63,7 +63,7 @@ export class RedisAdapter implements Adapter {
     this.#setType = String(options['sets'] ?? 'set');
     this.#confirmation = confirmation;
     this.#connections = new Connections({
-      open: (node, onClose) => Resp.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT_MS, onClose),
+      open: (node, onClose) => RespConnection.open(env.reach(node, REDIS_PORT), CONNECT_TIMEOUT_MS, onClose),
       close: (connection) => connection.close(),
     });
   }
@@ -97,19 +97,20 @@ export class RedisAdapter implements Adapter {
     const draw = (count: number): number => (count === 1 ? 0 : Math.floor(this.#env.random('form') * count));
     // A final read must not take one of the slow paths.
     const form = invocation.final ? 'plain' : this.#commandForms[draw(this.#commandForms.length)]!;
-    if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'), this.#env.prefix);
+    if (invocation.f === 'txn')
+      return buildTransaction(invocation, form.endsWith('script'), this.#env.prefix);
     const { key, words, outcome } =
       invocation.object === 'lease'
         ? leaseCommand(invocation)
-        : redisCommandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
-    return { key, outcome, batch: FORMS[form]!(words, draw, this.#env.prefix) };
+        : redisCommandFor(parseStoreOperation(invocation, this.#name), this.#env.prefix, this.#setType);
+    return { key, outcome, batch: COMMAND_FORMS[form]!(words, draw, this.#env.prefix) };
   }
 
   /** A write that is not confirmed has taken effect but may be lost, so its outcome is unknown. */
   async #confirmWrite(
     invocation: Invocation,
     outcome: Outcome,
-    connection: Resp,
+    connection: RespConnection,
     { node, timeLeft }: Attempt,
   ): Promise<Outcome> {
     const confirmation =
@@ -137,7 +138,7 @@ export class RedisAdapter implements Adapter {
 }
 
 /** With `isAsking`, sends ASKING before each command. One ASKING before MULTI covers the whole transaction. */
-async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<RespValue> {
+async function send(batch: Batch, connection: RespConnection, isAsking: boolean): Promise<RespValue> {
   const { commands } = batch;
   const ask = async (words: CommandWords, at: number): Promise<RespValue> => {
     const needsAsking = isAsking && (at === 0 || commands[0]![0] !== 'multi');

@@ -80,7 +80,9 @@ export function redisCommandFor(operation: StoreOperation, prefix = '', setType 
     case 'set-add':
       return command(SET_TYPES[setType]!.add(key, operation.text), decodeAsOk);
     case 'set-read':
-      return command(SET_TYPES[setType]!.read(key), (reply) => okOutcome(listOf(reply).map(decodeElement)));
+      return command(SET_TYPES[setType]!.read(key), (reply) =>
+        okOutcome(decodeListReply(reply).map(decodeElement)),
+      );
     case 'enqueue':
       return command(['rpush', key, operation.text], decodeAsOk);
     case 'dequeue':
@@ -109,18 +111,20 @@ export function redisCommandFor(operation: StoreOperation, prefix = '', setType 
         decodeAsOk,
       );
     case 'bank-read':
-      return command(['hgetall', `${prefix}bank`], (reply) => okOutcome(balancesOf(listOf(reply))));
+      return command(['hgetall', `${prefix}bank`], (reply) =>
+        okOutcome(decodeBalances(decodeListReply(reply))),
+      );
   }
 }
 
 /** An entry of a stream is `[id, [field, value]]`, of which only the value is kept. */
-function listOf(reply: RespValue): readonly string[] {
+function decodeListReply(reply: RespValue): readonly string[] {
   if (!Array.isArray(reply)) throw new Error('the reply is not a list');
   return reply.map((item: RespValue) => String([item as unknown].flat(2).at(-1)));
 }
 
 /** Redis returns a hash as a flat list of names and values. */
-function balancesOf(list: readonly string[]): Json {
+function decodeBalances(list: readonly string[]): Json {
   const names = list.filter((_, index) => index % 2 === 0);
   return Object.fromEntries(names.map((name, index) => [name, decodeNumber(list[2 * index + 1])]));
 }

@@ -23,7 +23,10 @@ const SLOW_SCRIPTS = [
   (source: string): string => `local reply = (function() ${source} end)() ${LUA_BUSY_LOOP}return reply`,
 ];
 
-function asScript([command, key, ...rest]: CommandWords, wrap = (source: string): string => source): Batch {
+function wrapInLuaScript(
+  [command, key, ...rest]: CommandWords,
+  wrap = (source: string): string => source,
+): Batch {
   return singleCommand(
     command === 'eval'
       ? [command, wrap(String(key)), ...rest]
@@ -63,13 +66,13 @@ function watchedCas(key: string | number, expected: string | number, value: stri
     nextBatch(replies) {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       if (error !== undefined) return ending(error);
-      return replies[1] === expected ? inTransaction([['set', key, value]]) : ending(0);
+      return replies[1] === expected ? wrapInTransaction([['set', key, value]]) : ending(0);
     },
   };
 }
 
 /** Wraps commands in MULTI and EXEC. The reply is the list of their replies. */
-export function inTransaction(commands: readonly CommandWords[]): Batch {
+export function wrapInTransaction(commands: readonly CommandWords[]): Batch {
   return {
     commands: [['multi'], ...commands, ['exec']],
     extractReply(replies) {
@@ -91,15 +94,15 @@ export function inTransaction(commands: readonly CommandWords[]): Batch {
   };
 }
 
-export const FORMS: { readonly [name: string]: CommandForm } = {
+export const COMMAND_FORMS: { readonly [name: string]: CommandForm } = {
   plain: (words) => singleCommand(words),
   synonyms(words, draw) {
     const others = synonymsOf(words);
     return others.length === 0 ? singleCommand(words) : others[draw(others.length)]!;
   },
-  script: (words) => asScript(words),
+  script: (words) => wrapInLuaScript(words),
   'cached-script'(words) {
-    const [, source, ...rest] = asScript(words).commands[0]!;
+    const [, source, ...rest] = wrapInLuaScript(words).commands[0]!;
     const hash = createHash('sha1').update(String(source)).digest('hex');
     return loadThenCall(['script', 'load', source!], ['evalsha', hash, ...rest]);
   },
@@ -115,10 +118,10 @@ export const FORMS: { readonly [name: string]: CommandForm } = {
     words[1] === CAS_SCRIPT ? watchedCas(words[3]!, words[4]!, words[5]!) : singleCommand(words),
   'slow-script': (words, draw) =>
     draw(SLOW_SCRIPT_ONE_IN) === 0
-      ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)])
+      ? wrapInLuaScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)])
       : singleCommand(words),
   transaction(words) {
-    const { commands, extractReply } = inTransaction([words]);
+    const { commands, extractReply } = wrapInTransaction([words]);
     return { commands, extractReply: (replies) => firstItem(extractReply(replies)) };
   },
   pipeline: (words) => ({
@@ -129,5 +132,5 @@ export const FORMS: { readonly [name: string]: CommandForm } = {
 
 /** Parses the option `commands`. */
 export function formNames(option: string): readonly string[] {
-  return option === 'all' ? Object.keys(FORMS) : option.split(',').map((name) => name.trim());
+  return option === 'all' ? Object.keys(COMMAND_FORMS) : option.split(',').map((name) => name.trim());
 }

@@ -7,7 +7,7 @@ import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
 import { hasWaitAof, SERVER_ACTIONS } from './maintenance.ts';
-import { answersPing, statusOf } from './probes.ts';
+import { answersPing, fetchStatus } from './probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -33,7 +33,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [REDIS_PORT],
     options: ['commands', 'sets', 'waitaof'],
-    hooks: { status: statusOf, cleanUp: deleteLibrary },
+    hooks: { status: fetchStatus, cleanUp: deleteLibrary },
   },
   options: {
     appendfsync: {
@@ -80,7 +80,7 @@ export const system: ProgramSystem = {
       ],
     }),
     ready: answersPing,
-    status: statusOf,
+    status: fetchStatus,
     readyAfterRestart: (env, node) => answersPing(env, [node]),
     actions: { ...ACTIONS, ...SERVER_ACTIONS },
     shows: MARK_PATTERNS,

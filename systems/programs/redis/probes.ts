@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
+import { ErrorReply, RespConnection, type RespValue } from '../wire/resp.ts';
 import { withTimeout } from '../wire/within.ts';
 import { REDIS_PORT } from './client.ts';
 
@@ -28,7 +28,7 @@ async function sendProbe(
   words: readonly string[],
   port: number,
 ): Promise<RespValue | undefined> {
-  const connection = await Resp.open(env.reach(node, port), PROBE_TIMEOUT_MS);
+  const connection = await RespConnection.open(env.reach(node, port), PROBE_TIMEOUT_MS);
   try {
     for (const deadline = env.now() + PROBE_TIMEOUT_MS; ; await sleep(BUSY_RETRY_DELAY_MS)) {
       const reply = await withTimeout(PROBE_TIMEOUT_MS, connection.request(words));
@@ -54,7 +54,7 @@ export function findNodeByAddress(env: ProgramEnv, host: string, port: number): 
 }
 
 /** `ROLE` returns `master`, offset and replicas; or `slave`, the master's address and port, state and offset. */
-export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
+export async function fetchStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
   const answer = await sendProbe(env, node, ['role'], REDIS_PORT);
   if (answer instanceof ErrorReply) throw new Error(answer.message);
   if (!Array.isArray(answer)) return undefined;

@@ -6,7 +6,7 @@ import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 import { REDIS_PORT } from './client.ts';
 import { SET_TYPES } from './commands.ts';
-import { FORMS, formNames } from './forms.ts';
+import { COMMAND_FORMS, formNames } from './forms.ts';
 import { sendCommand } from './probes.ts';
 
 /** How long an action is retried, and how often, in ms. */
@@ -23,7 +23,7 @@ export function serverCommandLine(address: string, data: string): readonly strin
 
 export const COMMON_OPTIONS: { readonly [name: string]: OptionSpec } = {
   commands: {
-    about: `how clients send commands: all, or some of ${Object.keys(FORMS).join(', ')}, separated by commas`,
+    about: `how clients send commands: all, or some of ${Object.keys(COMMAND_FORMS).join(', ')}, separated by commas`,
     kind: 'text',
     default: 'plain',
   },
@@ -49,11 +49,12 @@ export const WAIT_OPTION: OptionSpec = {
 export function ineffectiveOptions({ options, operations }: Pick<RunShape, 'options' | 'operations'>): {
   readonly [option: string]: string | false;
 } {
-  const unknown = formNames(String(options['commands'])).find((name) => !Object.hasOwn(FORMS, name));
+  const unknown = formNames(String(options['commands'])).find((name) => !Object.hasOwn(COMMAND_FORMS, name));
   return {
     sets: !operations.includes('add') && 'this workload has no sets',
     commands:
-      unknown !== undefined && `there is no form ${unknown}; the forms are ${Object.keys(FORMS).join(', ')}`,
+      unknown !== undefined &&
+      `there is no form ${unknown}; the forms are ${Object.keys(COMMAND_FORMS).join(', ')}`,
   };
 }
 

@@ -4,7 +4,7 @@ import { decodeElement } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
 import type { Batch, CommandWords } from './batch.ts';
 import type { RedisCommand } from './commands.ts';
-import { inTransaction } from './forms.ts';
+import { wrapInTransaction } from './forms.ts';
 
 /** Puts all keys into one slot, because a transaction cannot span the nodes of a cluster. */
 const HASH_TAG = '{txn}';
@@ -17,7 +17,7 @@ return replies`;
 
 type MicroOp = readonly [name: string, key: Json, value?: Json];
 
-export function transactionFor(
+export function buildTransaction(
   { value, object }: Invocation,
   isScript: boolean,
   prefix = '',
@@ -42,19 +42,19 @@ export function transactionFor(
     key: HASH_TAG,
     batch: isScript
       ? { commands: [script], extractReply: ([reply]) => reply ?? null }
-      : inTransaction(commands),
+      : wrapInTransaction(commands),
     outcome(reply) {
       if (!Array.isArray(reply) || reply.length !== steps.length)
         throw new Error('the reply does not match the transaction');
       const results = steps.map((step, index) =>
-        step[0] === 'r' ? ['r', step[1], valueOf(reply[index] as RespValue)] : step,
+        step[0] === 'r' ? ['r', step[1], decodeReplyValue(reply[index] as RespValue)] : step,
       );
       return { kind: 'ok', value: results as Json };
     },
   };
 }
 
-function valueOf(reply: RespValue): Json {
+function decodeReplyValue(reply: RespValue): Json {
   if (!Array.isArray(reply)) return reply === null ? null : decodeElement(String(reply));
   return reply.length === 0 ? null : reply.map((element) => decodeElement(String(element)));
 }

@@ -5,7 +5,7 @@ import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
 import { HttpSender, statusText, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import type { Outcome } from '../kit/outcome.ts';
-import { decodeElement, decodeValue, newClientName, storeOperation } from '../kit/store.ts';
+import { decodeElement, decodeValue, newClientName, parseStoreOperation } from '../kit/store.ts';
 
 export const FILER_PORT = 8888;
 /** Entries per page of a directory listing. */
@@ -20,8 +20,8 @@ interface DirectoryListing {
 }
 
 /** Encodes any text as a file name. */
-const nameOf = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
-const textOf = (path: string): string =>
+const encodeFileName = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
+const decodeFileName = (path: string): string =>
   Buffer.from(path.slice(path.lastIndexOf('/x') + 2), 'hex').toString();
 
 /**
@@ -43,8 +43,8 @@ export class FilerAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const operation = storeOperation(invocation, this.#name);
-    const path = `/faultline/${nameOf(operation.key)}`;
+    const operation = parseStoreOperation(invocation, this.#name);
+    const path = `/faultline/${encodeFileName(operation.key)}`;
     const write = async (request: HttpRequest, expected: readonly number[]): Promise<Outcome> => {
       await this.#send(request, expected, attempt);
       return { kind: 'ok' };
@@ -60,7 +60,11 @@ export class FilerAdapter implements Adapter {
         return write({ method: 'DELETE', path }, [204]);
       case 'set-add':
         return write(
-          { method: 'PUT', path: `${path}/${nameOf(operation.text)}${this.#query}`, body: operation.text },
+          {
+            method: 'PUT',
+            path: `${path}/${encodeFileName(operation.text)}${this.#query}`,
+            body: operation.text,
+          },
           [201],
         );
       case 'set-read': {
@@ -92,7 +96,7 @@ export class FilerAdapter implements Adapter {
         throw new Error('the listing of an existing directory failed with status 404');
       }
       const { Entries, LastFileName, ShouldDisplayLoadMore } = JSON.parse(response.body) as DirectoryListing;
-      elements.push(...(Entries ?? []).map(({ FullPath }) => textOf(FullPath)));
+      elements.push(...(Entries ?? []).map(({ FullPath }) => decodeFileName(FullPath)));
       if (!ShouldDisplayLoadMore || !Entries?.length) return elements;
       last = LastFileName;
     }
@@ -113,7 +117,7 @@ export class FilerAdapter implements Adapter {
     names: readonly string[],
     attempt: Attempt,
   ): Promise<readonly string[]> {
-    const paths = names.map((name) => `${directory}/${nameOf(name)}`);
+    const paths = names.map((name) => `${directory}/${encodeFileName(name)}`);
     const missing = paths.filter((path) => !fetchedContents.has(path));
     const address = this.#env.reach(attempt.node!, FILER_PORT);
     for (let at = 0; at < missing.length; at += READ_BATCH_SIZE) {
@@ -127,7 +131,8 @@ export class FilerAdapter implements Adapter {
       };
       const fetchFile = async (path: string): Promise<void> => {
         const response = await this.#http.send(address, { method: 'GET', path }, progress);
-        if (response.status !== 200) throw new Error(`the file of ${textOf(path)}: ${statusText(response)}`);
+        if (response.status !== 200)
+          throw new Error(`the file of ${decodeFileName(path)}: ${statusText(response)}`);
         fetchedContents.set(path, response.body);
       };
       await Promise.all(missing.slice(at, at + READ_BATCH_SIZE).map(fetchFile));

@@ -53,7 +53,7 @@ export const system: ProgramSystem = {
         command: (node) =>
           weedCommand(node, 'master', {
             mdir: node.data,
-            peers: node.kinds!['master']!.length === 1 ? 'none' : mastersOf(node),
+            peers: node.kinds!['master']!.length === 1 ? 'none' : formatMasterAddresses(node),
             resumeState: true,
             electionTimeout: '1s',
             telemetry: false,
@@ -72,7 +72,7 @@ export const system: ProgramSystem = {
         command: (node) =>
           weedCommand(node, 'volume', {
             dir: node.data,
-            master: mastersOf(node),
+            master: formatMasterAddresses(node),
             max: 50,
             minFreeSpace: '1MiB',
             preStopSeconds: 0,
@@ -85,7 +85,7 @@ export const system: ProgramSystem = {
         command: (node) =>
           weedCommand(node, 'filer', {
             defaultStoreDir: node.data,
-            master: mastersOf(node),
+            master: formatMasterAddresses(node),
             localSocket: 'filer.sock',
           }),
         ready: httpReadiness(FILER_PORT, '/healthz'),
@@ -127,7 +127,7 @@ function weedCommand(
   };
 }
 
-function mastersOf({ kinds, addressOf }: ProgramNode): string {
+function formatMasterAddresses({ kinds, addressOf }: ProgramNode): string {
   return kinds!['master']!.map((node) => `${addressOf(node)}:${MASTER_PORT}`).join(',');
 }
 

@@ -7,7 +7,7 @@ import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { homeNodeOf } from '../kit/node-choice.ts';
 import { errorText, isRead, type Outcome } from '../kit/outcome.ts';
-import { newClientName, storeOperation } from '../kit/store.ts';
+import { newClientName, parseStoreOperation } from '../kit/store.ts';
 import type { Database } from './database.ts';
 import { withQueryTimeout } from './dialect.ts';
 import { statementFor } from './operations.ts';
@@ -82,7 +82,7 @@ export class SqlAdapter implements Adapter {
 
   async #runOperation(invocation: Invocation, attempt: Attempt, query: RunQuery): Promise<Outcome> {
     const { dialect, catalogue } = this.#database;
-    const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
+    const statement = statementFor(catalogue.store, parseStoreOperation(invocation, this.#name));
     attempt.markSending();
     try {
       return statement.outcome(await query(statement.text, {}, statement.values));

@@ -72,7 +72,7 @@ export interface Catalogue {
   };
 }
 
-export function form(
+export function defineForm(
   name: string,
   send: Statement | readonly Statement[],
   traits: Omit<Form, 'name' | 'send'> = {},
@@ -80,7 +80,7 @@ export function form(
   return { name, send: [send].flat(), ...traits };
 }
 
-export function textOf(statement: Statement): string {
+export function statementSql(statement: Statement): string {
   if (typeof statement === 'string') return statement;
   return 'savepoint' in statement ? statement.savepoint : statement.always;
 }

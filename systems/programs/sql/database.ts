@@ -5,7 +5,7 @@ import { errorText } from '../kit/outcome.ts';
 import {
   forEachTable,
   FORM_GROUPS,
-  textOf,
+  statementSql,
   type Catalogue,
   type Form,
   type Forms,
@@ -14,7 +14,7 @@ import {
 import { withQueryTimeout, type Connection, type Dialect, type Result } from './dialect.ts';
 import { PreparedTransactions } from './prepared.ts';
 import { CONNECT_TIMEOUT_MS, findServer } from './servers.ts';
-import { SetUp } from './set-up.ts';
+import { DatabaseSetup } from './set-up.ts';
 import { selectForms, type Settings } from './settings.ts';
 
 /** Time allowed for creating the schema and for one action, ms. */
@@ -79,7 +79,7 @@ export class Database {
       await this.queryOnce(env, node, [`create schema ${env.prefix}`]);
       this.preparedTransactions.prefix = env.prefix;
     }
-    const setUp = new SetUp(
+    const setUp = new DatabaseSetup(
       this.dialect,
       this.settings,
       this.catalogue,
@@ -122,7 +122,7 @@ export class Database {
   /** Returns the statements for a new connection, with one of the selected settings. */
   sessionStatements(random: () => number): readonly string[] {
     const { session, forms } = this.catalogue;
-    const setting = forms.setting[Math.floor(random() * forms.setting.length)]?.send.map(textOf) ?? [];
+    const setting = forms.setting[Math.floor(random() * forms.setting.length)]?.send.map(statementSql) ?? [];
     const forForms = FORM_GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
     const { tables, isolation } = this.settings;
     return forEachTable([...session, ...setting, ...new Set(forForms)], tables, { isolation });
@@ -165,13 +165,13 @@ export class Database {
         forms: { ...this.catalogue.forms, maintenance: [...others, next] },
       };
       try {
-        return await this.runAction(env, node, next.send.map(textOf));
+        return await this.runAction(env, node, next.send.map(statementSql));
       } catch (error) {
         if (this.dialect.codeOf(error) === undefined) throw error;
       }
     }
     // The basic form works on every table and release.
-    return this.runAction(env, node, this.dialect.catalogue.forms.maintenance[0]!.send.map(textOf));
+    return this.runAction(env, node, this.dialect.catalogue.forms.maintenance[0]!.send.map(statementSql));
   }
 }
 

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import { errorText } from '../kit/outcome.ts';
-import { fillPlaceholders, textOf, type Catalogue } from './catalogue.ts';
+import { fillPlaceholders, statementSql, type Catalogue } from './catalogue.ts';
 import { withQueryTimeout, type Connection, type Dialect } from './dialect.ts';
 import type { Server } from './servers.ts';
 
@@ -91,7 +91,7 @@ export class PreparedTransactions {
 
   get #isUsed(): boolean {
     return this.#catalogue().forms.commit.some(({ send }) =>
-      send.some((one) => textOf(one).includes('{txn}')),
+      send.some((one) => statementSql(one).includes('{txn}')),
     );
   }
 

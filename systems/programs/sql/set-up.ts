@@ -7,7 +7,7 @@ import {
   fillPlaceholders,
   forEachTable,
   FORM_GROUPS,
-  textOf,
+  statementSql,
   type Catalogue,
   type Form,
   type Forms,
@@ -30,7 +30,7 @@ export interface PreparedForms {
 
 class FormRejectedError extends Error {}
 
-export class SetUp {
+export class DatabaseSetup {
   readonly #dialect: Dialect;
   readonly #settings: Settings;
   readonly #catalogue: Catalogue;
@@ -87,7 +87,8 @@ export class SetUp {
 
   async #createTable(connection: Connection, table: number): Promise<void> {
     const forms = this.#catalogue.forms.table;
-    const textsOf = ({ send }: Form): string[] => send.map((one) => fillPlaceholders(textOf(one), { table }));
+    const textsOf = ({ send }: Form): string[] =>
+      send.map((one) => fillPlaceholders(statementSql(one), { table }));
     const form = forms[table % forms.length]!;
     try {
       await this.#createTables(connection, textsOf(form));
@@ -119,7 +120,7 @@ export class SetUp {
       txn: `${this.#prefix}trial_${++this.#trialCount}`,
     };
     await this.#createTables(connection, form.schema ?? []);
-    const formStatements = form.send.map(textOf);
+    const formStatements = form.send.map(statementSql);
     const texts =
       group === 'setting'
         ? formStatements
@@ -129,7 +130,7 @@ export class SetUp {
             ? [
                 ...(form.begin ??
                   (form.name === PLAN_FORM_NAME
-                    ? this.#catalogue.forms.begin[0]!.send.map(textOf)
+                    ? this.#catalogue.forms.begin[0]!.send.map(statementSql)
                     : ['begin'])),
                 ...formStatements,
               ]

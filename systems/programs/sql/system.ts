@@ -4,7 +4,7 @@ import type { Action, ProgramEnv, ProgramSystem } from '../../program.ts';
 import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { SqlAdapter } from './adapter.ts';
-import { textOf } from './catalogue.ts';
+import { statementSql } from './catalogue.ts';
 import { Database } from './database.ts';
 import type { Dialect } from './dialect.ts';
 import { OPERATIONS } from './operations.ts';
@@ -70,7 +70,7 @@ export function withSqlClient(
       },
       cleanUp: async (env) => (await current?.cleanUp(env)) ?? [],
       actions: {
-        ...Object.fromEntries(maintenance.map(({ name, send }) => [name, actionOf(send.map(textOf))])),
+        ...Object.fromEntries(maintenance.map(({ name, send }) => [name, actionOf(send.map(statementSql))])),
         maintain: {
           about: 'run the next of the maintenance actions that `statements` and `subset` select',
           run: (env, node) => database().maintain(env, node),

@@ -22,11 +22,11 @@ export function tracingQuery(
   trace: Trace,
 ): RunQuery {
   return async (text, { mayBeDuplicate, ...purpose } = {}, values) => {
-    const statement: SentStatement = { text: withLiterals(text, values), sent: clock.now(), ...purpose };
+    const statement: SentStatement = { text: inlineParameters(text, values), sent: clock.now(), ...purpose };
     trace.statements.push(statement);
     try {
       const result = await connection.query(text, values);
-      Object.assign(statement, { answered: clock.now() }, answerOf(result));
+      Object.assign(statement, { answered: clock.now() }, resultToTraceFields(result));
       return result;
     } catch (error) {
       if (dialect.codeOf(error) !== undefined)
@@ -37,15 +37,15 @@ export function tracingQuery(
   };
 }
 
-export function answerOf({ rows, count }: Result): Pick<SentStatement, 'rows' | 'count'> {
-  return rows === undefined ? { count } : { rows: rows.map((row) => Object.values(row).map(cellOf)) };
+export function resultToTraceFields({ rows, count }: Result): Pick<SentStatement, 'rows' | 'count'> {
+  return rows === undefined ? { count } : { rows: rows.map((row) => Object.values(row).map(cellToJson)) };
 }
 
-function cellOf(value: unknown): Json {
+function cellToJson(value: unknown): Json {
   return value === null || typeof value === 'number' || typeof value === 'boolean' ? value : String(value);
 }
 
-function withLiterals(text: string, values: readonly unknown[] | undefined): string {
+function inlineParameters(text: string, values: readonly unknown[] | undefined): string {
   if (values === undefined) return text;
   return text.replaceAll(/\$(\d)/g, (_, number: string) => {
     const value = values[Number(number) - 1];

@@ -5,7 +5,7 @@ import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
 import {
   fillPlaceholders,
-  textOf,
+  statementSql,
   type Form,
   type Forms,
   type FormGroup,
@@ -14,7 +14,7 @@ import {
 import type { Dialect, Result } from './dialect.ts';
 import type { StatementPurpose, RunQuery } from './trace.ts';
 
-export interface Context {
+export interface TransactionContext {
   readonly dialect: Dialect;
   readonly forms: Forms;
   /** The catalogue's basic forms, for a transaction that none of `forms` fits. */
@@ -44,11 +44,11 @@ export class Transaction {
   isPastPrepare = false;
   /** False if the transaction has its own `begin`, as XA transactions do, so that `rollback` does not end it. */
   canRollBack = true;
-  readonly #context: Context;
+  readonly #context: TransactionContext;
   readonly #invocation: Invocation;
   readonly #steps: readonly MicroOp[];
 
-  constructor(context: Context, invocation: Invocation) {
+  constructor(context: TransactionContext, invocation: Invocation) {
     this.#context = context;
     this.#invocation = invocation;
     this.#steps = invocation.value as unknown as readonly MicroOp[];
@@ -56,13 +56,13 @@ export class Transaction {
 
   async run(): Promise<Outcome> {
     const { query, values, beforeCommit } = this.#context;
-    const forms = this.#steps.map((step) => this.#drawForm(groupOf(step)));
+    const forms = this.#steps.map((step) => this.#drawForm(formGroupForStep(step)));
     const isSingle =
       forms.length === 1 && forms[0]!.send.length === 1 && typeof forms[0]!.send[0] === 'string';
     const isReadOnly = isRead(this.#invocation) && !forms.some(({ needsPrimary }) => needsPrimary);
     const traits = { single: isSingle, reads: isReadOnly };
     const commit = this.#drawForm('commit', traits);
-    const begin = commit.begin ?? this.#drawForm('begin', traits).send.map(textOf);
+    const begin = commit.begin ?? this.#drawForm('begin', traits).send.map(statementSql);
     this.canRollBack = commit.begin === undefined || commit.begin.length === 0;
     for (const text of begin) await query(fillPlaceholders(text, values));
     if (commit.send.length === 0) beforeCommit();
@@ -81,7 +81,7 @@ export class Transaction {
       // Pause between PREPARE and COMMIT, so that other sessions and faults can overlap a prepared transaction.
       if (at > 0) await this.#pauseRandomly();
       const commits = at === commit.send.length - 1 && commit.aborts !== true;
-      await query(fillPlaceholders(textOf(statement), values), commits ? { commits } : {});
+      await query(fillPlaceholders(statementSql(statement), values), commits ? { commits } : {});
       this.isPastPrepare = true;
     }
     return commit.aborts === true
@@ -117,11 +117,12 @@ export class Transaction {
       await this.#write(form, purpose, { ...values, ...locate(target), value: value as number });
       return step;
     }
-    const [key, low, high] = groupOf(step) === 'range' ? (target as [Json, number, number]) : [target, 0, 0];
+    const [key, low, high] =
+      formGroupForStep(step) === 'range' ? (target as [Json, number, number]) : [target, 0, 0];
     const placeholders = { ...values, ...locate(key), low, high };
     let rows: Result['rows'];
     for (const statement of form.send)
-      rows = (await query(fillPlaceholders(textOf(statement), placeholders), purpose)).rows ?? rows;
+      rows = (await query(fillPlaceholders(statementSql(statement), placeholders), purpose)).rows ?? rows;
     if (rows === undefined)
       throw new TransactionAbandonedError('the statements of a read returned no result set');
     const cells = rows.map((row) => Object.values(row)[0]);
@@ -131,7 +132,7 @@ export class Transaction {
   async #write({ send }: Form, purpose: StatementPurpose, values: PlaceholderValues): Promise<void> {
     const { query, dialect } = this.#context;
     for (const statement of send) {
-      const text = fillPlaceholders(textOf(statement), values);
+      const text = fillPlaceholders(statementSql(statement), values);
       if (typeof statement === 'string') {
         if ((await query(text, { ...purpose, changes: true })).count > 0) return;
       } else if ('always' in statement) await query(text, purpose);
@@ -159,7 +160,7 @@ export function resultOfRead(f: string, column: readonly unknown[], isOfLists: b
   return isOfLists ? elements : elements.length === 1 ? elements[0]! : cells.join(',');
 }
 
-function groupOf([f, target]: MicroOp): FormGroup {
+function formGroupForStep([f, target]: MicroOp): FormGroup {
   if (f === 'select') return Array.isArray(target) ? 'range' : 'select';
   if (isReadStep(f)) return 'r';
   if (f === 'append' || f === 'insert') return f;

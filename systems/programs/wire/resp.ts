@@ -19,7 +19,7 @@ interface PendingReply {
   readonly reject: (error: Error) => void;
 }
 
-export class Resp {
+export class RespConnection {
   readonly #socket: Socket;
   readonly #pendingReplies: PendingReply[] = [];
   #receivedBytes: Buffer = Buffer.alloc(0);
@@ -36,7 +36,7 @@ export class Resp {
   }
 
   /** Rejects if there is no connection after `timeout` ms, or if the server refuses the login. */
-  static open(address: Address, timeout: number, onClose?: () => void): Promise<Resp> {
+  static open(address: Address, timeout: number, onClose?: () => void): Promise<RespConnection> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => socket.destroy(new Error('timeout while connecting')), timeout);
       const fail = (error: Error): void => {
@@ -45,7 +45,7 @@ export class Resp {
         reject(error);
       };
       const socket = openSocket(address, () => {
-        const connection = new Resp(socket, onClose);
+        const connection = new RespConnection(socket, onClose);
         const done = (reply?: RespValue): void => {
           if (reply instanceof ErrorReply) return fail(new Error(`login failed: ${reply.message}`));
           clearTimeout(timer);

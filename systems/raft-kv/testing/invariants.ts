@@ -65,7 +65,7 @@ export class Invariants {
     for (let index = before + 1; index <= appliedIndex; index++) {
       const entry = log.at(index);
       if (entry === undefined) continue;
-      const text = textOf(entry);
+      const text = serializeEntry(entry);
       const existing = this.#committedEntries.get(index);
       if (existing === undefined) this.#committedEntries.set(index, { term: entry[0], text });
       else if (existing.text !== text)
@@ -94,7 +94,7 @@ export class Invariants {
     const first = Math.max(a.log.start.index, b.log.start.index) + 1;
     for (let index = Math.min(a.log.lastIndex, b.log.lastIndex); index >= first; index--) {
       agrees ||= a.log.termAt(index) === b.log.termAt(index);
-      if (agrees && textOf(a.log.at(index)!) !== textOf(b.log.at(index)!)) {
+      if (agrees && serializeEntry(a.log.at(index)!) !== serializeEntry(b.log.at(index)!)) {
         this.#recordViolation('log matching', `${a.env.id} and ${b.env.id} at ${index}`);
         return;
       }
@@ -111,6 +111,6 @@ export class Invariants {
   }
 }
 
-function textOf(entry: Entry): string {
+function serializeEntry(entry: Entry): string {
   return JSON.stringify(entry);
 }

@@ -2,16 +2,16 @@
 
 /** Returns the number of values less than `bound`. */
 export function countBelow(ascending: ArrayLike<number>, bound: number): number {
-  return count(ascending, (value) => value < bound);
+  return countLeadingMatches(ascending, (value) => value < bound);
 }
 
 /** Returns the number of values less than or equal to `bound`. */
 export function countUpTo(ascending: ArrayLike<number>, bound: number): number {
-  return count(ascending, (value) => value <= bound);
+  return countLeadingMatches(ascending, (value) => value <= bound);
 }
 
 /** Returns the number of values that satisfy `holds`. Those values must all come first. */
-function count(ascending: ArrayLike<number>, holds: (value: number) => boolean): number {
+function countLeadingMatches(ascending: ArrayLike<number>, holds: (value: number) => boolean): number {
   let low = 0;
   let high = ascending.length;
   while (low < high) {

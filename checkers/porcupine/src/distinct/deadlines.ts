@@ -7,7 +7,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { countUpTo } from './ascending.ts';
-import { lifetime } from './lifetime.ts';
+import { computeLifetime } from './lifetime.ts';
 import type { ParsedHistory, ElementSpan } from './parse-history.ts';
 import { RangeMaxTree } from './tournament.ts';
 
@@ -18,8 +18,11 @@ export interface Deadline {
 }
 
 /** Returns the deadlines, earliest first. Among equal deadlines, the element inserted last comes first. */
-export function deadlines({ elementSpans, emptyObservations }: ParsedHistory, budget: Budget): Deadline[] {
-  const removed = elementSpans.filter(({ remove }) => remove).map(lifetime);
+export function computeDeadlines(
+  { elementSpans, emptyObservations }: ParsedHistory,
+  budget: Budget,
+): Deadline[] {
+  const removed = elementSpans.filter(({ remove }) => remove).map(computeLifetime);
   const byEnd = [...removed].sort((a, b) => a.earliestRemove - b.earliestRemove);
   const ends = Float64Array.from(byEnd, ({ earliestRemove: removeFrom }) => removeFrom);
   const position = new Map(byEnd.map((one, i) => [one, i]));

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import {
-  collection,
+  createCollectionModel,
   type CollectionInput,
   type CollectionModel,
   type CollectionOutput,
@@ -21,14 +21,14 @@ import {
   type CollectionSimulation,
 } from '../testing/simulate-collection.ts';
 import { verifyWitness } from '../verify.ts';
-import { distinct } from './distinct.ts';
+import { createDistinctElementsAlgorithm } from './distinct.ts';
 import { caseCount } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['RUNS'] ?? caseCount(50_000, 1666));
 const SEED = Number(process.env['SEED'] ?? 1);
 const LONG_TIMEOUT = { timeout: 600_000 };
 
-const WEIGHTS: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
+const OPERATION_WEIGHTS_BY_KIND: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
   fifo: { insert: 4, remove: 5, whole: 0 },
   lifo: { insert: 4, remove: 5, whole: 0 },
   bag: { insert: 4, remove: 5, whole: 0 },
@@ -42,7 +42,7 @@ class VerdictCounts {
 }
 
 describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
-  const model = collection(kind);
+  const model = createCollectionModel(kind);
 
   const agree = (draw: (random: Random) => readonly CollectionOperation[]): void => {
     const count = new VerdictCounts();
@@ -59,7 +59,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
   test(
     'the linearizability algorithm for distinct elements agrees with brute force on random histories',
     LONG_TIMEOUT,
-    () => agree((random) => anyHistory(kind, random)),
+    () => agree((random) => generateOverlappingHistory(kind, random)),
   );
 
   test(
@@ -73,8 +73,10 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
           clients: 1 + random.int(5),
           unknownOutcomeShare: random.int(3) / 4,
         };
-        const history = simulateCollection({ ...options, kind, weights: WEIGHTS[kind] });
-        return random.int(4) === 0 ? history : withChangedResult(withChangedResult(history, random), random);
+        const history = simulateCollection({ ...options, kind, weights: OPERATION_WEIGHTS_BY_KIND[kind] });
+        return random.int(4) === 0
+          ? history
+          : corruptRandomResult(corruptRandomResult(history, random), random);
       }),
   );
 });
@@ -88,7 +90,7 @@ function findVerdictError(
   history: readonly CollectionOperation[],
   count: VerdictCounts,
 ): string | undefined {
-  const answer = distinct(model, { operations: history }, new Budget({})).run();
+  const answer = createDistinctElementsAlgorithm(model, { operations: history }, new Budget({})).run();
   count[answer.kind]++;
   if (answer.kind === 'undecided') return undefined;
   if ((answer.kind === 'valid') !== isLinearizable(model, history)) return `it is not ${answer.kind}`;
@@ -104,7 +106,7 @@ function findVerdictError(
  * Generates a history with heavily overlapping intervals and equal times. A quarter of the outcomes are unknown, and
  * each operation's id is its element.
  */
-function anyHistory(kind: Kind, random: Random): CollectionOperation[] {
+function generateOverlappingHistory(kind: Kind, random: Random): CollectionOperation[] {
   return Array.from({ length: random.int(8) }, (_, id) => {
     const f =
       random.int(2) === 0 ? 'insert' : kind !== 'set' ? 'remove' : random.int(2) === 0 ? 'whole' : 'contains';
@@ -125,19 +127,19 @@ function anyHistory(kind: Kind, random: Random): CollectionOperation[] {
 }
 
 /** Swaps the results of two operations that observe the collection, or changes the result of one. */
-function withChangedResult(history: readonly CollectionOperation[], random: Random): CollectionOperation[] {
+function corruptRandomResult(history: readonly CollectionOperation[], random: Random): CollectionOperation[] {
   const observers = history.filter(({ input, output }) => output && input.f !== 'insert');
   const victim = observers[random.int(observers.length)];
   const other = observers[random.int(observers.length)];
   const swap = random.int(2) === 0 && victim?.input.f === other?.input.f;
   return history.map((operation) => {
     if (operation === victim)
-      return { ...operation, output: swap ? other!.output : anyAnswer(operation, random) };
+      return { ...operation, output: swap ? other!.output : generateRandomOutput(operation, random) };
     return operation === other && swap ? { ...operation, output: victim!.output } : operation;
   });
 }
 
-function anyAnswer({ id, output }: CollectionOperation, random: Random): CollectionOutput {
+function generateRandomOutput({ id, output }: CollectionOperation, random: Random): CollectionOutput {
   if (output?.found !== undefined) return { found: !output.found };
   const value = random.int(id + 2);
   if (output?.values === undefined) return { value: random.int(3) === 0 ? null : value };

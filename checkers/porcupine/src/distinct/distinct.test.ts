@@ -1,17 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import type { AlgorithmResult } from '../algorithm.ts';
 import { Budget } from '../budget.ts';
-import { collection, type CollectionInput, type CollectionOutput, type Kind } from '../testing/collection.ts';
+import {
+  createCollectionModel,
+  type CollectionInput,
+  type CollectionOutput,
+  type Kind,
+} from '../testing/collection.ts';
 import type { CollectionOperation } from '../testing/simulate-collection.ts';
-import { timeline } from '../testing/timeline.ts';
+import { parseTimeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
-import { distinct } from './distinct.ts';
+import { createDistinctElementsAlgorithm } from './distinct.ts';
 
 /**
  * Parses a drawn history. For sets, also accepts `contains 1 → yes`, `whole → 1,2` and, for the empty set, `whole → ,`.
  */
 function parseDrawing(drawing: string): CollectionOperation[] {
-  return timeline<CollectionInput, CollectionOutput & { value?: unknown }>(drawing).map((operation) => {
+  return parseTimeline<CollectionInput, CollectionOutput & { value?: unknown }>(drawing).map((operation) => {
     const { input, output } = operation;
     if (input.f === 'contains' && output)
       return { ...operation, output: { found: String(output.value) === 'yes' } };
@@ -26,9 +31,13 @@ function parseDrawing(drawing: string): CollectionOperation[] {
 
 function decide(kind: Kind, drawing: string): AlgorithmResult {
   const history = parseDrawing(drawing);
-  const answer = distinct(collection(kind), { operations: history }, new Budget({})).run();
+  const answer = createDistinctElementsAlgorithm(
+    createCollectionModel(kind),
+    { operations: history },
+    new Budget({}),
+  ).run();
   if (answer.kind === 'valid')
-    expect(verifyWitness(collection(kind), history, answer.witness)).toBeUndefined();
+    expect(verifyWitness(createCollectionModel(kind), history, answer.witness)).toBeUndefined();
   return answer;
 }
 
@@ -330,7 +339,9 @@ describe('collection histories that the algorithm cannot decide', () => {
   );
 
   test('the algorithm for distinct elements does not decide a model that declares no collection', () => {
-    const { collection: _, ...model } = collection('fifo');
-    expect(distinct(model, { operations: [] }, new Budget({})).run().kind).toBe('undecided');
+    const { collection: _, ...model } = createCollectionModel('fifo');
+    expect(createDistinctElementsAlgorithm(model, { operations: [] }, new Budget({})).run().kind).toBe(
+      'undecided',
+    );
   });
 });

@@ -5,12 +5,12 @@
 import type { Algorithm, AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
-import { growOnly } from './grow-only.ts';
-import { decideBag, queue } from './queue.ts';
+import { checkGrowOnlySet } from './grow-only.ts';
+import { decideBag, checkQueueHistory } from './queue.ts';
 import { parseHistory } from './parse-history.ts';
-import { stack } from './stack.ts';
+import { checkStackHistory } from './stack.ts';
 
-export function distinct<S, I, O>(
+export function createDistinctElementsAlgorithm<S, I, O>(
   model: Model<S, I, O>,
   givenOperations: PartitionOperations<I, O>,
   budget: Budget,
@@ -29,15 +29,15 @@ function decideCollection<S, I, O>(
 ): AlgorithmResult {
   if (!collection) return { kind: 'undecided', why: `${name} is not a collection` };
   const { operations } = givenOperations;
-  if (collection.kind === 'set') return growOnly(collection, operations, budget);
+  if (collection.kind === 'set') return checkGrowOnlySet(collection, operations, budget);
 
   const reading = parseHistory(collection, operations, budget);
   if (reading.kind !== 'reading') return reading;
   switch (collection.kind) {
     case 'fifo':
-      return queue(reading, budget);
+      return checkQueueHistory(reading, budget);
     case 'lifo':
-      return stack(reading, budget);
+      return checkStackHistory(reading, budget);
     case 'bag':
       return decideBag(reading);
   }

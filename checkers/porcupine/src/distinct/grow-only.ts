@@ -21,7 +21,7 @@ interface ElementOperations {
   readonly missed: Span[];
 }
 
-export function growOnly<I, O>(
+export function checkGrowOnlySet<I, O>(
   collection: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   budget: Budget,
@@ -37,7 +37,7 @@ export function growOnly<I, O>(
     switch (event?.kind) {
       case 'insert':
         if (operationsByElement.has(event.element))
-          return undecided(`${event.element} is inserted more than once`);
+          return createUndecidedResult(`${event.element} is inserted more than once`);
         operationsByElement.set(event.element, { insert: span, found: [], missed: [] });
         break;
       case 'present':
@@ -45,13 +45,13 @@ export function growOnly<I, O>(
         if (isOutcomeKnown) looks.push({ element: event.element, isPresent: event.kind === 'present', span });
         break;
       case 'whole':
-        if (isOutcomeKnown) reads.push({ step: stepOf(span), elements: event.elements });
+        if (isOutcomeKnown) reads.push({ step: spanToSetStep(span), elements: event.elements });
         break;
       case 'noop':
         if (isOutcomeKnown) loose.push({ id: span.id, at: span.call });
         break;
       default:
-        return undecided(`operation ${span.id} does not apply to a grow-only set`);
+        return createUndecidedResult(`operation ${span.id} does not apply to a grow-only set`);
     }
   }
   for (const { element, isPresent, span } of looks) {
@@ -86,7 +86,7 @@ function decideGrowOnly(
   if (layered.kind !== 'layers') return layered;
   const placedPoints: LinearizationPoint[] = [];
   const linearizationPoints: LinearizationPoint[] = [];
-  let latest = { step: stepOf({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
+  let latest = { step: spanToSetStep({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
   for (const next of layered.steps) {
     if (next.step.earliestTime >= latest.step.earliestTime) latest = next;
     const at = latest.step.earliestTime;
@@ -108,7 +108,7 @@ function decideGrowOnly(
   return { kind: 'valid', witness: moments.map(({ id }) => id) };
 }
 
-function stepOf({ id, call, return: returned }: Span): SetStep {
+function spanToSetStep({ id, call, return: returned }: Span): SetStep {
   return { id, earliestTime: call, latestTime: returned, evidenceIds: [id] };
 }
 
@@ -128,6 +128,6 @@ function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
   return { id: insert.id, earliestTime: from, latestTime: by, evidenceIds: [...evidenceIds] };
 }
 
-function undecided(reason: string): AlgorithmResult {
+function createUndecidedResult(reason: string): AlgorithmResult {
   return { kind: 'undecided', why: reason };
 }

@@ -6,14 +6,14 @@
  */
 import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
-import { collection, type Kind } from '../testing/collection.ts';
+import { createCollectionModel, type Kind } from '../testing/collection.ts';
 import {
   simulateCollection,
   type CollectionOperation,
   type CollectionSimulation,
 } from '../testing/simulate-collection.ts';
 import { verifyWitness } from '../verify.ts';
-import { distinct } from './distinct.ts';
+import { createDistinctElementsAlgorithm } from './distinct.ts';
 
 const OFTEN_EMPTY_WEIGHTS = { insert: 4, remove: 5, whole: 0 };
 const RARELY_EMPTY_WEIGHTS = { insert: 20, remove: 19, whole: 0 };
@@ -41,10 +41,14 @@ const simulateHistory = (
 describe.each(CASES)('%s, %s', (kind, _, options) => {
   test.each([1, 2, 3])('a large generated history is valid, with a correct witness (seed %i)', (seed) => {
     const history = simulateHistory(kind, options, seed);
-    const answer = distinct(collection(kind), { operations: history }, new Budget(LONG_TIMEOUT)).run();
+    const answer = createDistinctElementsAlgorithm(
+      createCollectionModel(kind),
+      { operations: history },
+      new Budget(LONG_TIMEOUT),
+    ).run();
     expect(answer).toMatchObject({ kind: 'valid' });
     if (answer.kind === 'valid')
-      expect(verifyWitness(collection(kind), history, answer.witness)).toBeUndefined();
+      expect(verifyWitness(createCollectionModel(kind), history, answer.witness)).toBeUndefined();
   });
 });
 
@@ -52,8 +56,12 @@ describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s,
   test.each([0.1, 0.5, 0.9])(
     'swapping the results of two removals at fraction %d of a large history makes it invalid',
     (part) => {
-      const history = withAnswersExchanged(simulateHistory(kind, options, 4), part);
-      const answer = distinct(collection(kind), { operations: history }, new Budget(LONG_TIMEOUT)).run();
+      const history = swapRemovalResults(simulateHistory(kind, options, 4), part);
+      const answer = createDistinctElementsAlgorithm(
+        createCollectionModel(kind),
+        { operations: history },
+        new Budget(LONG_TIMEOUT),
+      ).run();
       expect(answer.kind).toBe('invalid');
       if (answer.kind === 'invalid') expect(answer.suspects!.length).toBeLessThan(300);
     },
@@ -65,7 +73,7 @@ describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s,
  * certainly inserted and removed in order. For a stack, picks an element that was certainly present during the other's
  * whole lifetime.
  */
-function withAnswersExchanged(history: readonly CollectionOperation[], part: number): CollectionOperation[] {
+function swapRemovalResults(history: readonly CollectionOperation[], part: number): CollectionOperation[] {
   const inserted = new Map(history.map((operation) => [operation.input.value, operation]));
   const removals = history.flatMap((operation) => {
     const insert = inserted.get(operation.output?.value ?? undefined);

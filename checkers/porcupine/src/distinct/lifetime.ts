@@ -18,7 +18,7 @@ export interface Lifetime {
   readonly latestRemove: number;
 }
 
-export function lifetime({ insert, remove }: ElementSpan): Lifetime {
+export function computeLifetime({ insert, remove }: ElementSpan): Lifetime {
   return {
     insert,
     remove,
@@ -45,7 +45,7 @@ export function assignLifetimes(stays: readonly ElementSpan[], takes: readonly S
   const called = [...takes].sort((a, b) => a.call - b.call);
   const assignedRemovals = new Map(left.map((elementSpan, i) => [elementSpan, called[i]]));
   return stays.map((elementSpan) =>
-    lifetime(
+    computeLifetime(
       elementSpan.remove ? elementSpan : { ...elementSpan, remove: assignedRemovals.get(elementSpan) },
     ),
   );

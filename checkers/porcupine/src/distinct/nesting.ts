@@ -95,7 +95,7 @@ class NonEmptyIntervals {
    */
   #chooseBottom(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.latestInsert;
-    const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
+    const ends = this.#times[this.#coverage.firstFree(this.#indexOfTime(begins) + 1)]!;
     for (
       let i = this.#byEarliestPush.positionOfMax(from, end);
       i >= 0;
@@ -125,7 +125,7 @@ class NonEmptyIntervals {
     const stretches: NestingTask[] = [];
     for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
-      const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.latestInsert) + 1);
+      const free = this.#coverage.firstFree(this.#indexOfTime(this.#lifetimes[first]!.latestInsert) + 1);
       const next = this.#firstWithDeadlineFrom(this.#times[free]!, end);
       stretches.push({ from: first, end: next });
       first = this.#nextUnplaced(next);
@@ -134,10 +134,10 @@ class NonEmptyIntervals {
   }
 
   #addCoverage({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime, delta: number): void {
-    this.#coverage.add(this.#pointOf(insertBy) + 1, this.#pointOf(removeFrom), delta);
+    this.#coverage.add(this.#indexOfTime(insertBy) + 1, this.#indexOfTime(removeFrom), delta);
   }
 
-  #pointOf(time: number): number {
+  #indexOfTime(time: number): number {
     return countBelow(this.#times, time);
   }
 

@@ -22,9 +22,9 @@ import { findFifoOrder } from './fifo.ts';
 import { assignLifetimes, type Lifetime } from './lifetime.ts';
 import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './parse-history.ts';
-import { sequence, type EmptyObservation } from './sequence.ts';
+import { buildLinearization, type EmptyObservation } from './sequence.ts';
 
-export function queue(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
+export function checkQueueHistory(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
   const passed = findFifoOrder(
     assignLifetimes(parsedHistory.elementSpans, parsedHistory.unknownRemovals),
     budget,
@@ -54,7 +54,10 @@ function placeEmptyObservations(
       return invalidResult(parsedHistory, findCoveringChain(order, span.call, span.return), span);
     emptyObservations.push({ span, at });
   }
-  return { kind: 'valid', witness: sequence(order, emptyObservations, parsedHistory.noOps, isQueue) };
+  return {
+    kind: 'valid',
+    witness: buildLinearization(order, emptyObservations, parsedHistory.noOps, isQueue),
+  };
 }
 
 /**

@@ -34,7 +34,7 @@ interface SectionedPoint extends LinearizationPoint {
  * Returns the ids in linearization order. If `isQueue`, `lifetimes` must be in a valid queue order. Otherwise any order
  * works.
  */
-export function sequence(
+export function buildLinearization(
   lifetimes: readonly Lifetime[],
   emptyObservations: readonly EmptyObservation[],
   others: readonly Span[],

@@ -10,8 +10,8 @@
  */
 import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import { deadlines, type Deadline } from './deadlines.ts';
-import { lifetime, type Lifetime } from './lifetime.ts';
+import { computeDeadlines, type Deadline } from './deadlines.ts';
+import { computeLifetime, type Lifetime } from './lifetime.ts';
 import { nestLifetimes, type StackEvent } from './nesting.ts';
 import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span, ElementSpan } from './parse-history.ts';
@@ -20,7 +20,7 @@ import { mergeByCallTime, type EmptyObservation, type LinearizationPoint } from 
 /** Maximum number of guesses. */
 const MAX_GUESSES = 20;
 
-export function stack(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
+export function checkStackHistory(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
   const { elementSpans, unknownRemovals } = parsedHistory;
   const answer = orderAsStack(elementSpans, parsedHistory, budget);
   if (answer.kind === 'valid' || unknownRemovals.length === 0) return answer;
@@ -43,7 +43,7 @@ function assignUnknownPops(
   calledSpans: readonly Span[],
   budget: Budget,
 ): AlgorithmResult {
-  let left = deadlines(parsedHistory, budget);
+  let left = computeDeadlines(parsedHistory, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
   const isLate = ({ time }: Deadline, i: number): boolean => time < (calledSpans[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
@@ -90,7 +90,7 @@ function orderAsStack(
   { emptyObservations, noOps }: ParsedHistory,
   budget: Budget,
 ): AlgorithmResult {
-  const lifetimes = stays.map(lifetime);
+  const lifetimes = stays.map(computeLifetime);
   const occupiedIntervals = new OccupiedIntervals(lifetimes);
   const glimpses: EmptyObservation[] = [];
   for (const span of emptyObservations) {
@@ -98,9 +98,9 @@ function orderAsStack(
     if (at > span.return) return invalidResult(findCoveringChain(lifetimes, span.call, span.return), span);
     glimpses.push({ span, at });
   }
-  const nesting = nestLifetimes(lifetimes.filter(isCertain), budget);
+  const nesting = nestLifetimes(lifetimes.filter(hasCertainPresenceInterval), budget);
   if (nesting.kind === 'bottomless') return invalidResult(coveringLifetimes(nesting.lifetimes));
-  const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(immediatePushAndPop);
+  const passing = lifetimes.filter((one) => !hasCertainPresenceInterval(one)).flatMap(immediatePushAndPop);
   return {
     kind: 'valid',
     witness: mergeByCallTime(mergeEmptyObservations(nesting.moves, glimpses), [...noOps, ...passing]),
@@ -119,7 +119,10 @@ function coveringLifetimes(lifetimes: readonly Lifetime[]): Lifetime[] {
   return [first, ...findCoveringChain(lifetimes, first.earliestRemove, Infinity)];
 }
 
-function isCertain({ latestInsert: insertBy, earliestRemove: removeFrom }: Lifetime): boolean {
+function hasCertainPresenceInterval({
+  latestInsert: insertBy,
+  earliestRemove: removeFrom,
+}: Lifetime): boolean {
   return insertBy < removeFrom;
 }
 

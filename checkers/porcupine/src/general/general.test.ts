@@ -14,9 +14,9 @@ import { isLinearizable } from '../testing/brute-force.ts';
 import { kvStep, randomHistory, registerStep } from '../testing/random-history.ts';
 import { Random } from '../testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
-import { timeline } from '../testing/timeline.ts';
+import { parseTimeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
-import { general } from './general.ts';
+import { createGeneralAlgorithm } from './general.ts';
 import { caseCount } from '../testing/draws.ts';
 
 const RUNS = caseCount(60_000);
@@ -26,7 +26,7 @@ function expectBruteForceAgrees<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
 ): boolean {
-  const algorithm = general(model, { operations: history }, new Budget({}));
+  const algorithm = createGeneralAlgorithm(model, { operations: history }, new Budget({}));
   const answer = algorithm.run();
   const isValid = isLinearizable(model, history);
   if (answer.kind !== (isValid ? 'valid' : 'invalid')) return false;
@@ -91,7 +91,7 @@ describe('the general search compared with the just-in-time search', () => {
       const verdicts = { valid: 0, invalid: 0, unknown: 0 };
       for (let seed = 0; seed < caseCount(2000); seed++) {
         const valid = simulate(settings(seed));
-        for (const history of [valid, withChangedResult(valid, new Random(seed))]) {
+        for (const history of [valid, corruptRandomResult(valid, new Random(seed))]) {
           const generalResult = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
           const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
           if (generalResult.verdict !== other.verdict)
@@ -108,7 +108,7 @@ describe('the general search compared with the just-in-time search', () => {
 });
 
 /** Changes the result of one completed read or cas. */
-function withChangedResult(history: readonly KvOperation[], random: Random): KvOperation[] {
+function corruptRandomResult(history: readonly KvOperation[], random: Random): KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   const victim = observers[random.int(observers.length)];
   const seen = history.flatMap(({ output }) => (output?.value === undefined ? [] : [output.value]));
@@ -121,7 +121,7 @@ function withChangedResult(history: readonly KvOperation[], random: Random): KvO
 
 test("the general search finds a violation even if the model's hints are wrong", () => {
   const lying = { ...register(), effect: () => ({ kind: 'noop' as const }), pure: () => true };
-  const history = timeline<never, never>(`write 1  |--|
+  const history = parseTimeline<never, never>(`write 1  |--|
                                           read → 2     |--|`);
   expect(checkOperations(lying, history, { algorithm: 'general' }).verdict).toBe('invalid');
 });

@@ -1,5 +1,5 @@
 /**
- * The `general` algorithm: a search that works for any model and ignores the model's hints.
+ * The `createGeneralAlgorithm` algorithm: a search that works for any model and ignores the model's hints.
  *
  * If some outcomes are unknown, two searches alternate. The `early` search applies operations of unknown outcome as
  * soon as possible: most took effect soon or never, and an applied operation is no longer an alternative at every later
@@ -11,7 +11,7 @@
 import type { Algorithm, AlgorithmResult, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
-import { layOut } from './layout.ts';
+import { buildSearchLayout } from './layout.ts';
 import { Search, type UnknownOutcomeStrategy } from './search.ts';
 import { TransitionCache } from './steps.ts';
 
@@ -22,7 +22,7 @@ const BUDGET_GROWTH = 2;
 /** The `early` search gets this many times more steps, because most histories are valid. */
 const EARLY_SEARCH_STEP_FACTOR = 2;
 
-export function general<S, I, O>(
+export function createGeneralAlgorithm<S, I, O>(
   model: Model<S, I, O>,
   { operations }: PartitionOperations<I, O>,
   budget: Budget,
@@ -44,7 +44,7 @@ class GeneralAlgorithm<S, I, O> implements Algorithm {
 
   run(): AlgorithmResult {
     const steps = new TransitionCache(this.#model, this.#budget);
-    const layout = layOut(this.#operations, steps, this.#budget);
+    const layout = buildSearchLayout(this.#operations, steps, this.#budget);
     const hold = (): void => {
       this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };

@@ -52,7 +52,7 @@ export interface UnknownGroup {
   readonly members: readonly number[];
 }
 
-export function layOut<S, I, O>(
+export function buildSearchLayout<S, I, O>(
   operations: readonly Operation<I, O>[],
   steps: TransitionCache<S, I, O>,
   budget: Budget,

@@ -45,7 +45,7 @@ export class Memo {
    * Returns whether a visited configuration allows every continuation that the given one allows. If not, records the
    * given configuration as visited.
    */
-  covers(k: number, state: number, usedUnknownsSetId: number, done: Int32Array): boolean {
+  checkAndMarkVisited(k: number, state: number, usedUnknownsSetId: number, done: Int32Array): boolean {
     const entries = this.#entries;
     const head = this.#hashConfiguration(k, state, done, 0);
     let left = MAX_COMPARISONS;

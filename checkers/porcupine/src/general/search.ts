@@ -47,10 +47,10 @@ const FRAME_SIZE = 6;
 
 export class Search<S, I, O> {
   readonly #layout: Layout;
-  readonly #steps: TransitionCache<S, I, O>;
+  readonly #transitionCache: TransitionCache<S, I, O>;
   readonly #budget: Budget;
   readonly #reportMemory: () => void;
-  readonly #sets: InternedBitSets;
+  readonly #internedBitSets: InternedBitSets;
   readonly unknownOutcomeStrategy: UnknownOutcomeStrategy;
   readonly #memo: Memo;
   readonly #remainingOperations: RemainingOperations;
@@ -92,12 +92,12 @@ export class Search<S, I, O> {
   ) {
     this.#layout = layout;
     this.unknownOutcomeStrategy = unknowns;
-    this.#steps = steps;
+    this.#transitionCache = steps;
     this.#budget = budget;
     this.#reportMemory = reportMemory;
     this.#remainingOperations = new RemainingOperations(layout);
-    this.#sets = new InternedBitSets(layout.unknownOperations.length);
-    this.#memo = new Memo(this.#remainingOperations.linearizedSlots.length, this.#sets);
+    this.#internedBitSets = new InternedBitSets(layout.unknownOperations.length);
+    this.#memo = new Memo(this.#remainingOperations.linearizedSlots.length, this.#internedBitSets);
     this.#state = steps.initialState;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
     this.#nextAvailableAt = Int32Array.from(
@@ -134,7 +134,7 @@ export class Search<S, I, O> {
   /** Approximate memory use, excluding `steps`. */
   get bytes(): number {
     const stacks = this.#frames.byteLength + this.#untriedOperations.byteLength;
-    return this.#memo.bytes + this.#sets.bytes + stacks + this.#remainingOperations.bytes;
+    return this.#memo.bytes + this.#internedBitSets.bytes + stacks + this.#remainingOperations.bytes;
   }
 
   /**
@@ -164,7 +164,7 @@ export class Search<S, I, O> {
     ) {
       this.#budget.tick();
       const classNumber = classOf[at]!;
-      const result = this.#steps.result(this.#state, classNumber);
+      const result = this.#transitionCache.nextState(this.#state, classNumber);
       if (
         result === NO_STATE ||
         this.#remainingOperations.hasSubstitute(at) ||
@@ -184,7 +184,7 @@ export class Search<S, I, O> {
   #rankOf(operation: number, result: number, due: number): number {
     if (result === this.#state) return RANK_SAME_STATE;
     if (operation === due) return RANK_NEXT_TO_RETURN;
-    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE
+    return this.#transitionCache.nextState(result, this.#layout.classOf[due]!) === NO_STATE
       ? RANK_OTHER
       : RANK_ENABLES_NEXT_RETURN;
   }
@@ -200,7 +200,7 @@ export class Search<S, I, O> {
     while (this.#pendingEnd > start) {
       const operation = this.#untriedOperations[--this.#pendingEnd]!;
       this.#pushFrame(operation);
-      this.#state = this.#steps.result(this.#state, this.#layout.classOf[operation]!);
+      this.#state = this.#transitionCache.nextState(this.#state, this.#layout.classOf[operation]!);
       this.#remainingOperations.remove(operation);
       if (this.#isNewConfiguration()) return true;
     }
@@ -218,7 +218,7 @@ export class Search<S, I, O> {
       }
       this.#budget.tick();
       const { classNumber, members } = groups[this.#nextGroup]!;
-      const result = this.#steps.result(this.#state, classNumber);
+      const result = this.#transitionCache.nextState(this.#state, classNumber);
       if (result === NO_STATE || result === this.#state || this.#isLastStepRedundant(classNumber, result))
         continue;
       const operation = members[this.#usedPerGroup[this.#nextGroup]!]!;
@@ -226,7 +226,7 @@ export class Search<S, I, O> {
       this.#triesPerGroup[this.#nextGroup]!++;
       this.#adjustGroupUse(1);
       this.#state = result;
-      this.#usedUnknowns = this.#sets.add(this.#usedUnknowns, operation);
+      this.#usedUnknowns = this.#internedBitSets.add(this.#usedUnknowns, operation);
       if (this.#isNewConfiguration()) return true;
     }
     return false;
@@ -256,13 +256,13 @@ export class Search<S, I, O> {
   #isLastStepRedundant(classNumber: number, result: number): boolean {
     const top = (this.#depth - 1) * FRAME_SIZE;
     if (this.unknownOutcomeStrategy === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
-    return this.#steps.result(this.#frames[top + 3]!, classNumber) === result;
+    return this.#transitionCache.nextState(this.#frames[top + 3]!, classNumber) === result;
   }
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNewConfiguration(): boolean {
     if (
-      !this.#memo.covers(
+      !this.#memo.checkAndMarkVisited(
         this.#remainingOperations.firstReturnIndex,
         this.#state,
         this.#usedUnknowns,

@@ -2,7 +2,7 @@
  * Interned sets of small integers: equal sets have the same number. A set is a binary tree over 32-bit words, and equal
  * subtrees are shared. Adding an item creates at most one node per tree level, regardless of the set's size.
  */
-import { withDoubleCapacity } from '../grow.ts';
+import { growInt32Array } from '../grow.ts';
 import { NO_ENTRY, IntPairMap } from '../pairs.ts';
 
 export const EMPTY_SET = 0;
@@ -42,8 +42,8 @@ export class InternedBitSets {
     const right = this.#rightChildren[set]!;
     const isRight = ((item >> (4 + depth)) & 1) === 1;
     return isRight
-      ? this.#node(left, this.#add(right, item, depth - 1))
-      : this.#node(this.#add(left, item, depth - 1), right);
+      ? this.#internNode(left, this.#add(right, item, depth - 1))
+      : this.#internNode(this.#add(left, item, depth - 1), right);
   }
 
   #isSubset(a: number, b: number, depth: number): boolean {
@@ -66,7 +66,7 @@ export class InternedBitSets {
     return leaf;
   }
 
-  #node(left: number, right: number): number {
+  #internNode(left: number, right: number): number {
     const existing = this.#nodes.get(left, right);
     if (existing !== NO_ENTRY) return existing;
     const node = this.#createNode(left, right);
@@ -76,8 +76,8 @@ export class InternedBitSets {
 
   #createNode(left: number, right: number): number {
     if (this.#count === this.#leftChildren.length) {
-      this.#leftChildren = withDoubleCapacity(this.#leftChildren);
-      this.#rightChildren = withDoubleCapacity(this.#rightChildren);
+      this.#leftChildren = growInt32Array(this.#leftChildren);
+      this.#rightChildren = growInt32Array(this.#rightChildren);
     }
     this.#leftChildren[this.#count] = left;
     this.#rightChildren[this.#count] = right;

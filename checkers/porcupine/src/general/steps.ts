@@ -19,7 +19,7 @@ export class TransitionCache<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
-  readonly #keys = new KeyInterner();
+  readonly #keyInterner = new KeyInterner();
   /** Maps (input number, output number) to a class. */
   readonly #classByInputOutput = new IntPairMap();
   readonly #sampleOperations: Operation<I, O>[] = [];
@@ -34,18 +34,18 @@ export class TransitionCache<S, I, O> {
   }
 
   /** Number of classes. */
-  get classes(): number {
+  get classCount(): number {
     return this.#sampleOperations.length;
   }
 
   /** Approximate memory use. */
   get bytes(): number {
-    return this.#results.bytes + (this.#states.size + this.classes) * 100;
+    return this.#results.bytes + (this.#states.size + this.classCount) * 100;
   }
 
   classOf(operation: Operation<I, O>): number {
-    const input = this.#keys.intern(operation.input);
-    const output = this.#keys.intern(operation.output);
+    const input = this.#keyInterner.intern(operation.input);
+    const output = this.#keyInterner.intern(operation.output);
     const existing = this.#classByInputOutput.get(input, output);
     if (existing !== NO_ENTRY) return existing;
     const classNumber = this.#sampleOperations.push(operation) - 1;
@@ -54,7 +54,7 @@ export class TransitionCache<S, I, O> {
   }
 
   /** The number of the state that the step leads to, or NO_STATE. */
-  result(state: number, classNumber: number): number {
+  nextState(state: number, classNumber: number): number {
     const cached = this.#results.get(state, classNumber);
     if (cached !== NO_ENTRY) return cached;
     const result = this.#computeStep(state, classNumber);

@@ -28,7 +28,7 @@ import {
   FIRST_SLOT_CHOICE,
   CHOICE_ALREADY_LINEARIZED,
   CHOICE_LINEARIZE_NOW,
-  type Position,
+  type SearchPosition,
 } from './position.ts';
 
 const NO_INDEX = -1;
@@ -47,17 +47,17 @@ export class Branches {
   count = 0;
   /** The rank of each choice. Lower ranks are tried first. */
   readonly #ranks: Int32Array;
-  readonly #position: Position;
+  readonly #position: SearchPosition;
   readonly #problem: SearchProblem;
   readonly #lookahead: Lookahead;
-  readonly #updates: boolean;
+  readonly #hasUpdateOperations: boolean;
   readonly #knownAttempts: boolean;
   /**
-   * The classes (groups with the same effect) of the operations of unknown outcome. `#writers` maps a state to the
+   * The classes (groups with the same effect) of the operations of unknown outcome. `#writeClassByState` maps a state to the
    * class among them that writes that state.
    */
   readonly #unknownClasses: readonly number[];
-  readonly #writers: Int32Array;
+  readonly #writeClassByState: Int32Array;
   /** The classes of cas operations of unknown outcome, indexed by the state they store and the state they expect. */
   readonly #casByNewState: ClassLists;
   readonly #casByExpectedState: ClassLists;
@@ -75,18 +75,20 @@ export class Branches {
   #round = 0;
   #isAnyStateUseful = false;
 
-  constructor(position: Position) {
+  constructor(position: SearchPosition) {
     const { problem } = position;
     const { classes, classOf, slotOf, slots, horizon, states } = problem;
     this.#position = position;
     this.#problem = problem;
-    this.#updates = classes.kind.includes(UPDATE);
+    this.#hasUpdateOperations = classes.kind.includes(UPDATE);
     this.#lookahead = new Lookahead(position);
-    this.#targetRoundByState = new Int32Array(this.#updates || problem.hasOpaqueOperations ? 0 : states.size);
+    this.#targetRoundByState = new Int32Array(
+      this.#hasUpdateOperations || problem.hasOpaqueOperations ? 0 : states.size,
+    );
     this.#targets = new Int32Array(this.#targetRoundByState.length);
     this.#firstWaiterReturnByState = new Int32Array(states.size);
     this.#waiterRoundByState = new Int32Array(states.size);
-    this.#writers = new Int32Array(states.size).fill(NO_INDEX);
+    this.#writeClassByState = new Int32Array(states.size).fill(NO_INDEX);
     this.#casByNewState = new ClassLists(states.size, classes.size);
     this.#casByExpectedState = new ClassLists(states.size, classes.size);
     this.choices = new Int32Array(2 + slots + classes.size);
@@ -94,8 +96,8 @@ export class Branches {
     this.#unknownClasses = [...problem.observedRanges.keys()];
     for (const classNumber of this.#unknownClasses) {
       const to = classes.to[classNumber]!;
-      if (classes.kind[classNumber] === WRITE) this.#writers[to] = classNumber;
-      this.#lastFailedCasReturn = Math.max(this.#lastFailedCasReturn, horizon.lastRejectOf(to));
+      if (classes.kind[classNumber] === WRITE) this.#writeClassByState[to] = classNumber;
+      this.#lastFailedCasReturn = Math.max(this.#lastFailedCasReturn, horizon.lastFailedCasForState(to));
     }
     let knownAttempts = false;
     if (classes.kind.includes(UNKNOWN_CAS)) {
@@ -137,18 +139,20 @@ export class Branches {
   #gatherChoices(): void {
     const position = this.#position;
     const { classes, classOf, slotOf } = this.#problem;
-    const operation = position.deadline;
+    const operation = position.returningOperation;
     const classNumber = classOf[operation]!;
     const kind = classes.kind[classNumber]!;
     const slot = slotOf[operation]!;
-    const hidden = hasSlot(position.maybeDone, slot);
-    const result = hasSlot(position.readOnlySlots, slot) ? NO_STATE : position.resultOf(CHOICE_LINEARIZE_NOW);
+    const hidden = hasSlot(position.maybeLinearizedSlots, slot);
+    const result = hasSlot(position.readOnlySlots, slot)
+      ? NO_STATE
+      : position.stateAfterChoice(CHOICE_LINEARIZE_NOW);
     if (hidden && !this.#addReturnChoices(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_LINEARIZE_NOW, PRIORITY_RETURNING_OPERATION);
     this.#findTargetStates(kind);
-    if (!this.#isAnyStateUseful && !this.#updates && this.#targetCount === 0) return;
+    if (!this.#isAnyStateUseful && !this.#hasUpdateOperations && this.#targetCount === 0) return;
     this.#addSlots(slot);
-    if (this.#isAnyStateUseful || this.#updates) this.#addAnyUnknown(kind);
+    if (this.#isAnyStateUseful || this.#hasUpdateOperations) this.#addAnyUnknown(kind);
     else this.#addUnknownProducers();
   }
 
@@ -191,16 +195,16 @@ export class Branches {
     const { horizon, classes, classOf } = this.#problem;
     const position = this.#position;
     const { event } = position;
-    if (horizon.latestReject <= event) return true;
-    if (this.#updates || this.#knownAttempts || this.#lastFailedCasReturn > event) return false;
-    if (horizon.lastRejectOf(position.state) > event) return false;
+    if (horizon.latestFailedCas <= event) return true;
+    if (this.#hasUpdateOperations || this.#knownAttempts || this.#lastFailedCasReturn > event) return false;
+    if (horizon.lastFailedCasForState(position.state) > event) return false;
     for (let w = 0; w < position.wordCount; w++) {
       const open =
         (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.linearizedSlots[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const operation = position.operationBySlot[lowestSlot(w, left)]!;
-        if (operation === position.deadline) continue;
-        if (horizon.lastRejectOf(classes.to[classOf[operation]!]!) > event) return false;
+        if (operation === position.returningOperation) continue;
+        if (horizon.lastFailedCasForState(classes.to[classOf[operation]!]!) > event) return false;
       }
     }
     return true;
@@ -213,7 +217,7 @@ export class Branches {
     const { hasOpaqueOperations, horizon, classes, classOf, returnedAt } = this.#problem;
     const position = this.#position;
     // The effect of an append-like operation or of a cas of unknown outcome depends on the previous state.
-    const shapes = kind === UPDATE && horizon.latestReject > position.event;
+    const shapes = kind === UPDATE && horizon.latestFailedCas > position.event;
     this.#isAnyStateUseful = hasOpaqueOperations || kind === UNKNOWN_CAS || shapes;
     this.#round++;
     this.#targetCount = 0;
@@ -251,7 +255,7 @@ export class Branches {
   }
 
   #addTargetState(state: number): void {
-    if (this.#updates || this.#targetRoundByState[state] === this.#round) return;
+    if (this.#hasUpdateOperations || this.#targetRoundByState[state] === this.#round) return;
     this.#targetRoundByState[state] = this.#round;
     this.#targets[this.#targetCount++] = state;
   }
@@ -272,7 +276,7 @@ export class Branches {
 
   #isUsefulState(state: number, deadlineKind: number): boolean {
     if (this.#isAnyStateUseful) return true;
-    if (!this.#updates) return this.#targetRoundByState[state] === this.#round;
+    if (!this.#hasUpdateOperations) return this.#targetRoundByState[state] === this.#round;
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastObservingReturnOf(state);
@@ -287,7 +291,7 @@ export class Branches {
   #addSlots(deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     const position = this.#position;
-    const deadlineKind = classes.kind[classOf[position.deadline]!]!;
+    const deadlineKind = classes.kind[classOf[position.returningOperation]!]!;
     for (let w = 0; w < position.wordCount; w++) {
       const open =
         (position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!) & ~position.linearizedSlots[w]!;
@@ -295,7 +299,7 @@ export class Branches {
         const slot = lowestSlot(w, left);
         if (slot === deadlineSlot) continue;
         const kind = classes.kind[classOf[position.operationBySlot[slot]!]!];
-        const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
+        const result = position.stateAfterChoice(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
         if (result === position.state) {
           if (kind === WRITE && this.#isWorthOverwriting(slot, deadlineSlot))
@@ -334,7 +338,7 @@ export class Branches {
       )
         continue;
       if (!this.#isAnyStateUseful && first > event && deadlineKind !== UPDATE) continue;
-      const result = dead ? NO_STATE : this.#position.resultOf(choice);
+      const result = dead ? NO_STATE : this.#position.stateAfterChoice(choice);
       if (!dead && (result === NO_STATE || result === state || !this.#isUsefulState(result, deadlineKind)))
         continue;
       if (dead && kind === WRITE) deadWrite = true;
@@ -353,7 +357,7 @@ export class Branches {
     const { state } = this.#position;
     for (let i = 0; i < this.#targetCount; i++) {
       const target = this.#targets[i]!;
-      const writer = this.#writers[target]!;
+      const writer = this.#writeClassByState[target]!;
       if (
         writer >= 0 &&
         this.#hasAvailableUnknown(writer) &&
@@ -390,16 +394,17 @@ export class Branches {
   #isWorthOverwriting(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
     const { classes, classOf, hasOpaqueOperations, slotOf } = this.#problem;
-    const excludedSlot = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
+    const excludedSlot = deadlineSlot < 0 ? slotOf[position.returningOperation]! : deadlineSlot;
     let hasMore = false;
     for (let w = 0; w < position.wordCount && !hasMore; w++) {
-      const open = position.alwaysLegalSlots[w]! & ~position.linearizedSlots[w]! & ~position.maybeDone[w]!;
+      const open =
+        position.alwaysLegalSlots[w]! & ~position.linearizedSlots[w]! & ~position.maybeLinearizedSlots[w]!;
       for (let left = open; left !== 0 && !hasMore; left &= left - 1) {
         const other = lowestSlot(w, left);
         hasMore = other !== slot && other !== excludedSlot;
       }
     }
-    if (!hasMore || hasOpaqueOperations || this.#updates) return hasMore;
+    if (!hasMore || hasOpaqueOperations || this.#hasUpdateOperations) return hasMore;
     for (let w = 0; w < position.wordCount; w++) {
       for (
         let left = position.conditionalSlots[w]! & ~position.linearizedSlots[w]!;

@@ -32,13 +32,13 @@ export class OperationClasses<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #states: StateTable<S>;
   readonly #budget: Budget;
-  readonly #hints: boolean;
+  readonly #usesModelHints: boolean;
 
   constructor(model: Model<S, I, O>, states: StateTable<S>, budget: Budget, hints: boolean) {
     this.#model = model;
     this.#states = states;
     this.#budget = budget;
-    this.#hints = hints;
+    this.#usesModelHints = hints;
   }
 
   get size(): number {
@@ -52,7 +52,7 @@ export class OperationClasses<S, I, O> {
 
   classify(operation: Operation<I, O>): number {
     const { input, output } = operation;
-    const effect = this.#hints ? this.#model.effect?.(input, output) : undefined;
+    const effect = this.#usesModelHints ? this.#model.effect?.(input, output) : undefined;
     switch (effect?.kind) {
       case 'noop':
         return this.#add(NOOP, NONE, NONE, operation);
@@ -78,7 +78,7 @@ export class OperationClasses<S, I, O> {
   }
 
   /** The number of the state that the step leads to, or NO_STATE. */
-  result(state: number, classNumber: number): number {
+  nextState(state: number, classNumber: number): number {
     switch (this.kind[classNumber]) {
       case NOOP:
         return state;
@@ -101,10 +101,10 @@ export class OperationClasses<S, I, O> {
    * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `UNNUMBERED_STATE`
    * instead of assigning the state a number.
    */
-  peekResult(state: number, classNumber: number): number {
+  peekNextState(state: number, classNumber: number): number {
     return this.kind[classNumber] === UPDATE
       ? this.#applyClass(state, classNumber, false)
-      : this.result(state, classNumber);
+      : this.nextState(state, classNumber);
   }
 
   #applyClass(state: number, classNumber: number, name: boolean): number {
@@ -130,7 +130,7 @@ export class OperationClasses<S, I, O> {
    * Returns the class of an operation that is given by its kind (`kinds.ts`) and state numbers. Appends are not
    * supported.
    */
-  classFor(kind: number, from: number, to: number, isKnown: boolean): number {
+  classifyTransition(kind: number, from: number, to: number, isKnown: boolean): number {
     return this.#add(kind === CAS && !isKnown ? UNKNOWN_CAS : kind, from, to, undefined);
   }
 

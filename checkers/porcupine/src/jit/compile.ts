@@ -19,7 +19,14 @@ import { OperationClasses } from './classes.ts';
 import { UNKNOWN_CAS, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { StateDemand } from './demand.ts';
 import { ObservationHorizon } from './horizon.ts';
-import { selectRows, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
+import {
+  selectRows,
+  allocateColumns,
+  sortByCallTime,
+  buildEventLayout,
+  NEVER_RETURNS,
+  type Columns,
+} from './layout.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
 import type { History } from '../zones/history.ts';
@@ -41,7 +48,7 @@ export interface SearchProblem {
   readonly returnedAt: Int32Array;
   readonly classes: Pick<
     OperationClasses<unknown, unknown, unknown>,
-    'kind' | 'from' | 'to' | 'size' | 'bytes' | 'result' | 'peekResult'
+    'kind' | 'from' | 'to' | 'size' | 'bytes' | 'nextState' | 'peekNextState'
   >;
   readonly states: Pick<StateTable<unknown>, 'size'>;
   readonly initialState: number;
@@ -49,9 +56,9 @@ export interface SearchProblem {
     ObservationHorizon<unknown, unknown, unknown>,
     | 'lastObservingReturnOf'
     | 'firstObservingCallOf'
-    | 'lastRejectOf'
-    | 'latestReject'
-    | 'updates'
+    | 'lastFailedCasForState'
+    | 'latestFailedCas'
+    | 'hasTraceableUpdates'
     | 'parentOf'
   >;
   readonly demand: StateDemand;
@@ -95,7 +102,7 @@ export function compile<S, I, O>(
   const states = new StateTable<S>(model);
   const classes = new OperationClasses<S, I, O>(model, states, budget, hints);
   const initialState = states.intern(model.init());
-  const columns = columnsFor(operations.length);
+  const columns = allocateColumns(operations.length);
   const { positions, classOf, call, return: end } = columns;
   for (let i = 0; i < operations.length; i++) {
     budget.tick();
@@ -110,7 +117,7 @@ export function compile<S, I, O>(
 }
 
 /** Like `compile`, for operations already recorded as rows. Appends are not supported. */
-export function compileRead<S, I, O>(
+export function compileFromRows<S, I, O>(
   model: Model<S, I, O>,
   { givenOperations, kindOf, from, to, call, return: end, states, initialState }: History<S, I, O>,
   budget: Budget,
@@ -123,7 +130,9 @@ export function compileRead<S, I, O>(
     positions[i] = i;
     const kind = kindOf[i]!;
     const isLeftOut = end[i] === Infinity && (kind === NOOP || kind === READ || kind === FAILED_CAS);
-    classOf[i] = isLeftOut ? NO_CLASS : classes.classFor(kind, from[i]!, to[i]!, end[i] !== Infinity);
+    classOf[i] = isLeftOut
+      ? NO_CLASS
+      : classes.classifyTransition(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
   return buildProblem(model, givenOperations, columns, { states, classes, initialState }, budget);
@@ -136,15 +145,15 @@ function buildProblem<S, I, O>(
   { states, classes, initialState }: Pick<CompiledProblem<S, I, O>, 'states' | 'classes' | 'initialState'>,
   budget: Budget,
 ): CompiledProblem<S, I, O> {
-  const telling = inOrderOfCalls(columns);
-  const all = layOut(telling);
+  const telling = sortByCallTime(columns);
+  const all = buildEventLayout(telling);
   const horizon = new ObservationHorizon(model, states, classes, all, budget);
   const opaque =
     classes.kind.some((kind) => kind === OPAQUE || kind === PURE) ||
     (classes.kind.includes(UPDATE) && !model.lineage);
   const seen = observedRangesOf(classes, horizon, telling);
   const kept = opaque ? telling : dropUnobservedOperations(telling, seen, classes);
-  const laid = kept === telling ? all : layOut(kept);
+  const laid = kept === telling ? all : buildEventLayout(kept);
   // Dropping operations shifts the event positions, so the lookahead table (`ObservationHorizon`) must be rebuilt.
   const final = kept === telling ? horizon : new ObservationHorizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : observedRangesOf(classes, final, kept);

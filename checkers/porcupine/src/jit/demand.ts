@@ -33,7 +33,7 @@ export class StateDemand {
 
   constructor(
     { kind, from, to }: Pick<OperationClasses<unknown, unknown, unknown>, 'kind' | 'from' | 'to'>,
-    horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
+    horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf' | 'hasTraceableUpdates'>,
     states: number,
     operations: ObservedOperations,
     initial: number,
@@ -59,7 +59,7 @@ export class StateDemand {
       source[to[classNumber]!] = 1;
       // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
       // itself.
-      if (kind[classNumber] === WRITE && !horizon.updates && operations.slotOf[i]! < 0) continue;
+      if (kind[classNumber] === WRITE && !horizon.hasTraceableUpdates && operations.slotOf[i]! < 0) continue;
       direct[to[classNumber]!] = Math.max(direct[to[classNumber]!]!, operations.returnedAt[i]!);
       this.#supplier[to[classNumber]!] = combineSuppliers(this.#supplier[to[classNumber]!]!, i);
     }

@@ -38,9 +38,9 @@ export class ObservationHorizon<S, I, O> {
   /** For each state, the last return of a failed cas that expected the state. */
   readonly lastFailedCasByState: number[] = [];
   /** The maximum of `lastFailedCasByState` over all states. */
-  latestReject = NEVER_OBSERVED;
+  latestFailedCas = NEVER_OBSERVED;
   /** True if the history has operations such as append and the model lists a state's predecessors (`lineage`). */
-  readonly updates: boolean;
+  readonly hasTraceableUpdates: boolean;
   readonly #parent: number[] = [];
   #leaves: readonly number[] | undefined;
   readonly #states: StateTable<S>;
@@ -57,7 +57,7 @@ export class ObservationHorizon<S, I, O> {
     this.#states = states;
     this.#budget = budget;
     this.#lineage = classes.kind.includes(UPDATE) ? model.lineage?.bind(model) : undefined;
-    this.updates = this.#lineage !== undefined;
+    this.hasTraceableUpdates = this.#lineage !== undefined;
     for (let i = 0; i < operations.count; i++) {
       const classNumber = operations.classOf[i]!;
       const kind = classes.kind[classNumber];
@@ -79,7 +79,7 @@ export class ObservationHorizon<S, I, O> {
     return this.firstCallByState[state] ?? Infinity;
   }
 
-  lastRejectOf(state: number): number {
+  lastFailedCasForState(state: number): number {
     return this.lastFailedCasByState[state] ?? NEVER_OBSERVED;
   }
 
@@ -155,8 +155,8 @@ export class ObservationHorizon<S, I, O> {
   }
 
   #recordFailedCas(state: number, returned: number): void {
-    this.lastFailedCasByState[state] = Math.max(this.lastRejectOf(state), returned);
-    this.latestReject = Math.max(this.latestReject, returned);
+    this.lastFailedCasByState[state] = Math.max(this.lastFailedCasForState(state), returned);
+    this.latestFailedCas = Math.max(this.latestFailedCas, returned);
   }
 
   #propagateThroughUnknownCas(classes: OperationClasses<S, I, O>): void {

@@ -1,4 +1,4 @@
-/** The `jit` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
+/** The `createJitAlgorithm` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
 import {
   LazyLinearization,
   type Algorithm,
@@ -9,21 +9,21 @@ import {
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
-import { compile, compileRead, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
+import { compile, compileFromRows, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
 import { Search } from './search.ts';
 import { linearize } from './witness.ts';
 
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
-export function jit<S, I, O>(
+export function createJitAlgorithm<S, I, O>(
   model: Model<S, I, O>,
   givenOperations: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => HistoryOrUndecided<S, I, O>,
 ): Algorithm {
-  return new Jit(model, givenOperations, budget, read);
+  return new JitAlgorithm(model, givenOperations, budget, read);
 }
 
-class Jit<S, I, O> implements Algorithm {
+class JitAlgorithm<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
@@ -46,7 +46,7 @@ class Jit<S, I, O> implements Algorithm {
   run(): AlgorithmResult {
     const history = this.#numericHistory();
     const compiled = history
-      ? compileRead(this.#model, history, this.#budget)
+      ? compileFromRows(this.#model, history, this.#budget)
       : compile(this.#model, this.#givenOperations.operations, this.#budget);
     this.#compiledProblem = compiled;
     this.#search = new Search(compiled, this.#budget);
@@ -64,7 +64,7 @@ class Jit<S, I, O> implements Algorithm {
     let explainedCount = 0;
     for (let e = 0; e < this.#search.furthestEvent; e++)
       explainedCount += this.#compiledProblem.events[e]! & 1;
-    const attemptCounts = triesById(this.#compiledProblem, this.#search.attemptCounts);
+    const attemptCounts = countAttemptsByOperationId(this.#compiledProblem, this.#search.attemptCounts);
     const longestLinearization = idsOf(
       this.#compiledProblem,
       positionsOf(this.#compiledProblem, this.#search.longestPath),
@@ -86,7 +86,7 @@ class Jit<S, I, O> implements Algorithm {
  * Returns how often the search tried each group of interchangeable operations of unknown outcome, keyed by the id of
  * the group's first operation.
  */
-function triesById<S, I, O>(
+function countAttemptsByOperationId<S, I, O>(
   compiledProblem: CompiledProblem<S, I, O>,
   tries: Float64Array,
 ): ReadonlyMap<number, number> {

@@ -29,7 +29,7 @@ export interface Layout extends ObservedOperations {
 }
 
 /** Sorts the operations by call time, omitting those that a negative `classOf` entry marks as dropped. */
-export function inOrderOfCalls(columns: Columns): Columns {
+export function sortByCallTime(columns: Columns): Columns {
   const { positions, classOf, call } = columns;
   const order = new Int32Array(positions.length);
   let staying = 0;
@@ -49,7 +49,7 @@ export function inOrderOfCalls(columns: Columns): Columns {
 
 /** Returns the rows at `places`, in that order. */
 export function selectRows(from: Columns, places: Int32Array): Columns {
-  const columns = columnsFor(places.length);
+  const columns = allocateColumns(places.length);
   const { positions, classOf, call, return: end } = columns;
   for (let i = 0; i < places.length; i++) {
     const place = places[i]!;
@@ -62,7 +62,7 @@ export function selectRows(from: Columns, places: Int32Array): Columns {
 }
 
 /** Allocates columns for `count` operations. */
-export function columnsFor(count: number): Columns {
+export function allocateColumns(count: number): Columns {
   return {
     positions: new Int32Array(count),
     classOf: new Int32Array(count),
@@ -71,9 +71,9 @@ export function columnsFor(count: number): Columns {
   };
 }
 
-export function layOut({ classOf, call, return: end }: Columns): Layout {
+export function buildEventLayout({ classOf, call, return: end }: Columns): Layout {
   const count = classOf.length;
-  const returns = returningPositions(end);
+  const returns = completedOperationPositions(end);
   sortByTime(returns, end);
   const events = new Int32Array(count + returns.length);
   const slotOf = new Int32Array(count).fill(NO_SLOT);
@@ -101,7 +101,7 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
 }
 
 /** Positions of the operations that return. */
-function returningPositions(end: Float64Array): Int32Array {
+function completedOperationPositions(end: Float64Array): Int32Array {
   const known = new Int32Array(end.length);
   let count = 0;
   for (let i = 0; i < end.length; i++) if (end[i] !== Infinity) known[count++] = i;

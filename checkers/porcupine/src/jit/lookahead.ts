@@ -10,31 +10,31 @@ import {
   FIRST_SLOT_CHOICE,
   CHOICE_ALREADY_LINEARIZED,
   CHOICE_LINEARIZE_NOW,
-  type Position,
+  type SearchPosition,
 } from './position.ts';
 
 const NO_INDEX = -1;
 
 export class Lookahead {
-  readonly #position: Position;
+  readonly #position: SearchPosition;
   readonly #problem: SearchProblem;
   /** For each state, the class that writes it with unknown outcome (if any), and the number of such writes. */
-  readonly #writers: Int32Array;
-  readonly #writes: Int32Array;
+  readonly #unknownWriteClassByState: Int32Array;
+  readonly #unknownWriteCountByState: Int32Array;
 
-  constructor(position: Position) {
+  constructor(position: SearchPosition) {
     this.#position = position;
     this.#problem = position.problem;
     const { classes, classOf, slotOf, states } = this.#problem;
-    this.#writers = new Int32Array(states.size).fill(NO_INDEX);
-    this.#writes = new Int32Array(states.size);
+    this.#unknownWriteClassByState = new Int32Array(states.size).fill(NO_INDEX);
+    this.#unknownWriteCountByState = new Int32Array(states.size);
     for (let operation = 0; operation < classOf.length; operation++) {
       const classNumber = classOf[operation]!;
       if (slotOf[operation]! >= 0 || classes.kind[classNumber] !== WRITE) continue;
       const to = classes.to[classNumber]!;
       // All writes of the same state belong to one class.
-      this.#writers[to] = classNumber;
-      this.#writes[to]!++;
+      this.#unknownWriteClassByState[to] = classNumber;
+      this.#unknownWriteCountByState[to]!++;
     }
   }
 
@@ -54,7 +54,8 @@ export class Lookahead {
     const position = this.#position;
     if (choice >= FIRST_SLOT_CHOICE + slots)
       return this.#mayLeaveState(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
-    const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
+    const slot =
+      choice < FIRST_SLOT_CHOICE ? slotOf[position.returningOperation]! : choice - FIRST_SLOT_CHOICE;
     const classNumber = classOf[position.operationBySlot[slot]!]!;
     if (choice !== CHOICE_ALREADY_LINEARIZED)
       return this.#mayLeaveState(choice, classes.kind[classNumber]!, slot);
@@ -78,7 +79,7 @@ export class Lookahead {
     for (let w = 0; w < position.wordCount; w++) {
       const open = position.readOnlySlots[w]! | position.alwaysLegalSlots[w]! | position.conditionalSlots[w]!;
       for (
-        let left = open & ~position.linearizedSlots[w]! & ~position.maybeDone[w]!;
+        let left = open & ~position.linearizedSlots[w]! & ~position.maybeLinearizedSlots[w]!;
         left !== 0;
         left &= left - 1
       ) {
@@ -99,9 +100,9 @@ export class Lookahead {
     const { state, event } = this.#position;
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
     // it counts even then, because it may store a state from which appends lead to this state.
-    const until = choice !== CHOICE_LINEARIZE_NOW || horizon.updates ? event - 1 : event;
+    const until = choice !== CHOICE_LINEARIZE_NOW || horizon.hasTraceableUpdates ? event - 1 : event;
     if (!this.#isUnreachableAfter(state, until)) return true;
-    const result = this.#position.resultOf(choice);
+    const result = this.#position.stateAfterChoice(choice);
     if (result === state) return true;
     const due = demand.lastNeedingCall(state);
     // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
@@ -141,8 +142,8 @@ export class Lookahead {
 
   /** Returns whether a write of unknown outcome that has not been linearized can produce the state, now or later. */
   #isWrittenAgain(state: number): boolean {
-    const writer = this.#writers[state] ?? NO_INDEX;
-    return writer !== NO_INDEX && this.#position.usedCounts[writer]! < this.#writes[state]!;
+    const writer = this.#unknownWriteClassByState[state] ?? NO_INDEX;
+    return writer !== NO_INDEX && this.#position.usedCounts[writer]! < this.#unknownWriteCountByState[state]!;
   }
 
   /** Returns whether a pending operation, other than the one in slot `excludedSlot`, is legal only in this state. */
@@ -153,7 +154,7 @@ export class Lookahead {
       const undone =
         (position.readOnlySlots[w]! | position.conditionalSlots[w]!) &
         ~position.linearizedSlots[w]! &
-        ~position.maybeDone[w]!;
+        ~position.maybeLinearizedSlots[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         const classNumber = classOf[position.operationBySlot[slot]!]!;
@@ -166,7 +167,7 @@ export class Lookahead {
 
   #leadsTo(ancestor: number, state: number): boolean {
     const { horizon } = this.#problem;
-    if (!horizon.updates) return ancestor === state;
+    if (!horizon.hasTraceableUpdates) return ancestor === state;
     for (let at = state; at >= 0; at = horizon.parentOf(at)) if (at === ancestor) return true;
     return false;
   }

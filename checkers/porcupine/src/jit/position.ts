@@ -2,13 +2,13 @@
  * The current position of the search: an event, and a configuration just before that event.
  *
  * A configuration consists of a state, the pending operations of known outcome that are linearized (`linearizedSlots`), those that
- * may count as either linearized or not (`maybeDone`), and the operations of unknown outcome used so far
- * (`usedUnknownsSetId`). It represents all concrete configurations obtained by resolving `maybeDone`. These rules keep that
+ * may count as either linearized or not (`maybeLinearizedSlots`), and the operations of unknown outcome used so far
+ * (`usedUnknownsSetId`). It represents all concrete configurations obtained by resolving `maybeLinearizedSlots`. These rules keep that
  * representation exact:
  *
- * - An operation that leaves the current state unchanged may or may not have run here, so it joins `maybeDone`.
+ * - An operation that leaves the current state unchanged may or may not have run here, so it joins `maybeLinearizedSlots`.
  * - A write overwrites whatever ran just before it. So when a write is linearized, every pending operation that is
- *   legal in any state may or may not have run before it, and joins `maybeDone`.
+ *   legal in any state may or may not have run before it, and joins `maybeLinearizedSlots`.
  *
  *       w(1) |------------|
  *       w(2)    |------|         after w(2) the state is 2, and w(1) may or may not be linearized
@@ -32,13 +32,13 @@ export const CHOICE_LINEARIZE_NOW = 1;
  */
 export const FIRST_SLOT_CHOICE = 2;
 
-export class Position {
+export class SearchPosition {
   event = 0;
   state: number;
   usedUnknownsSetId = EMPTY_MULTISET;
   readonly wordCount: number;
   readonly linearizedSlots: Int32Array;
-  readonly maybeDone: Int32Array;
+  readonly maybeLinearizedSlots: Int32Array;
   /** Bit sets of the pending operations that are read-only (`readOnlySlots`), always legal (`alwaysLegalSlots`), or neither (`conditionalSlots`). */
   readonly readOnlySlots: Int32Array;
   readonly alwaysLegalSlots: Int32Array;
@@ -56,7 +56,7 @@ export class Position {
     this.state = problem.initialState;
     this.wordCount = Math.ceil(problem.slots / 32);
     this.linearizedSlots = new Int32Array(this.wordCount);
-    this.maybeDone = new Int32Array(this.wordCount);
+    this.maybeLinearizedSlots = new Int32Array(this.wordCount);
     this.readOnlySlots = new Int32Array(this.wordCount);
     this.alwaysLegalSlots = new Int32Array(this.wordCount);
     this.conditionalSlots = new Int32Array(this.wordCount);
@@ -66,7 +66,7 @@ export class Position {
   }
 
   /** The operation that returns at the current event. */
-  get deadline(): number {
+  get returningOperation(): number {
     return this.problem.events[this.event]! >> 1;
   }
 
@@ -90,7 +90,7 @@ export class Position {
 
   apply(choice: number): void {
     const { classOf, slotOf, slots } = this.problem;
-    const operation = this.deadline;
+    const operation = this.returningOperation;
     const slot = slotOf[operation]!;
     if (choice === CHOICE_ALREADY_LINEARIZED || choice === CHOICE_LINEARIZE_NOW) {
       this.#vacateSlot(slot);
@@ -101,15 +101,15 @@ export class Position {
     // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
     // the last operation linearized at this event.
     const word = slot >> 5;
-    this.maybeDone[word] = this.maybeDone[word]! & ~(1 << (slot & 31));
+    this.maybeLinearizedSlots[word] = this.maybeLinearizedSlots[word]! & ~(1 << (slot & 31));
     if (choice < FIRST_SLOT_CHOICE + slots) {
       const other = choice - FIRST_SLOT_CHOICE;
       this.linearizedSlots[other >> 5]! |= 1 << (other & 31);
-      this.maybeDone[other >> 5]! &= ~(1 << (other & 31));
+      this.maybeLinearizedSlots[other >> 5]! &= ~(1 << (other & 31));
       this.#linearize(classOf[this.operationBySlot[other]!]!, slot);
     } else {
       const classNumber = choice - FIRST_SLOT_CHOICE - slots;
-      this.usedUnknownsSetId = this.multisetTable.withOperation(this.usedUnknownsSetId, classNumber);
+      this.usedUnknownsSetId = this.multisetTable.addOperation(this.usedUnknownsSetId, classNumber);
       this.usedCounts[classNumber]!++;
       this.#linearize(classNumber, slot);
     }
@@ -119,13 +119,14 @@ export class Position {
    * Returns the state that the choice leads to, `NO_STATE` if the choice is illegal, or `NAMELESS` if the state has no
    * number yet.
    */
-  resultOf(choice: number): number {
+  stateAfterChoice(choice: number): number {
     const { classes, classOf, slots } = this.problem;
     if (choice === CHOICE_ALREADY_LINEARIZED) return this.state;
-    if (choice === CHOICE_LINEARIZE_NOW) return classes.peekResult(this.state, classOf[this.deadline]!);
+    if (choice === CHOICE_LINEARIZE_NOW)
+      return classes.peekNextState(this.state, classOf[this.returningOperation]!);
     if (choice < FIRST_SLOT_CHOICE + slots)
-      return classes.peekResult(this.state, classOf[this.operationBySlot[choice - FIRST_SLOT_CHOICE]!]!);
-    return classes.peekResult(this.state, choice - FIRST_SLOT_CHOICE - slots);
+      return classes.peekNextState(this.state, classOf[this.operationBySlot[choice - FIRST_SLOT_CHOICE]!]!);
+    return classes.peekNextState(this.state, choice - FIRST_SLOT_CHOICE - slots);
   }
 
   /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
@@ -152,15 +153,15 @@ export class Position {
     const word = slot >> 5;
     const bit = 1 << (slot & 31);
     const { classes, classOf } = this.problem;
-    const result = classes.peekResult(this.state, classOf[operation]!);
+    const result = classes.peekNextState(this.state, classOf[operation]!);
     if ((this.readOnlySlots[word]! & bit) !== 0) {
       if (result !== NO_STATE) this.linearizedSlots[word]! |= bit;
-    } else if (result === this.state) this.maybeDone[word]! |= bit;
+    } else if (result === this.state) this.maybeLinearizedSlots[word]! |= bit;
   }
 
   #linearize(classNumber: number, deadlineSlot: number): void {
     const { classes } = this.problem;
-    this.state = classes.result(this.state, classNumber);
+    this.state = classes.nextState(this.state, classNumber);
     if (classes.kind[classNumber] === WRITE) this.#markPossiblyOverwritten(deadlineSlot);
     for (let w = 0; w < this.wordCount; w++) {
       for (let left = this.readOnlySlots[w]! & ~this.linearizedSlots[w]!; left !== 0; left &= left - 1) {
@@ -169,9 +170,9 @@ export class Position {
       const open =
         (this.alwaysLegalSlots[w]! | this.conditionalSlots[w]!) &
         ~this.linearizedSlots[w]! &
-        ~this.maybeDone[w]!;
+        ~this.maybeLinearizedSlots[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        if (this.#stateAfterLowestSlot(w, left) === this.state) this.maybeDone[w]! |= left & -left;
+        if (this.#stateAfterLowestSlot(w, left) === this.state) this.maybeLinearizedSlots[w]! |= left & -left;
       }
     }
   }
@@ -180,12 +181,13 @@ export class Position {
   #stateAfterLowestSlot(word: number, slots: number): number {
     const slot = lowestSlot(word, slots);
     const { classes, classOf } = this.problem;
-    return classes.peekResult(this.state, classOf[this.operationBySlot[slot]!]!);
+    return classes.peekNextState(this.state, classOf[this.operationBySlot[slot]!]!);
   }
 
   #markPossiblyOverwritten(deadlineSlot: number): void {
     for (let w = 0; w < this.wordCount; w++)
-      this.maybeDone[w]! |= this.alwaysLegalSlots[w]! & ~this.linearizedSlots[w]! & ~bitOf(w, deadlineSlot);
+      this.maybeLinearizedSlots[w]! |=
+        this.alwaysLegalSlots[w]! & ~this.linearizedSlots[w]! & ~slotMaskInWord(w, deadlineSlot);
   }
 
   #occupySlot(operation: number, slot: number): void {
@@ -198,7 +200,7 @@ export class Position {
     const others = ~(1 << (slot & 31));
     this.#slotsOf(this.operationBySlot[slot]!)[word]! &= others;
     this.linearizedSlots[word]! &= others;
-    this.maybeDone[word]! &= others;
+    this.maybeLinearizedSlots[word]! &= others;
   }
 
   #slotsOf(operation: number): Int32Array {
@@ -216,6 +218,6 @@ export class Position {
   }
 }
 
-function bitOf(word: number, slot: number): number {
+function slotMaskInWord(word: number, slot: number): number {
   return slot >> 5 === word ? 1 << (slot & 31) : 0;
 }

@@ -16,7 +16,7 @@ import type { Budget } from '../budget.ts';
 import { Branches } from './branches.ts';
 import type { SearchProblem } from './compile.ts';
 import { Memo } from './memo.ts';
-import { FIRST_SLOT_CHOICE, Position } from './position.ts';
+import { FIRST_SLOT_CHOICE, SearchPosition } from './position.ts';
 
 /** The state number that stands in the memo for all states that no later operation observes. */
 const UNOBSERVED_STATE = -1;
@@ -29,7 +29,7 @@ export type SearchPath = Int32Array;
 export class Search {
   readonly #problem: SearchProblem;
   readonly #budget: Budget;
-  readonly #position: Position;
+  readonly #position: SearchPosition;
   readonly #branches: Branches;
   readonly #memo: Memo;
   readonly #choices = new Stack();
@@ -55,7 +55,7 @@ export class Search {
     this.#problem = problem;
     this.#budget = budget;
     this.#isSampling = isSampling;
-    this.#position = new Position(problem);
+    this.#position = new SearchPosition(problem);
     this.#branches = new Branches(this.#position);
     this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable);
     this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
@@ -115,17 +115,30 @@ export class Search {
       state,
       usedUnknownsSetId: spentUnknowns,
       linearizedSlots,
-      maybeDone,
+      maybeLinearizedSlots,
       readOnlySlots,
     } = this.#position;
     const { hasOpaqueOperations, horizon } = this.#problem;
     const memoState =
       !hasOpaqueOperations && horizon.lastObservingReturnOf(state) < event ? UNOBSERVED_STATE : state;
-    return this.#memo.covers(event, memoState, spentUnknowns, linearizedSlots, maybeDone, readOnlySlots);
+    return this.#memo.covers(
+      event,
+      memoState,
+      spentUnknowns,
+      linearizedSlots,
+      maybeLinearizedSlots,
+      readOnlySlots,
+    );
   }
 
   #memoize(): void {
-    const { event, state, usedUnknownsSetId: spentUnknowns, linearizedSlots, maybeDone } = this.#position;
+    const {
+      event,
+      state,
+      usedUnknownsSetId: spentUnknowns,
+      linearizedSlots,
+      maybeLinearizedSlots,
+    } = this.#position;
     const frames = this.#frames;
     frames.push(event);
     frames.push(state);
@@ -133,7 +146,7 @@ export class Search {
     frames.push(this.#choices.length);
     frames.push(this.#untriedChoices.length);
     for (let w = 0; w < linearizedSlots.length; w++) frames.push(linearizedSlots[w]!);
-    for (let w = 0; w < maybeDone.length; w++) frames.push(maybeDone[w]!);
+    for (let w = 0; w < maybeLinearizedSlots.length; w++) frames.push(maybeLinearizedSlots[w]!);
     const { choices, count } = this.#branches;
     for (let i = count - 1; i > 0; i--) this.#untriedChoices.push(choices[i]!);
     if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.#bytesInUse());
@@ -154,7 +167,7 @@ export class Search {
     const { wordCount } = position;
     for (let w = 0, sets = frame + FRAME_SIZE; w < wordCount; w++, sets++) {
       position.linearizedSlots[w] = items[sets]!;
-      position.maybeDone[w] = items[sets + wordCount]!;
+      position.maybeLinearizedSlots[w] = items[sets + wordCount]!;
     }
     const choice = this.#untriedChoices.pop();
     if (this.#untriedChoices.length === items[frame + 4]!) this.#frames.length = frame;

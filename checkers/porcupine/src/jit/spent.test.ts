@@ -18,7 +18,7 @@ it('two multisets are interned to the same ID exactly when they are equal, in an
     let id = EMPTY_MULTISET;
     for (let i = random.int(8); i >= 0; i--) {
       const classNumber = CLASS_NUMBERS[random.int(CLASS_NUMBERS.length)]!;
-      id = table.withOperation(id, classNumber);
+      id = table.addOperation(id, classNumber);
       steps.push(classNumber);
       const multiset = multisetKeyOf(steps);
       expect(ids.get(multiset) ?? id, multiset).toBe(id);
@@ -36,7 +36,7 @@ it('the subset test of two multisets agrees with their contents', () => {
     let id = EMPTY_MULTISET;
     for (let i = random.int(7); i > 0; i--) {
       const classNumber = CLASS_NUMBERS[random.int(4)]!;
-      id = table.withOperation(id, classNumber);
+      id = table.addOperation(id, classNumber);
       counts.set(classNumber, (counts.get(classNumber) ?? 0) + 1);
     }
     return { id, counts };

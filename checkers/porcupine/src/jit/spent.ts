@@ -6,7 +6,7 @@
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
  */
-import { withDoubleCapacity } from '../grow.ts';
+import { growInt32Array } from '../grow.ts';
 import { scatterHash } from '../models/hash.ts';
 import { NO_ENTRY, IntPairMap } from '../pairs.ts';
 
@@ -24,7 +24,7 @@ export class MultisetTable {
   #size = 1;
   /** Hash table of multiset numbers. The empty multiset is never looked up, so its number marks an empty slot. */
   #hashTable = new Int32Array(1 << 6);
-  /** Cache for `withOperation`, keyed by (multiset, class). */
+  /** Cache for `addOperation`, keyed by (multiset, class). */
   readonly #additionCache = new IntPairMap();
 
   get bytes(): number {
@@ -33,7 +33,7 @@ export class MultisetTable {
   }
 
   /** Returns the number of multiset `id` with one more operation of class `classNumber`. */
-  withOperation(id: number, classNumber: number): number {
+  addOperation(id: number, classNumber: number): number {
     const cached = this.#additionCache.get(id, classNumber);
     if (cached !== NO_ENTRY) return cached;
     const next = this.#intern(id, classNumber);
@@ -81,7 +81,7 @@ export class MultisetTable {
     }
     const number = this.#size++;
     this.#hashTable[at] = number;
-    if (HEADER_SIZE * this.#size > this.#headers.length) this.#headers = withDoubleCapacity(this.#headers);
+    if (HEADER_SIZE * this.#size > this.#headers.length) this.#headers = growInt32Array(this.#headers);
     this.#headers[HEADER_SIZE * number] = end;
     this.#headers[HEADER_SIZE * number + TOTAL_OFFSET] = this.#headers[HEADER_SIZE * id + TOTAL_OFFSET]! + 1;
     this.#headers[HEADER_SIZE * number + HASH_OFFSET] = hash;
@@ -94,7 +94,7 @@ export class MultisetTable {
     let from = this.#endOffsetOf(id - 1);
     const fromEnd = this.#endOffsetOf(id);
     while (start + (fromEnd - from) + 2 > this.#classCounts.length)
-      this.#classCounts = withDoubleCapacity(this.#classCounts);
+      this.#classCounts = growInt32Array(this.#classCounts);
     const items = this.#classCounts;
     let to = start;
     for (; from < fromEnd && items[from]! < classNumber; from += 2) {

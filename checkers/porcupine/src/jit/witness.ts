@@ -134,7 +134,7 @@ class WitnessBuilder {
   #linearize(operation: number, classNumber: number, deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     this.#insert(operation, this.#tail);
-    this.#state = classes.result(this.#state, classNumber);
+    this.#state = classes.nextState(this.#state, classNumber);
     const hides = classes.kind[classNumber] === WRITE;
     for (let w = 0; w < this.#pendingSlots.length; w++) {
       for (let left = this.#pendingSlots[w]!; left !== 0; left &= left - 1) {
@@ -156,7 +156,7 @@ class WitnessBuilder {
     const { classes, classOf } = this.#problem;
     const operation = this.#bySlot[slot]!;
     const classNumber = classOf[operation]!;
-    const result = classes.peekResult(this.#state, classNumber);
+    const result = classes.peekNextState(this.#state, classNumber);
     if (isPure(classes.kind[classNumber]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);

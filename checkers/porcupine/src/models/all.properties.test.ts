@@ -8,12 +8,12 @@ import { checkOperations } from '../check.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import { online } from '../online/online.ts';
 import { firstDisagreement } from '../testing/conforms.ts';
-import { domains } from '../testing/domains.ts';
+import { testDomainsByModel } from '../testing/domains.ts';
 import { applyEffect, areStatesEqual } from '../testing/effects.ts';
 import { eventsOf } from '../testing/events.ts';
 import { modelOf, randomHistory } from '../testing/histories.ts';
 import { Random } from '../testing/random.ts';
-import { compare, explainDisagreement } from '../testing/soak.ts';
+import { compareWithBruteForce, explainDisagreement } from '../testing/soak.ts';
 import { models } from './models.ts';
 import { caseCount } from '../testing/draws.ts';
 
@@ -29,7 +29,7 @@ const RESULT_DEPENDENT_MODELS: ReadonlySet<string> = new Set([
 
 describe.each(Object.keys(models))('the model %s', (name) => {
   const model = modelOf(name);
-  const domain = domains[name]!;
+  const domain = testDomainsByModel[name]!;
   const steps = domain.inputs.flatMap((input) =>
     [undefined, ...domain.answers(input)].map((output) => ({ input, output })),
   );
@@ -81,7 +81,7 @@ describe.each(Object.keys(models))('the model %s', (name) => {
     let invalid = 0;
     for (let i = 0; i < HISTORY_COUNT; i++) {
       const history = randomHistory(name, random);
-      const { expected, actual } = compare(name, history);
+      const { expected, actual } = compareWithBruteForce(name, history);
       if (expected !== actual) expect.fail(explainDisagreement(name, history));
       if (expected === 'invalid') invalid++;
     }

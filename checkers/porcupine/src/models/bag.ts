@@ -11,11 +11,11 @@
  * that a newer one is available to. The dequeue is legal if every unknown dequeue can still be assigned an element.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { container } from './container.ts';
-import { joinHash } from './list.ts';
+import { createCollectionDescriptor } from './container.ts';
+import { extendSequenceHash } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import type { QueueInput } from './queue.ts';
-import { entries, get, hashOf, put, sameMap, withoutKey, type TextMap } from './text-map.ts';
+import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, type Value } from './value.ts';
 
 interface BagLevel {
@@ -49,10 +49,13 @@ export function bag(): Model<BagState, QueueInput, Answer> {
     },
     equal: sameBag,
     hash: (state) =>
-      state.reduce((hash, level) => joinHash(joinHash(hash, hashOf(level.elements)), level.lost), 0),
+      state.reduce(
+        (hash, level) => extendSequenceHash(extendSequenceHash(hash, hashOf(level.elements)), level.lost),
+        0,
+      ),
     partition: partitionByKey,
     keyOf,
-    collection: container('bag', 'enqueue'),
+    collection: createCollectionDescriptor('bag', 'enqueue'),
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
       return removedElement(output) === null ? { kind: 'read', state: EMPTY_BAG } : undefined;
@@ -83,7 +86,7 @@ function adjustElementCount(state: BagState, at: number, text: string, delta: 1 
   return state.map((level, i) => {
     if (i !== at) return level;
     const count = (get(level.elements, text) ?? 0) + delta;
-    const elements = count === 0 ? withoutKey(level.elements, text) : put(level.elements, text, count);
+    const elements = count === 0 ? removeKey(level.elements, text) : put(level.elements, text, count);
     return { ...level, elements, size: level.size + delta };
   });
 }

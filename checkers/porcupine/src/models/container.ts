@@ -13,7 +13,7 @@ interface ContainerInput {
 }
 
 /** `insert` is the name of the inserting function. Any other function is treated as a removal. */
-export function container<I extends ContainerInput>(
+export function createCollectionDescriptor<I extends ContainerInput>(
   kind: 'fifo' | 'lifo' | 'bag',
   insert: I['f'],
 ): Collection<I, Answer> {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation, Verdict } from '../model.ts';
-import { timeline, type DrawnInput, type DrawnOutput } from '../testing/timeline.ts';
+import { parseTimeline, type DrawnInput, type DrawnOutput } from '../testing/timeline.ts';
 import { models, type ModelOptions } from './models.ts';
 
 type Row = readonly [name: string, verdict: Verdict, drawing: string, options?: ModelOptions];
@@ -549,7 +549,7 @@ test.each(ALL_CASES)(
   'with the model $model, the linearizability checker finds the example history "$name" $verdict',
   ({ model, drawing, verdict, options }) => {
     const { needsProcess, make } = models[model]!;
-    const drawnHistory = timeline(drawing);
+    const drawnHistory = parseTimeline(drawing);
     const history = needsProcess ? drawnHistory.map(withClientInInput) : drawnHistory;
     const result = checkOperations(make(options), history);
     expect(result.verdict, JSON.stringify(result.partitions, undefined, 1)).toBe(verdict);
@@ -568,14 +568,14 @@ describe('every model', () => {
 });
 
 test('a lock operation that names no client gives the verdict unknown', () => {
-  const { verdict } = checkOperations(models['owned-mutex']!.make(), timeline('acquire |--|'));
+  const { verdict } = checkOperations(models['owned-mutex']!.make(), parseTimeline('acquire |--|'));
   expect(verdict).toBe('unknown');
 });
 
 test('a set history without reads of the whole set is partitioned by element', () => {
   const drawing = `add 1               |--|
                    contains 2 → false  |--|`;
-  const { partitions } = checkOperations(models['set']!.make(), timeline(drawing));
+  const { partitions } = checkOperations(models['set']!.make(), parseTimeline(drawing));
   expect(partitions.map(({ label }) => label)).toEqual(['1', '2']);
 });
 

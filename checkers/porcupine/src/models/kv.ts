@@ -43,7 +43,9 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
     step(state, input, output) {
       switch (input.f) {
         case 'get':
-          return output === undefined || sameValue(valueOf(state), output.value ?? null) ? state : ILLEGAL;
+          return output === undefined || sameValue(getStoredValue(state), output.value ?? null)
+            ? state
+            : ILLEGAL;
         case 'put':
           return input.value;
         case 'delete':
@@ -51,7 +53,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
         case 'append':
           return appendText(state, input.value);
         case 'cas': {
-          const matches = sameValue(valueOf(state), input.value[0]);
+          const matches = sameValue(getStoredValue(state), input.value[0]);
           if (output?.ok !== undefined && output.ok !== matches) return ILLEGAL;
           return matches ? input.value[1] : state;
         }
@@ -74,7 +76,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
         case 'append':
           return {
             kind: 'update',
-            shows: (state) => textOf(state)?.includes(input.value) === true,
+            shows: (state) => getStoredString(state)?.includes(input.value) === true,
             appends: input.value,
           };
         case 'cas':
@@ -83,20 +85,20 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
           return undefined;
       }
     },
-    lineage: prefixes,
-    text: (state) => (state === null ? '' : textOf(state)),
+    lineage: iterateStatePrefixes,
+    text: (state) => (state === null ? '' : getStoredString(state)),
     describeOperation: (input, output) => describeCall(input, output, input.f === 'get'),
-    describeState: (state) => describeValue(valueOf(state)),
+    describeState: (state) => describeValue(getStoredValue(state)),
   };
 }
 
 /** Returns the value that a get would return in this state. */
-export function valueOf(state: KvState): Value {
+export function getStoredValue(state: KvState): Value {
   return state instanceof AppendedString ? state.text : state;
 }
 
-function textOf(state: KvState): string | undefined {
-  const value = valueOf(state);
+function getStoredString(state: KvState): string | undefined {
+  const value = getStoredValue(state);
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -107,19 +109,19 @@ function hashOf(state: KvState): number {
 function sameState(a: KvState, b: KvState): boolean {
   if (a === b) return true;
   if (!(a instanceof AppendedString) && !(b instanceof AppendedString)) return sameValue(a, b);
-  return hashOf(a) === hashOf(b) && valueOf(a) === valueOf(b);
+  return hashOf(a) === hashOf(b) && getStoredValue(a) === getStoredValue(b);
 }
 
 function appendText(state: KvState, text: string): KvState {
   if (state === null) return text;
-  const before = textOf(state);
+  const before = getStoredString(state);
   return before === undefined ? state : new AppendedString(before + text, extendHash(hashOf(state), text));
 }
 
 /** Yields the state and, for a string, its prefixes from longest to shortest, then null (the missing key). */
-function* prefixes(state: KvState): Iterable<KvState> {
+function* iterateStatePrefixes(state: KvState): Iterable<KvState> {
   yield state;
-  const text = textOf(state);
+  const text = getStoredString(state);
   if (text === undefined) return;
   const hashes = new Int32Array(text.length + 1);
   hashes[0] = EMPTY_HASH;

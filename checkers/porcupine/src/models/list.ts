@@ -18,16 +18,16 @@ export const EMPTY_LIST: List = { head: null, tail: undefined, size: 0, hash: 0 
 const HASH_BASE = 0x01000193;
 
 export function prepend(head: Value, tail: List): List {
-  return { head, tail, size: tail.size + 1, hash: joinHash(tail.hash, spreadHash(head)) };
+  return { head, tail, size: tail.size + 1, hash: extendSequenceHash(tail.hash, hashElement(head)) };
 }
 
 /** The hash of a sequence, extended by one element. */
-export function joinHash(sequence: number, element: number): number {
+export function extendSequenceHash(sequence: number, element: number): number {
   return (Math.imul(sequence, HASH_BASE) + element) | 0;
 }
 
 /** Removes the first element's contribution from the hash of a sequence of `size` elements. */
-export function withoutFirst(sequence: number, first: number, size: number): number {
+export function removeFirstFromHash(sequence: number, first: number, size: number): number {
   let power = 1;
   for (let factor = HASH_BASE, left = size - 1; left > 0; left >>>= 1, factor = Math.imul(factor, factor)) {
     if (left & 1) power = Math.imul(power, factor);
@@ -47,12 +47,12 @@ export function sameList(a: List, b: List): boolean {
 }
 
 /** Returns a well-mixed hash of an element, suitable for hash sums. */
-export function spreadHash(value: Value): number {
+export function hashElement(value: Value): number {
   return hashOfText(describeValue(value));
 }
 
 /** Yields the elements, starting at the head. */
-export function* elements(list: List): Iterable<Value> {
+export function* iterateElements(list: List): Iterable<Value> {
   for (let at = list; at.tail !== undefined; at = at.tail) yield at.head;
 }
 

@@ -5,7 +5,7 @@
  * A log shares its earlier entries with the log that it extends. The lineage of a log is its prefixes.
  */
 import { ILLEGAL, type Effect, type Model } from '../model.ts';
-import { elements, EMPTY_LIST, prepend, reversedList, sameList, type List } from './list.ts';
+import { iterateElements, EMPTY_LIST, prepend, reversedList, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
@@ -29,7 +29,9 @@ export function log(): Model<LogState, LogInput, Answer> {
           return offset === undefined || offset === state.size ? prepend(input.value, state) : ILLEGAL;
         }
         case 'read':
-          return output === undefined || isEnd(state, input.value ?? 0, output.value ?? []) ? state : ILLEGAL;
+          return output === undefined || matchesLogSuffix(state, input.value ?? 0, output.value ?? [])
+            ? state
+            : ILLEGAL;
         default:
           throw new TypeError(`a log has no operation ${JSON.stringify(input)}`);
       }
@@ -39,14 +41,14 @@ export function log(): Model<LogState, LogInput, Answer> {
     partition: partitionByKey,
     keyOf,
     pure: (input) => input.f === 'read',
-    effect,
-    lineage: prefixes,
+    effect: getOperationEffect,
+    lineage: iterateLogPrefixes,
     describeOperation: (input, output) => describeStep(toKvInput(input), output, 'refused'),
-    describeState: (state) => describeValue([...elements(state)].reverse()),
+    describeState: (state) => describeValue([...iterateElements(state)].reverse()),
   };
 }
 
-function effect(input: LogInput, output: Answer | undefined): Effect<LogState> | undefined {
+function getOperationEffect(input: LogInput, output: Answer | undefined): Effect<LogState> | undefined {
   if (input.f === 'append') {
     if (reportedOffset(input.value, output) !== undefined) return undefined;
     return { kind: 'update', shows: (state) => contains(state, input.value) };
@@ -68,7 +70,7 @@ function reportedOffset(appended: Value, answer: Answer | undefined): Value | un
 }
 
 /** Returns whether `entries` equals the log from offset `from` on. An offset past the end has no entries. */
-function isEnd(state: LogState, from: number, entries: Value): boolean {
+function matchesLogSuffix(state: LogState, from: number, entries: Value): boolean {
   if (!isList(entries) || entries.length !== Math.max(0, state.size - from)) return false;
   let at = state;
   for (let i = entries.length - 1; i >= 0; i--) {
@@ -79,11 +81,11 @@ function isEnd(state: LogState, from: number, entries: Value): boolean {
 }
 
 function contains(state: LogState, value: Value): boolean {
-  for (const entry of elements(state)) if (sameValue(entry, value)) return true;
+  for (const entry of iterateElements(state)) if (sameValue(entry, value)) return true;
   return false;
 }
 
-function* prefixes(state: LogState): Iterable<LogState> {
+function* iterateLogPrefixes(state: LogState): Iterable<LogState> {
   for (let at: LogState | undefined = state; at !== undefined; at = at.tail) yield at;
 }
 

@@ -83,7 +83,7 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
       write: '{ key: value, … }',
     },
     make: ({ initial, nullReads } = {}) =>
-      multiRegister({ initial: recordOf(initial), ...(nullReads && { nullReads }) }),
+      multiRegister({ initial: parseInitialRegisters(initial), ...(nullReads && { nullReads }) }),
   },
   {
     name: 'kv',
@@ -143,13 +143,13 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
     name: 'counter',
     summary: 'a counter of integers',
     functions: { add: 'integer', inc: '', dec: '', read: '→ integer' },
-    make: ({ initial = 0 } = {}) => counter(integerOf(initial)),
+    make: ({ initial = 0 } = {}) => counter(parseInitialCount(initial)),
   },
   {
     name: 'atomic-counter',
     summary: 'a counter whose updates return its old or its new value',
     functions: { add: 'integer → integer', inc: '→ integer', dec: '→ integer', read: '→ integer' },
-    make: ({ initial = 0 } = {}) => atomicCounter(integerOf(initial)),
+    make: ({ initial = 0 } = {}) => atomicCounter(parseInitialCount(initial)),
   },
   {
     name: 'unique-ids',
@@ -194,7 +194,7 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
     summary: 'a semaphore with a fixed number of permits',
     functions: { acquire: 'count, or 1', release: 'count, or 1' },
     refusal: 'too few permits were free (acquire) or taken (release)',
-    make: ({ initial = 1, permits } = {}) => semaphore(permits ?? permitsOf(initial)),
+    make: ({ initial = 1, permits } = {}) => semaphore(permits ?? parseInitialPermits(initial)),
   },
 ];
 
@@ -202,18 +202,18 @@ export const models: Readonly<Record<string, ModelEntry>> = Object.fromEntries(
   MODEL_ENTRIES.map((entry) => [entry.name, entry]),
 );
 
-function recordOf(initial: Value | undefined): Readonly<Record<string, Value>> {
+function parseInitialRegisters(initial: Value | undefined): Readonly<Record<string, Value>> {
   if (initial === undefined || initial === null) return {};
   if (typeof initial === 'object' && !isList(initial)) return initial;
   throw new TypeError('the initial value of a multi-register must map keys to values');
 }
 
-function permitsOf(initial: Value): number {
+function parseInitialPermits(initial: Value): number {
   if (typeof initial === 'number' && Number.isSafeInteger(initial) && initial >= 0) return initial;
   throw new TypeError('the initial value of a semaphore must be a number of permits');
 }
 
-function integerOf(initial: Value): number {
+function parseInitialCount(initial: Value): number {
   if (typeof initial === 'number' && Number.isSafeInteger(initial)) return initial;
   throw new TypeError('the initial value of a counter must be an integer');
 }

@@ -14,7 +14,7 @@
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
-import { entries, get, hashOf, put, sameMap, withoutKey, type TextMap } from './text-map.ts';
+import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
 export interface MultiRegisterInput {
@@ -81,7 +81,7 @@ function assignRegister(
   state: MultiRegisterState,
   [key, value]: readonly [string, Value],
 ): MultiRegisterState {
-  return value === null ? withoutKey(state, key) : put(state, key, value);
+  return value === null ? removeKey(state, key) : put(state, key, value);
 }
 
 function accessesOf(input: MultiRegisterInput, output: Answer | undefined): readonly RegisterAccess[] {
@@ -90,7 +90,7 @@ function accessesOf(input: MultiRegisterInput, output: Answer | undefined): read
   if (f !== 'txn' && f !== 'read' && f !== 'write') throw unsupportedOperationError(input);
   if (key !== undefined && f === 'read') return [{ f, key, observedValue: output && (answer ?? null) }];
   if (key !== undefined && f === 'write') return [{ f, key, value }];
-  const requestedSteps = stepsOf(value);
+  const requestedSteps = parseMicroOps(value);
   if (requestedSteps !== undefined && (f === 'txn' || requestedSteps.length > 0))
     return transactionAccesses(requestedSteps, input, output);
   if (f === 'write' && isRecord(value)) {
@@ -110,7 +110,7 @@ function transactionAccesses(
   output: Answer | undefined,
 ): readonly RegisterAccess[] {
   const answer = output?.value ?? undefined;
-  const answered = answer === undefined ? undefined : stepsOf(answer);
+  const answered = answer === undefined ? undefined : parseMicroOps(answer);
   if (answer !== undefined && answered?.length !== requestedSteps.length)
     throw unsupportedOperationError(input, answer);
   return requestedSteps.map(({ f, key, value }, i): RegisterAccess => {
@@ -129,7 +129,11 @@ function readAccesses(
   input: MultiRegisterInput,
   output: Answer | undefined,
 ): readonly RegisterAccess[] {
-  const names = isList(argument) ? argument.map(textOf) : isRecord(argument) ? Object.keys(argument) : [];
+  const names = isList(argument)
+    ? argument.map(stringifyKey)
+    : isRecord(argument)
+      ? Object.keys(argument)
+      : [];
   const answer = output?.value ?? undefined;
   if (answer === undefined) {
     const repeated = output !== undefined && isRecord(argument) ? argument : {};
@@ -146,7 +150,7 @@ interface MicroOp {
   readonly value: Value;
 }
 
-const FUNCTIONS: ReadonlyMap<Value, MicroOp['f']> = new Map([
+const MICRO_OP_ALIASES: ReadonlyMap<Value, MicroOp['f']> = new Map([
   ['r', 'read'],
   ['read', 'read'],
   ['w', 'write'],
@@ -154,13 +158,15 @@ const FUNCTIONS: ReadonlyMap<Value, MicroOp['f']> = new Map([
 ]);
 
 /** Parses a list of steps. Returns undefined if the value is not such a list. */
-function stepsOf(value: Value): readonly MicroOp[] | undefined {
+function parseMicroOps(value: Value): readonly MicroOp[] | undefined {
   if (!isList(value)) return undefined;
   const found = value.flatMap((step): MicroOp[] => {
     if (!isList(step)) return [];
     const [f = null, key, argument = null] = step;
-    const name = FUNCTIONS.get(f);
-    return name === undefined || key === undefined ? [] : [{ f: name, key: textOf(key), value: argument }];
+    const name = MICRO_OP_ALIASES.get(f);
+    return name === undefined || key === undefined
+      ? []
+      : [{ f: name, key: stringifyKey(key), value: argument }];
   });
   return found.length === value.length ? found : undefined;
 }
@@ -169,7 +175,7 @@ function isRecord(value: Value): value is { readonly [name: string]: Value } {
   return typeof value === 'object' && value !== null && !isList(value);
 }
 
-function textOf(key: Value): string {
+function stringifyKey(key: Value): string {
   return typeof key === 'string' ? key : describeValue(key);
 }
 

@@ -3,7 +3,7 @@
  * elements, and a dequeue of unknown outcome removes the smallest.
  */
 import type { Model } from '../model.ts';
-import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
+import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
@@ -36,7 +36,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
       return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
-    describeState: (state) => describeValue([...elements(state)]),
+    describeState: (state) => describeValue([...iterateElements(state)]),
   };
 }
 

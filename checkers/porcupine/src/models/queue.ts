@@ -6,15 +6,15 @@
  * both ends are cheap to access. The hash does not depend on how the elements are split between the lists.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { container } from './container.ts';
+import { createCollectionDescriptor } from './container.ts';
 import {
-  elements,
+  iterateElements,
   EMPTY_LIST,
-  spreadHash,
-  joinHash,
+  hashElement,
+  extendSequenceHash,
   prepend,
   reversedList,
-  withoutFirst,
+  removeFirstFromHash,
   type List,
 } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
@@ -54,18 +54,18 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
     hash: ({ hash }) => hash,
     partition: partitionByKey,
     keyOf,
-    collection: container('fifo', 'enqueue'),
+    collection: createCollectionDescriptor('fifo', 'enqueue'),
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
       return removedElement(output) === null ? { kind: 'read', state: EMPTY_QUEUE } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
-    describeState: (state) => describeValue(oldestFirst(state)),
+    describeState: (state) => describeValue(listElementsOldestFirst(state)),
   };
 }
 
 function enqueue(state: QueueState, value: Value): QueueState {
-  const hash = joinHash(state.hash, spreadHash(value));
+  const hash = extendSequenceHash(state.hash, hashElement(value));
   return { ...state, back: prepend(value, state.back), size: state.size + 1, hash };
 }
 
@@ -73,23 +73,23 @@ function dequeue(state: QueueState, answer: Answer | undefined): QueueState | Il
   const expected = answer && removedElement(answer);
   if (state.size === 0) return expected === undefined || expected === null ? state : ILLEGAL;
   const turned = state.front.tail === undefined;
-  const { head, tail } = turned ? reversedList(elements(state.back)) : state.front;
+  const { head, tail } = turned ? reversedList(iterateElements(state.back)) : state.front;
   if (expected !== undefined && (expected === null || !sameValue(head, expected))) return ILLEGAL;
   return {
     front: tail!,
     back: turned ? EMPTY_LIST : state.back,
     size: state.size - 1,
-    hash: withoutFirst(state.hash, spreadHash(head), state.size),
+    hash: removeFirstFromHash(state.hash, hashElement(head), state.size),
   };
 }
 
 function sameQueue(a: QueueState, b: QueueState): boolean {
   if (a.size !== b.size || a.hash !== b.hash) return false;
   if (a.front === b.front && a.back === b.back) return true;
-  const others = oldestFirst(b);
-  return oldestFirst(a).every((value, i) => sameValue(value, others[i]!));
+  const others = listElementsOldestFirst(b);
+  return listElementsOldestFirst(a).every((value, i) => sameValue(value, others[i]!));
 }
 
-function oldestFirst({ front, back }: QueueState): readonly Value[] {
-  return [...elements(front), ...[...elements(back)].reverse()];
+function listElementsOldestFirst({ front, back }: QueueState): readonly Value[] {
+  return [...iterateElements(front), ...[...iterateElements(back)].reverse()];
 }

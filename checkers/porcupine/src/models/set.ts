@@ -22,7 +22,7 @@ import {
   put,
   sameMap,
   sizeOf,
-  withoutKey,
+  removeKey,
   type TextMap,
 } from './text-map.ts';
 import { describeValue, isList, type Value } from './value.ts';
@@ -44,7 +44,7 @@ export function set(): Model<SetState, SetInput, Answer> {
         case 'add':
           return put(state, describeValue(input.value), true);
         case 'remove':
-          return withoutKey(state, describeValue(input.value));
+          return removeKey(state, describeValue(input.value));
         case 'contains': {
           const found = get(state, describeValue(input.value)) === true;
           return output === undefined || found === membershipResult(output) ? state : ILLEGAL;
@@ -59,21 +59,21 @@ export function set(): Model<SetState, SetInput, Answer> {
     },
     equal: sameMap,
     hash: hashOf,
-    partition: (history) => partitionByKey(history).flatMap(byElement),
+    partition: (history) => partitionByKey(history).flatMap(partitionByElement),
     keyOf,
-    collection: { kind: 'set', event: eventOf },
+    collection: { kind: 'set', event: getCollectionEvent },
     pure: (input) => input.f === 'read' || input.f === 'contains',
-    effect,
+    effect: getOperationEffect,
     describeOperation: (input, output) => describeStep(input, output, 'no'),
     describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
   };
 }
 
-function effect(input: SetInput, output: Answer | undefined): Effect<SetState> | undefined {
+function getOperationEffect(input: SetInput, output: Answer | undefined): Effect<SetState> | undefined {
   if (input.f === 'add' || input.f === 'remove') return { kind: 'update' };
   if (output === undefined) return { kind: 'noop' };
   if (input.f === 'contains') return undefined;
-  const seen = setOf(output.value ?? []);
+  const seen = parseSetState(output.value ?? []);
   return seen === undefined ? undefined : { kind: 'read', state: seen };
 }
 
@@ -81,7 +81,7 @@ function effect(input: SetInput, output: Answer | undefined): Effect<SetState> |
  * Returns the collection event. `remove` has none, because it is legal for absent elements too, so the search handles
  * it.
  */
-function eventOf(input: SetInput, output: Answer | undefined): CollectionEvent | undefined {
+function getCollectionEvent(input: SetInput, output: Answer | undefined): CollectionEvent | undefined {
   if (input.f === 'add') return { kind: 'insert', element: elementOf(input.value) };
   if (input.f === 'remove') return undefined;
   if (output === undefined) return { kind: 'noop' };
@@ -108,24 +108,26 @@ function membershipResult({ value, ok }: Answer): boolean {
 
 /** Returns whether the set equals `seen`, without building a state from that possibly long list. */
 function equalsElements(state: SetState, seen: Value): boolean {
-  const texts = textsOf(seen);
+  const texts = serializeDistinctElements(seen);
   return texts?.size === sizeOf(state) && hasOnlyKeys(state, texts);
 }
 
 /** Converts a list to a state. Returns undefined if `seen` is not a list or has duplicates. */
-function setOf(seen: Value): SetState | undefined {
-  const texts = textsOf(seen);
+function parseSetState(seen: Value): SetState | undefined {
+  const texts = serializeDistinctElements(seen);
   return texts && [...texts].reduce<SetState>((all, text) => put(all, text, true), null);
 }
 
 /** Returns the serialized elements, or undefined if `seen` is not a list or has duplicates. */
-function textsOf(seen: Value): ReadonlySet<string> | undefined {
+function serializeDistinctElements(seen: Value): ReadonlySet<string> | undefined {
   if (!isList(seen)) return undefined;
   const texts = new Set(seen.map(describeValue));
   return texts.size === seen.length ? texts : undefined;
 }
 
-function byElement(wholePartition: Partition<SetInput, Answer>): readonly Partition<SetInput, Answer>[] {
+function partitionByElement(
+  wholePartition: Partition<SetInput, Answer>,
+): readonly Partition<SetInput, Answer>[] {
   const elements = new Map<string, Operation<SetInput, Answer>[]>();
   for (const operation of wholePartition.operations) {
     if (operation.input.f === 'read') return [wholePartition];

@@ -3,8 +3,8 @@
  * empty. A pop of unknown outcome removes the top element, if any.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { container } from './container.ts';
-import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
+import { createCollectionDescriptor } from './container.ts';
+import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
@@ -31,13 +31,13 @@ export function stack(): Model<List, StackInput, Answer> {
     hash: ({ hash }) => hash,
     partition: partitionByKey,
     keyOf,
-    collection: container('lifo', 'push'),
+    collection: createCollectionDescriptor('lifo', 'push'),
     effect(input, output) {
       if (input.f === 'push' || output === undefined) return { kind: 'update' };
       return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
-    describeState: (state) => describeValue([...elements(state)]),
+    describeState: (state) => describeValue([...iterateElements(state)]),
   };
 }
 

@@ -41,27 +41,27 @@ export function get<V extends Value>(map: TextMap<V>, key: string): V | undefine
 export function put<V extends Value>(map: TextMap<V>, key: string, value: V): Node<V> {
   if (map === null) return leafNode(key, value);
   if (key === map.key) {
-    return sameValue(map.value, value) ? map : withChildren(leafNode(key, value), map.left, map.right);
+    return sameValue(map.value, value) ? map : replaceChildren(leafNode(key, value), map.left, map.right);
   }
   if (key < map.key) {
     const left = put(map.left, key, value);
-    if (!hasHigherPriority(left, map)) return withChildren(map, left, map.right);
-    return withChildren(left, left.left, withChildren(map, left.right, map.right));
+    if (!hasHigherPriority(left, map)) return replaceChildren(map, left, map.right);
+    return replaceChildren(left, left.left, replaceChildren(map, left.right, map.right));
   }
   const right = put(map.right, key, value);
-  if (!hasHigherPriority(right, map)) return withChildren(map, map.left, right);
-  return withChildren(right, withChildren(map, map.left, right.left), right.right);
+  if (!hasHigherPriority(right, map)) return replaceChildren(map, map.left, right);
+  return replaceChildren(right, replaceChildren(map, map.left, right.left), right.right);
 }
 
-export function withoutKey<V extends Value>(map: TextMap<V>, key: string): TextMap<V> {
+export function removeKey<V extends Value>(map: TextMap<V>, key: string): TextMap<V> {
   if (map === null) return null;
   if (key === map.key) return mergeMaps(map.left, map.right);
   if (key < map.key) {
-    const left = withoutKey(map.left, key);
-    return left === map.left ? map : withChildren(map, left, map.right);
+    const left = removeKey(map.left, key);
+    return left === map.left ? map : replaceChildren(map, left, map.right);
   }
-  const right = withoutKey(map.right, key);
-  return right === map.right ? map : withChildren(map, map.left, right);
+  const right = removeKey(map.right, key);
+  return right === map.right ? map : replaceChildren(map, map.left, right);
 }
 
 export function sameMap<V extends Value>(a: TextMap<V>, b: TextMap<V>): boolean {
@@ -89,7 +89,7 @@ function leafNode<V extends Value>(key: string, value: V): Node<V> {
   return { key, value, rank: hashOfText(key), left: null, right: null, size: 1, hash, ownHash: hash };
 }
 
-function withChildren<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V>): Node<V> {
+function replaceChildren<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V>): Node<V> {
   const { key, value, rank, ownHash } = root;
   const size = 1 + sizeOf(left) + sizeOf(right);
   const hash = (ownHash + hashOf(left) + hashOf(right)) | 0;
@@ -102,8 +102,8 @@ function mergeMaps<V extends Value>(left: TextMap<V>, right: TextMap<V>): TextMa
   if (left === null) return right;
   if (right === null) return left;
   return hasHigherPriority(left, right)
-    ? withChildren(left, left.left, mergeMaps(left.right, right))
-    : withChildren(right, mergeMaps(left, right.left), right.right);
+    ? replaceChildren(left, left.left, mergeMaps(left.right, right))
+    : replaceChildren(right, mergeMaps(left, right.left), right.right);
 }
 
 function hasHigherPriority<V extends Value>(a: Node<V>, b: Node<V>): boolean {

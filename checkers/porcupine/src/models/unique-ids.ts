@@ -28,7 +28,7 @@ export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
     },
     equal: sameMap,
     hash: hashOf,
-    partition: (history) => partitionByKey(history).flatMap(byId),
+    partition: (history) => partitionByKey(history).flatMap(partitionById),
     keyOf,
     effect: (_, output): Effect<UniqueIdsState> | undefined =>
       idOf(output) === undefined ? { kind: 'noop' } : undefined,
@@ -42,7 +42,7 @@ function idOf(answer: Answer | undefined): string | undefined {
   return id === undefined ? undefined : describeValue(id);
 }
 
-function byId(
+function partitionById(
   wholePartition: Partition<UniqueIdsInput, Answer>,
 ): readonly Partition<UniqueIdsInput, Answer>[] {
   const ids = new Map<string, Operation<UniqueIdsInput, Answer>[]>();

@@ -38,12 +38,12 @@ export class Action<S> {
   }
 
   /** True if the action is known to be legal in every state. */
-  get isTotal(): boolean {
+  get isAlwaysLegal(): boolean {
     return this.kind === WRITE || this.kind === UNKNOWN_CAS || this.kind === UPDATE;
   }
 
   /** Returns the next state, or undefined if the action is illegal in `state`. */
-  result(state: State<S>): State<S> | undefined {
+  nextState(state: State<S>): State<S> | undefined {
     switch (this.kind) {
       case READ:
         return state === this.from ? state : undefined;
@@ -65,7 +65,7 @@ export class Action<S> {
  * Returns the action of an operation, which is still pending if `returned` is undefined. Returns undefined if the
  * operation imposes no constraint: it is always legal and changes nothing, or it is read-only and may never run.
  */
-export function actionOf<S, I, O>(
+export function createAction<S, I, O>(
   model: Model<S, I, O>,
   states: StatePool<S>,
   input: I,

@@ -51,14 +51,14 @@ export class Configuration<S> {
     return this.path.state;
   }
 
-  withSlot(slot: number, mark: number): Configuration<S> {
+  copyWithSlotStatus(slot: number, mark: number): Configuration<S> {
     if ((this.slots[slot] ?? PENDING) === mark) return this;
     const slots = padWithPending(this.slots, slot + 1);
     slots[slot] = mark;
     return new Configuration(slots, this.usedUnknowns, this.path, this.isDead);
   }
 
-  withDeadFlag(isDead: boolean): Configuration<S> {
+  copyWithDeadFlag(isDead: boolean): Configuration<S> {
     return isDead === this.isDead
       ? this
       : new Configuration(this.slots, this.usedUnknowns, this.path, isDead);
@@ -81,7 +81,7 @@ export function padWithPending(slots: readonly number[], length: number): number
   return copy;
 }
 
-export function withUsedUnknown<S>(
+export function addUsedUnknownClass<S>(
   usedUnknowns: readonly UnknownClass<S>[],
   one: UnknownClass<S>,
 ): readonly UnknownClass<S>[] {
@@ -89,7 +89,7 @@ export function withUsedUnknown<S>(
   return at < 0 ? [...usedUnknowns, one] : [...usedUnknowns.slice(0, at), one, ...usedUnknowns.slice(at)];
 }
 
-export function countOf<S>(usedUnknowns: readonly UnknownClass<S>[], one: UnknownClass<S>): number {
+export function countClassUses<S>(usedUnknowns: readonly UnknownClass<S>[], one: UnknownClass<S>): number {
   let count = 0;
   for (const other of usedUnknowns) if (other === one) count++;
   return count;

@@ -5,7 +5,13 @@
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
-import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, withUsedUnknown } from './configuration.ts';
+import {
+  Configuration,
+  LINEARIZED,
+  MAYBE_LINEARIZED,
+  PENDING,
+  addUsedUnknownClass,
+} from './configuration.ts';
 import { costliestOperationIds } from './costly.ts';
 import { LOG2_COMPARISONS_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
@@ -102,9 +108,11 @@ export class EventSearch<S, I> {
   ): readonly Configuration<S>[] {
     if (!action) return from;
     return mapIfChanged(from, (configuration) => {
-      const next = action.result(configuration.state);
-      if (action.isPure) return next ? configuration.withSlot(slot, LINEARIZED) : configuration;
-      return next === configuration.state ? configuration.withSlot(slot, MAYBE_LINEARIZED) : configuration;
+      const next = action.nextState(configuration.state);
+      if (action.isPure) return next ? configuration.copyWithSlotStatus(slot, LINEARIZED) : configuration;
+      return next === configuration.state
+        ? configuration.copyWithSlotStatus(slot, MAYBE_LINEARIZED)
+        : configuration;
     });
   }
 
@@ -125,14 +133,14 @@ export class EventSearch<S, I> {
       const { state, slots } = configuration;
       if (isExact) this.#remainingSteps -= after.size >> LOG2_COMPARISONS_PER_STEP;
       after.add(
-        outlook ? configuration.withDeadFlag(outlook.isDead(state, slots, at, at + 1)) : configuration,
+        outlook ? configuration.copyWithDeadFlag(outlook.isDead(state, slots, at, at + 1)) : configuration,
       );
       return after.size >= width;
     };
     const lateConfigurations: Configuration<S>[] = [];
     for (const configuration of from) {
       if (configuration.slots[slot] !== LINEARIZED) lateConfigurations.push(configuration);
-      else take(configuration.withSlot(slot, PENDING));
+      else take(configuration.copyWithSlotStatus(slot, PENDING));
     }
     // An inexact search stops here if some configurations have already linearized the returning read-only operation.
     if (!isExact && after.size > 0 && operation.action!.isPure) return after.configurations;
@@ -159,11 +167,11 @@ export class EventSearch<S, I> {
       this.#unknownOperations,
     );
     for (const configuration of from) {
-      const rest = configuration.withSlot(slot, PENDING);
+      const rest = configuration.copyWithSlotStatus(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;
       after.add(
         isSpent
-          ? new Configuration(rest.slots, withUsedUnknown(rest.usedUnknowns, unknownClass!), rest.path)
+          ? new Configuration(rest.slots, addUsedUnknownClass(rest.usedUnknowns, unknownClass!), rest.path)
           : rest,
       );
     }
@@ -174,13 +182,16 @@ export class EventSearch<S, I> {
    * Updates configurations computed while `operation` was pending with what is now known about the operation. Returns
    * only the configurations that certainly remain possible.
    */
-  resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
+  applyOperationOutcome(
+    from: readonly Configuration<S>[],
+    operation: OnlineOperation<S, I>,
+  ): readonly Configuration<S>[] {
     const { slot, assumedEffect, action, call } = operation;
     if (!action || (assumedEffect && isSameAction(assumedEffect, action))) return from;
     const resolvedConfigurations: Configuration<S>[] = [];
     for (const configuration of from) {
       const mark = slotStatusAfterResult(configuration, slot, call, assumedEffect, action);
-      if (mark !== undefined) resolvedConfigurations.push(configuration.withSlot(slot, mark));
+      if (mark !== undefined) resolvedConfigurations.push(configuration.copyWithSlotStatus(slot, mark));
     }
     return resolvedConfigurations;
   }
@@ -188,14 +199,16 @@ export class EventSearch<S, I> {
   /**
    * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
    */
-  withoutFailed(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
+  excludeFailedOperation(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
     const keptConfigurations = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
-    return mapIfChanged(keptConfigurations, (configuration) => configuration.withSlot(slot, PENDING));
+    return mapIfChanged(keptConfigurations, (configuration) =>
+      configuration.copyWithSlotStatus(slot, PENDING),
+    );
   }
 }
 
 function isSameAction<S>(a: Action<S>, b: Action<S>): boolean {
-  return a.kind === b.kind && a.from === b.from && a.to === b.to && (a.isTotal || a.isPure);
+  return a.kind === b.kind && a.from === b.from && a.to === b.to && (a.isAlwaysLegal || a.isPure);
 }
 
 function slotStatusAfterResult<S>(
@@ -209,7 +222,9 @@ function slotStatusAfterResult<S>(
   if (asked?.from === action.from && action.kind === CAS) return mark === LINEARIZED ? LINEARIZED : PENDING;
   if (mark === LINEARIZED) return undefined;
   if (!action.isPure) return PENDING;
-  return configuration.hasVisited(call, (state) => action.result(state) !== undefined) ? LINEARIZED : PENDING;
+  return configuration.hasVisited(call, (state) => action.nextState(state) !== undefined)
+    ? LINEARIZED
+    : PENDING;
 }
 
 /** Like `Array.map`, but returns the original array if no item changes. */

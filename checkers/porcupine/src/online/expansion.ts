@@ -19,12 +19,12 @@ import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
 import {
   Configuration,
-  countOf,
+  countClassUses,
   LINEARIZED,
   MAYBE_LINEARIZED,
   padWithPending,
   PENDING,
-  withUsedUnknown,
+  addUsedUnknownClass,
 } from './configuration.ts';
 import { coversConfiguration, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
@@ -103,14 +103,14 @@ export class Expansion<S, I> {
   #searchFrom(from: Configuration<S>): boolean {
     const { slot, action } = this.#deadline;
     const mark = from.slots[slot] ?? PENDING;
-    if (mark === LINEARIZED) return this.#visit(from.withSlot(slot, PENDING));
-    const next = action!.isPure ? undefined : action!.result(from.state);
+    if (mark === LINEARIZED) return this.#visit(from.copyWithSlotStatus(slot, PENDING));
+    const next = action!.isPure ? undefined : action!.nextState(from.state);
     if (next) {
       const successor = this.#linearize(from, action!, next, slot, undefined);
-      if (this.#visit(successor.withSlot(slot, PENDING))) return true;
+      if (this.#visit(successor.copyWithSlotStatus(slot, PENDING))) return true;
     }
     if (mark === MAYBE_LINEARIZED && (action!.kind !== WRITE || next !== from.state)) {
-      if (this.#visit(from.withSlot(slot, PENDING))) return true;
+      if (this.#visit(from.copyWithSlotStatus(slot, PENDING))) return true;
     }
     this.#findTargetStates(from);
     if (!this.#isAnyStateUseful && !this.#isAnyLiveStateUseful && this.#targetStates.size === 0) return false;
@@ -123,7 +123,7 @@ export class Expansion<S, I> {
     this.#enteredConfigurations.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
-    const before = mark === MAYBE_LINEARIZED ? from.withSlot(slot, PENDING) : from;
+    const before = mark === MAYBE_LINEARIZED ? from.copyWithSlotStatus(slot, PENDING) : from;
     return this.#successors(before).some((candidate) => this.#searchFrom(candidate));
   }
 
@@ -132,7 +132,7 @@ export class Expansion<S, I> {
     this.#openOperations.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
       if (from.slots[slot] === LINEARIZED) return;
-      const next = operation.action.result(from.state);
+      const next = operation.action.nextState(from.state);
       if (!next || !this.#isUsefulStep(from, operation.action, next, slot)) return;
       configurations.push(this.#linearize(from, operation.action, next, slot, undefined));
     });
@@ -151,8 +151,8 @@ export class Expansion<S, I> {
     const unknown = this.#unknownOperations;
     if (this.#isAnyStateUseful) yield* unknown.allClasses();
     else if (this.#isAnyLiveStateUseful || this.#predecessorStateBuckets) {
-      yield* unknown.writers();
-      yield* unknown.attempts();
+      yield* unknown.writeClasses();
+      yield* unknown.casClasses();
       const contributingUnknowns = new Set<UnknownClass<S>>();
       for (const state of this.#targetStates)
         for (const one of unknown.groupsContributingTo(state)) contributingUnknowns.add(one);
@@ -162,17 +162,17 @@ export class Expansion<S, I> {
       yield* contributingUnknowns;
     } else {
       for (const state of this.#targetStates) {
-        const writer = unknown.writerOf(state);
+        const writer = unknown.writeClassForState(state);
         if (writer) yield writer;
-        yield* unknown.attemptsTo(state);
+        yield* unknown.casClassesForNewState(state);
       }
     }
   }
 
   #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, configurations: Configuration<S>[]): void {
-    const next = one.action.result(from.state);
+    const next = one.action.nextState(from.state);
     if (!next || !this.#isUsefulStep(from, one.action, next, -1)) return;
-    if (countOf(from.usedUnknowns, one) >= one.calledCount) return;
+    if (countClassUses(from.usedUnknowns, one) >= one.calledCount) return;
     configurations.push(this.#linearize(from, one.action, next, -1, one));
   }
 
@@ -210,14 +210,16 @@ export class Expansion<S, I> {
       const waiting = operation?.action;
       if (!waiting) continue;
       if (waiting.isPure) {
-        if (waiting.result(state)) slots[other] = LINEARIZED;
+        if (waiting.nextState(state)) slots[other] = LINEARIZED;
       } else if (hides && operation !== this.#deadline && this.#canLinearizeBeforeWrite(operation, waiting)) {
         slots[other] = MAYBE_LINEARIZED;
-      } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
+      } else if (waiting.nextState(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
     const { at } = this.#comparisonContext;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
-    const usedUnknowns = unknownClass ? withUsedUnknown(from.usedUnknowns, unknownClass) : from.usedUnknowns;
+    const usedUnknowns = unknownClass
+      ? addUsedUnknownClass(from.usedUnknowns, unknownClass)
+      : from.usedUnknowns;
     return new Configuration(slots, usedUnknowns, path, this.#isDead(state, slots));
   }
 
@@ -232,7 +234,7 @@ export class Expansion<S, I> {
    * result may reveal the state that it found.
    */
   #canLinearizeBeforeWrite({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
-    return action.isTotal && (action.kind !== UNKNOWN_CAS || status !== 'open');
+    return action.isAlwaysLegal && (action.kind !== UNKNOWN_CAS || status !== 'open');
   }
 
   #findTargetStates({ slots, state }: Configuration<S>): void {
@@ -240,7 +242,7 @@ export class Expansion<S, I> {
     targetStates.clear();
     this.#isAnyStateUseful = false;
     this.#isAnyLiveStateUseful = false;
-    let updates = this.#unknownOperations.hasOthers;
+    let updates = this.#unknownOperations.hasOtherClasses;
     for (let slot = 0; slot < this.#openOperations.length; slot++) {
       const operation = this.#openOperations[slot];
       const action = operation?.action;
@@ -256,7 +258,7 @@ export class Expansion<S, I> {
         case FAILED_CAS:
           // A failed compare-and-set is legal in every state but the one it expected, so any state change may help. No
           // extra change is needed if the returning operation itself changes the state.
-          if (isDeadline || this.#deadline.action!.result(state) === state) this.#isAnyStateUseful = true;
+          if (isDeadline || this.#deadline.action!.nextState(state) === state) this.#isAnyStateUseful = true;
           break;
         case PURE:
         case OPAQUE:
@@ -288,7 +290,7 @@ export class Expansion<S, I> {
   #addUpdateTargets(state: State<S>, action: Action<S>): void {
     if (!this.#isExact) return;
     const { lookahead, at } = this.#comparisonContext;
-    const next = action.result(state);
+    const next = action.nextState(state);
     if (next && lookahead?.subsumesDeadState(next, at)) this.#isAnyLiveStateUseful = true;
     else this.#isAnyStateUseful = true;
   }
@@ -301,7 +303,8 @@ export class Expansion<S, I> {
     const targetStates = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
     for (const state of targetStates) {
-      for (const { action } of this.#unknownOperations.attemptsTo(state)) targetStates.add(action.from!);
+      for (const { action } of this.#unknownOperations.casClassesForNewState(state))
+        targetStates.add(action.from!);
       for (const operation of this.#openOperations) {
         const action = operation?.action;
         if (action?.kind === UNKNOWN_CAS && action.to === state) targetStates.add(action.from!);
@@ -318,7 +321,7 @@ export class Expansion<S, I> {
   #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
     const targetStates = this.#targetStates;
     const origins = new Set<unknown>();
-    const attempts = [...this.#unknownOperations.attempts()].map(({ action }) => action);
+    const attempts = [...this.#unknownOperations.casClasses()].map(({ action }) => action);
     for (const operation of this.#openOperations)
       if (operation?.action?.kind === UNKNOWN_CAS) attempts.push(operation.action);
     // Set iteration also visits the entries that are added during the loop.

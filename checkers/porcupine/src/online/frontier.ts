@@ -54,7 +54,7 @@ export class Frontier<S, I> {
   #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
     if (coversConfiguration(this.#comparisonContext, a, b)) return true;
     if (a.state === b.state || b.usedUnknowns.length === 0) return false;
-    const writer = this.#unknownOperations.writerOf(b.state);
+    const writer = this.#unknownOperations.writeClassForState(b.state);
     return (
       writer !== undefined &&
       isSubMultiset(a.usedUnknowns, b.usedUnknowns, writer) &&
@@ -104,7 +104,7 @@ function coversSlots<S, I>(
     if (mark === LINEARIZED) {
       if (action.isPure || lookahead?.doneSubsumesPending(operation, a.slots, at, sinceEvent)) continue;
     } else if (
-      free === ALLOW_EXTRA_ALWAYS_LEGAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind)
+      free === ALLOW_EXTRA_ALWAYS_LEGAL ? action.isAlwaysLegal : free > 0 && keepsStateUnobserved(action.kind)
     )
       continue;
     return false;

@@ -24,8 +24,8 @@
  */
 import type { KeyInterner } from '../key.ts';
 import type { Model } from '../model.ts';
-import { actionOf } from './action.ts';
-import { Configuration, countOf, type VisitedState } from './configuration.ts';
+import { createAction } from './action.ts';
+import { Configuration, countClassUses, type VisitedState } from './configuration.ts';
 import { costliestOperationIds } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
@@ -58,8 +58,8 @@ type FinalVerdict = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
 export class KeyChecker<S, I, O> {
   readonly #key: string;
   readonly #model: Model<S, I, O>;
-  readonly #keys: KeyInterner;
-  readonly #memory: number;
+  readonly #keyInterner: KeyInterner;
+  readonly #memoryLimitBytes: number;
   readonly #exactLimits: SearchLimits;
   readonly #chunkSize: number;
   readonly #states: StatePool<S>;
@@ -67,7 +67,7 @@ export class KeyChecker<S, I, O> {
   readonly #recentEvents = new RecentEvents<S, I>();
   readonly #eventSearch: EventSearch<S, I>;
   readonly #freeSlots: number[] = [];
-  #slots = 0;
+  #slotCount = 0;
   #baseConfigurations: readonly Configuration<S>[];
   #frontier: readonly Configuration<S>[];
   #explainedCount = 0;
@@ -80,8 +80,8 @@ export class KeyChecker<S, I, O> {
   constructor(key: string, model: Model<S, I, O>, keys: KeyInterner, options: OnlineOptions) {
     this.#key = key;
     this.#model = model;
-    this.#keys = keys;
-    this.#memory = options.memory ?? DEFAULT_MEMORY_BYTES;
+    this.#keyInterner = keys;
+    this.#memoryLimitBytes = options.memory ?? DEFAULT_MEMORY_BYTES;
     this.#checkpointThreshold = this.#chunkSize = options.chunk ?? DEFAULT_CHUNK_SIZE;
     const width = options.maxConfigurations ?? DEFAULT_MAX_CONFIGURATIONS;
     this.#exactLimits = { width, steps: width, isExact: true };
@@ -126,10 +126,10 @@ export class KeyChecker<S, I, O> {
   }
 
   call(id: number, input: I): OnlineOperation<S, I> {
-    const slot = this.#freeSlots.pop() ?? this.#slots++;
+    const slot = this.#freeSlots.pop() ?? this.#slotCount++;
     const assumedEffect = this.#finalVerdict
       ? undefined
-      : actionOf(this.#model, this.#states, input, undefined);
+      : createAction(this.#model, this.#states, input, undefined);
     const operation = new OnlineOperation<S, I>(
       id,
       input,
@@ -150,8 +150,8 @@ export class KeyChecker<S, I, O> {
     }
     this.#freeSlots.push(operation.slot);
     operation.status = 'returned';
-    operation.action = actionOf(this.#model, this.#states, operation.input, { output });
-    this.#frontier = this.#eventSearch.resolve(this.#frontier, operation);
+    operation.action = createAction(this.#model, this.#states, operation.input, { output });
+    this.#frontier = this.#eventSearch.applyOperationOutcome(this.#frontier, operation);
     this.#append({ kind: 'return', operation });
     if (!this.#finalVerdict) this.#explainedCount++;
   }
@@ -165,7 +165,7 @@ export class KeyChecker<S, I, O> {
     if (action)
       operation.unknownClass = this.#unknownOperations.classOf(
         action,
-        () => String(this.#keys.intern(input)),
+        () => String(this.#keyInterner.intern(input)),
         id,
       );
     this.#append({ kind: 'unknown', operation });
@@ -181,7 +181,7 @@ export class KeyChecker<S, I, O> {
     this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
     this.#recentEvents.remove(operation);
-    this.#frontier = this.#eventSearch.withoutFailed(this.#frontier, operation.slot);
+    this.#frontier = this.#eventSearch.excludeFailedOperation(this.#frontier, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
@@ -204,9 +204,10 @@ export class KeyChecker<S, I, O> {
     if (operation.configurationsBeforeCall.length > 0) {
       recent.rewind(operation.call);
       let from = operation.configurationsBeforeCall;
-      for (const open of recent.openOperations) if (open) from = this.#eventSearch.resolve(from, open);
-      for (let slot = 0; slot < this.#slots; slot++)
-        if (!recent.openOperations[slot]) from = this.#eventSearch.withoutFailed(from, slot);
+      for (const open of recent.openOperations)
+        if (open) from = this.#eventSearch.applyOperationOutcome(from, open);
+      for (let slot = 0; slot < this.#slotCount; slot++)
+        if (!recent.openOperations[slot]) from = this.#eventSearch.excludeFailedOperation(from, slot);
       this.#frontier = this.#eventSearch.run(from, recent.end, BEAM_SEARCH_LIMITS);
       recent.seekToEnd();
       if (this.#frontier.length > 0) return;
@@ -245,7 +246,8 @@ export class KeyChecker<S, I, O> {
     }
     recent.rewind(start);
     const outlook = Lookahead.build(this.#model, this.#states, recent, this.#unknownOperations, settled);
-    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunkSize && this.#bytesInUse <= this.#memory;
+    const isEarly =
+      length < MAX_WAITING_CHUNKS * this.#chunkSize && this.#bytesInUse <= this.#memoryLimitBytes;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
       recent.seekToEnd();
@@ -267,7 +269,7 @@ export class KeyChecker<S, I, O> {
     // Every current configuration descends from the checkpoint, so an empty checkpoint would be a bug.
     if (this.#baseConfigurations.length === 0)
       throw new Error('the base has no configuration, although the front has one');
-    recent.drop(target);
+    recent.discardBefore(target);
     this.#checkpointThreshold = Math.max(this.#chunkSize, recent.length * 2);
     for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
     this.#discardSettledUnknowns();
@@ -290,19 +292,19 @@ export class KeyChecker<S, I, O> {
     const settled = new Map<UnknownClass<S>, number>();
     for (const one of new Set(first!.usedUnknowns)) {
       const minCount = others.reduce(
-        (count, { usedUnknowns }) => Math.min(count, countOf(usedUnknowns, one)),
-        countOf(first!.usedUnknowns, one),
+        (count, { usedUnknowns }) => Math.min(count, countClassUses(usedUnknowns, one)),
+        countClassUses(first!.usedUnknowns, one),
       );
       if (minCount > 0) settled.set(one, minCount);
     }
     if (settled.size === 0) return;
     this.#baseConfigurations = this.#baseConfigurations.map((configuration) =>
-      withoutSettledUnknowns(configuration, settled)!,
+      dropSettledUnknowns(configuration, settled)!,
     );
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#frontier` need not be complete.
     this.#frontier = this.#frontier.flatMap(
-      (configuration) => withoutSettledUnknowns(configuration, settled) ?? [],
+      (configuration) => dropSettledUnknowns(configuration, settled) ?? [],
     );
     for (const open of this.#recentEvents.openOperations) if (open) open.configurationsBeforeCall = [];
     for (const [one, count] of settled) {
@@ -343,11 +345,11 @@ export class KeyChecker<S, I, O> {
   }
 
   #enforceMemoryLimit(): void {
-    if (this.#bytesInUse <= this.#memory) return;
+    if (this.#bytesInUse <= this.#memoryLimitBytes) return;
     const events = this.#recentEvents.length;
     const half = this.#recentEvents.start + this.#recentEvents.length / 2;
     const oldest = this.#recentEvents.openOperations.filter((open) => open !== undefined && open.call < half);
-    if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
+    if (events * BYTES_PER_EVENT < this.#memoryLimitBytes / 2 || oldest.length === 0) {
       this.#finishWithUnknownVerdict('memory', costliestOperationIds(this.#baseConfigurations));
       return;
     }
@@ -369,7 +371,7 @@ export class KeyChecker<S, I, O> {
   #finishWithUnknownVerdict(kind: 'configurations' | 'memory', blame: readonly number[]): void {
     const limitText =
       kind === 'memory'
-        ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
+        ? `needs more than ${Math.round(this.#memoryLimitBytes / 2 ** 20)} MiB`
         : `has too many possible configurations (the limit is ${this.#exactLimits.width})`;
     const causeSuffix =
       blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
@@ -396,7 +398,7 @@ function truncatePath<S>(path: VisitedState<S>, before: number): void {
  * Removes `settled` from the operations of unknown outcome that took effect in a configuration. Returns undefined if
  * some operation in `settled` did not take effect there.
  */
-function withoutSettledUnknowns<S>(
+function dropSettledUnknowns<S>(
   { slots, usedUnknowns, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {

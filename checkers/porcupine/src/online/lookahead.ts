@@ -81,12 +81,12 @@ export class Lookahead<S, I> {
     let limit = recentEvents.end;
     let known = operations;
     if (settled !== undefined) {
-      const last = lastRead(operations, settled);
+      const last = findLastCompletedRead(operations, settled);
       if (!last) return undefined;
       limit = last.call;
       known = operations.filter(({ call }) => call < last.end);
     }
-    const lasting = [...unknownOperations.attempts(), ...unknownOperations.otherGroups()].map(
+    const lasting = [...unknownOperations.casClasses(), ...unknownOperations.otherGroups()].map(
       ({ action }) => action,
     );
     const actions = [...known.map(({ action }) => action!), ...lasting];
@@ -181,7 +181,7 @@ export class Lookahead<S, I> {
 }
 
 /** Returns the last-called read among those that returned before event `before`. */
-function lastRead<S, I>(
+function findLastCompletedRead<S, I>(
   operations: readonly OnlineOperation<S, I>[],
   before: number,
 ): OnlineOperation<S, I> | undefined {

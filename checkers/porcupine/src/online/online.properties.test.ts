@@ -12,7 +12,7 @@ import { register, type RegisterInput, type RegisterOutput } from '../models/reg
 import { isLinearizable } from '../testing/brute-force.ts';
 import { eventsOf } from '../testing/events.ts';
 import { Random } from '../testing/random.ts';
-import { simulate, withStaleRead, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
+import { simulate, injectStaleRead, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { online, type OnlineEvent } from './online.ts';
 import { caseCount } from '../testing/draws.ts';
 
@@ -236,7 +236,7 @@ describe('histories of a correct store', () => {
   test('with a stale read, the online check reports the same verdict and completion as the offline check', () => {
     for (const [seed, size] of sizes.entries()) {
       const weights = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
-      const stale = withStaleRead(simulate({ ...size, seed, weights }), 0.5);
+      const stale = injectStaleRead(simulate({ ...size, seed, weights }), 0.5);
       if (!stale) continue;
       const checked = checkOperations(kv(), stale);
       const blocked = checked.partitions.flatMap((partition) => partition.blocked ?? []);

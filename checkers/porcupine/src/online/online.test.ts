@@ -10,7 +10,11 @@ import { online, type OnlineEvent } from './online.ts';
 type RegisterEvent = OnlineEvent<RegisterInput, RegisterOutput>;
 
 const call = (id: number, input: RegisterInput): RegisterEvent => ({ kind: 'call', id, process: id, input });
-const returns = (id: number, output: RegisterOutput = {}): RegisterEvent => ({ kind: 'return', id, output });
+const createReturnEvent = (id: number, output: RegisterOutput = {}): RegisterEvent => ({
+  kind: 'return',
+  id,
+  output,
+});
 const write = (id: number, value: number, key = 'x'): RegisterEvent => call(id, { f: 'write', key, value });
 const read = (id: number, key = 'x'): RegisterEvent => call(id, { f: 'read', key });
 const unknownOutcome = (id: number): RegisterEvent => ({ kind: 'unknown', id });
@@ -37,58 +41,82 @@ function expectNoViolation(events: readonly RegisterEvent[]): void {
 describe('the event at which the online check reports a violation', () => {
   test('the online check reports a stale read at its completion', () =>
     expectViolation(
-      [write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })],
+      [
+        write(0, 1),
+        createReturnEvent(0),
+        write(1, 2),
+        createReturnEvent(1),
+        read(2),
+        createReturnEvent(2, { value: 1 }),
+      ],
       2,
     ));
 
   test('in the online check, a long-running read may return a value from the start of its interval', () =>
-    expectNoViolation([read(0), write(1, 1), returns(1), write(2, 2), returns(2), returns(0, { value: 1 })]));
+    expectNoViolation([
+      read(0),
+      write(1, 1),
+      createReturnEvent(1),
+      write(2, 2),
+      createReturnEvent(2),
+      createReturnEvent(0, { value: 1 }),
+    ]));
 
   test('in the online check, a write of unknown outcome may take effect later', () =>
     expectNoViolation([
       write(0, 1),
       unknownOutcome(0),
       read(1),
-      returns(1, { value: null }),
+      createReturnEvent(1, { value: null }),
       read(2),
-      returns(2, { value: 1 }),
+      createReturnEvent(2, { value: 1 }),
     ]));
 
   test('in the online check, a write of unknown outcome takes effect only once', () =>
     expectViolation(
-      [write(0, 1), unknownOutcome(0), write(1, 2), read(2), returns(2, { value: 1 }), returns(1)].concat([
-        read(3),
-        returns(3, { value: 2 }),
-        read(4),
-        returns(4, { value: 1 }),
-      ]),
+      [
+        write(0, 1),
+        unknownOutcome(0),
+        write(1, 2),
+        read(2),
+        createReturnEvent(2, { value: 1 }),
+        createReturnEvent(1),
+      ].concat([read(3), createReturnEvent(3, { value: 2 }), read(4), createReturnEvent(4, { value: 1 })]),
       4,
     ));
 
   test('the online check reports a read of a write that fails later at the moment of that failure', () =>
-    expectViolation([write(0, 1), read(1), returns(1, { value: 1 }), fail(0)], 0));
+    expectViolation([write(0, 1), read(1), createReturnEvent(1, { value: 1 }), fail(0)], 0));
 
   test('the online check reports a read of a write that had already failed as soon as the read completes', () =>
-    expectViolation([write(0, 1), fail(0), read(1), returns(1, { value: 1 })], 1));
+    expectViolation([write(0, 1), fail(0), read(1), createReturnEvent(1, { value: 1 })], 1));
 
   test('a failed write that no read observed is not a violation', () =>
     expectNoViolation([
       write(0, 1),
       read(1),
-      returns(1, { value: null }),
+      createReturnEvent(1, { value: null }),
       fail(0),
       read(2),
-      returns(2, { value: null }),
+      createReturnEvent(2, { value: null }),
     ]));
 
   test('a cas that failed although its condition held is a violation', () =>
-    expectViolation([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
+    expectViolation(
+      [call(0, { f: 'cas', key: 'x', value: [null, 1] }), createReturnEvent(0, { ok: false })],
+      0,
+    ));
 });
 
 test('the online check ends for an invalid key and continues for the others', () => {
   const checker = online(register());
-  const events = [read(0), returns(0, { value: 1 }), read(1), returns(1, { value: 2 })];
-  events.push(read(2, 'y'), returns(2, { value: null }), read(3, 'y'), returns(3, { value: 3 }));
+  const events = [read(0), createReturnEvent(0, { value: 1 }), read(1), createReturnEvent(1, { value: 2 })];
+  events.push(
+    read(2, 'y'),
+    createReturnEvent(2, { value: null }),
+    read(3, 'y'),
+    createReturnEvent(3, { value: 3 }),
+  );
   const violations = events.flatMap((event) => checker.push(event) ?? []);
   expect(violations).toEqual([
     { key: 'x', operation: 0 },
@@ -107,9 +135,9 @@ test('the online check rejects a malformed history', () => {
   const checker = online(register());
   checker.push(read(0));
   expect(() => checker.push(read(0))).toThrow(MalformedHistory);
-  expect(() => checker.push(returns(1))).toThrow(MalformedHistory);
+  expect(() => checker.push(createReturnEvent(1))).toThrow(MalformedHistory);
   checker.push(unknownOutcome(0));
-  expect(() => checker.push(returns(0))).toThrow(MalformedHistory);
+  expect(() => checker.push(createReturnEvent(0))).toThrow(MalformedHistory);
 });
 
 describe('limits of the online check', () => {
@@ -142,15 +170,15 @@ describe('limits of the online check', () => {
     checker.push(read(0));
     for (let id = 1; id < 2000; id++) {
       checker.push(write(id, id));
-      checker.push(returns(id));
+      checker.push(createReturnEvent(id));
     }
     expect(checker.held().events).toBeLessThan(600);
     expect(checker.verdict().verdict).toBe('valid');
-    checker.push(returns(0, { value: 5 }));
+    checker.push(createReturnEvent(0, { value: 5 }));
     expect(checker.verdict().keys[0]?.reason?.kind).toBe('late');
     // The checker still finds violations after it has given up on an operation.
     checker.push(read(2000));
-    expect(checker.push(returns(2000, { value: 5 }))).toEqual({ key: 'x', operation: 2000 });
+    expect(checker.push(createReturnEvent(2000, { value: 5 }))).toEqual({ key: 'x', operation: 2000 });
   });
 });
 

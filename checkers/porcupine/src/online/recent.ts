@@ -70,7 +70,7 @@ export class RecentEvents<S, I> {
   }
 
   /** Discards the events before position `before`. */
-  drop(before: number): void {
+  discardBefore(before: number): void {
     this.#events = this.#events.slice(before - this.#start);
     this.#start = before;
   }

@@ -18,14 +18,14 @@ export class State<S> {
 export class StatePool<S> {
   #buckets = new Map<unknown, State<S> | State<S>[]>();
   #size = 0;
-  #sweeps = 0;
+  #sweepCount = 0;
   readonly #equal: (a: S, b: S) => boolean;
-  readonly #bucket: (state: S) => unknown;
+  readonly #getBucketKey: (state: S) => unknown;
 
   constructor(model: Pick<Model<S>, 'equal' | 'hash'>) {
     this.#equal = model.equal?.bind(model) ?? Object.is;
     // A Map treats 0 and -0 as one key. `equal` then distinguishes them.
-    this.#bucket = model.hash?.bind(model) ?? (model.equal ? () => 0 : (state) => state);
+    this.#getBucketKey = model.hash?.bind(model) ?? (model.equal ? () => 0 : (state) => state);
   }
 
   get size(): number {
@@ -34,11 +34,11 @@ export class StatePool<S> {
 
   /** Returns a state's bucket key. Equal states always share a key, and different states rarely do. */
   bucketOf(value: S): unknown {
-    return this.#bucket(value);
+    return this.#getBucketKey(value);
   }
 
   intern(value: S): State<S> {
-    const key = this.#bucket(value);
+    const key = this.#getBucketKey(value);
     const bucket = this.#buckets.get(key);
     if (bucket instanceof State) {
       if (this.#equal(bucket.value, value)) return bucket;
@@ -53,13 +53,13 @@ export class StatePool<S> {
 
   /** Discards all states except `used`. */
   sweep(used: Iterable<State<S>>): void {
-    this.#sweeps++;
+    this.#sweepCount++;
     this.#buckets = new Map();
     this.#size = 0;
     for (const state of used) {
-      if (state.lastSweep === this.#sweeps) continue;
-      state.lastSweep = this.#sweeps;
-      const key = this.#bucket(state.value);
+      if (state.lastSweep === this.#sweepCount) continue;
+      state.lastSweep = this.#sweepCount;
+      const key = this.#getBucketKey(state.value);
       this.#addToBucket(key, this.#buckets.get(key), state);
     }
   }

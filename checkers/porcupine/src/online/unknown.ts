@@ -25,8 +25,8 @@ export class UnknownClass<S> {
 }
 
 export class UnknownOperations<S> {
-  readonly #writers = new Map<State<S>, UnknownClass<S>>();
-  readonly #attempts = new Map<State<S>, UnknownClass<S>[]>();
+  readonly #writeClassByState = new Map<State<S>, UnknownClass<S>>();
+  readonly #casClassesByNewState = new Map<State<S>, UnknownClass<S>[]>();
   readonly #otherClasses = new Map<string, UnknownClass<S>>();
   #classes = 0;
 
@@ -34,18 +34,18 @@ export class UnknownOperations<S> {
   classOf(action: Action<S>, key: () => string, example: number): UnknownClass<S> {
     switch (action.kind) {
       case WRITE: {
-        const existing = this.#writers.get(action.to!);
+        const existing = this.#writeClassByState.get(action.to!);
         if (existing) return existing;
         const unknownClass = new UnknownClass(this.#classes++, action, '', example);
-        this.#writers.set(action.to!, unknownClass);
+        this.#writeClassByState.set(action.to!, unknownClass);
         return unknownClass;
       }
       case UNKNOWN_CAS: {
-        const attempts = this.#attempts.get(action.to!) ?? [];
+        const attempts = this.#casClassesByNewState.get(action.to!) ?? [];
         const existing = attempts.find((other) => other.action.from === action.from);
         if (existing) return existing;
         const unknownClass = new UnknownClass(this.#classes++, action, '', example);
-        this.#attempts.set(action.to!, [...attempts, unknownClass]);
+        this.#casClassesByNewState.set(action.to!, [...attempts, unknownClass]);
         return unknownClass;
       }
       default: {
@@ -60,13 +60,13 @@ export class UnknownOperations<S> {
   }
 
   /** Returns the group of writes of unknown outcome that store `state`. */
-  writerOf(state: State<S>): UnknownClass<S> | undefined {
-    return this.#writers.get(state);
+  writeClassForState(state: State<S>): UnknownClass<S> | undefined {
+    return this.#writeClassByState.get(state);
   }
 
   /** Returns the groups of compare-and-set operations of unknown outcome that would store `state`. */
-  attemptsTo(state: State<S>): readonly UnknownClass<S>[] {
-    return this.#attempts.get(state) ?? [];
+  casClassesForNewState(state: State<S>): readonly UnknownClass<S>[] {
+    return this.#casClassesByNewState.get(state) ?? [];
   }
 
   /** Returns the groups of operations that are neither writes nor compare-and-set operations, such as appends. */
@@ -80,32 +80,32 @@ export class UnknownOperations<S> {
       if (one.action.mayContributeTo?.(state.value) !== false) yield one;
   }
 
-  get hasOthers(): boolean {
+  get hasOtherClasses(): boolean {
     return this.#otherClasses.size > 0;
   }
 
-  *attempts(): IterableIterator<UnknownClass<S>> {
-    for (const attempts of this.#attempts.values()) yield* attempts;
+  *casClasses(): IterableIterator<UnknownClass<S>> {
+    for (const attempts of this.#casClassesByNewState.values()) yield* attempts;
   }
 
-  writers(): IterableIterator<UnknownClass<S>> {
-    return this.#writers.values();
+  writeClasses(): IterableIterator<UnknownClass<S>> {
+    return this.#writeClassByState.values();
   }
 
   *allClasses(): IterableIterator<UnknownClass<S>> {
-    yield* this.writers();
-    yield* this.attempts();
+    yield* this.writeClasses();
+    yield* this.casClasses();
     yield* this.#otherClasses.values();
   }
 
   /** Removes a group of operations that have all taken effect in every possible linearization. */
   forget(spent: UnknownClass<S>): void {
     const { action, key } = spent;
-    if (action.kind === WRITE) this.#writers.delete(action.to!);
+    if (action.kind === WRITE) this.#writeClassByState.delete(action.to!);
     else if (action.kind === UNKNOWN_CAS) {
-      const others = this.attemptsTo(action.to!).filter((other) => other !== spent);
-      if (others.length > 0) this.#attempts.set(action.to!, others);
-      else this.#attempts.delete(action.to!);
+      const others = this.casClassesForNewState(action.to!).filter((other) => other !== spent);
+      if (others.length > 0) this.#casClassesByNewState.set(action.to!, others);
+      else this.#casClassesByNewState.delete(action.to!);
     } else this.#otherClasses.delete(key);
   }
 }

@@ -23,7 +23,7 @@ type State = readonly (number | null)[];
 
 export type CollectionModel = Model<State, CollectionInput, CollectionOutput>;
 
-export function collection(kind: Kind): CollectionModel {
+export function createCollectionModel(kind: Kind): CollectionModel {
   return {
     name: kind,
     init: () => [],

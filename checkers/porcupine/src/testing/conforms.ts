@@ -2,7 +2,7 @@
  * Tests that a model's `collection` declaration agrees with its `step` function: both must allow the same operations.
  */
 import { ILLEGAL, type CollectionEvent, type ElementKey, type Model } from '../model.ts';
-import { collection, type CollectionInput, type CollectionOutput } from './collection.ts';
+import { createCollectionModel, type CollectionInput, type CollectionOutput } from './collection.ts';
 
 /**
  * Applies the operations in order to the model and to the reference collection. Returns the index of the first
@@ -14,7 +14,7 @@ export function firstDisagreement<S, I, O>(
   operations: readonly (readonly [input: I, output: O | undefined])[],
 ): number {
   const { kind, event } = model.collection!;
-  const definition = collection(kind);
+  const definition = createCollectionModel(kind);
   const numbers = new Map<ElementKey, number>();
   const numberOf = (element: ElementKey): number => {
     const number = numbers.get(element) ?? numbers.size;

@@ -16,7 +16,7 @@ export interface StepAnswer {
   readonly ok?: boolean;
 }
 
-export interface Domain {
+export interface ModelTestDomain {
   readonly options?: ModelOptions;
   readonly inputs: readonly StepInput[];
   answers(input: StepInput): readonly StepAnswer[];
@@ -25,7 +25,7 @@ export interface Domain {
 const OK_ANSWER: StepAnswer = {};
 const REFUSED_ANSWER: StepAnswer = { ok: false };
 
-const readAnswers = (values: readonly Value[]): StepAnswer[] => values.map((value) => ({ value }));
+const valuesToAnswers = (values: readonly Value[]): StepAnswer[] => values.map((value) => ({ value }));
 const inputsFor = (f: string, values: readonly Value[]): StepInput[] => values.map((value) => ({ f, value }));
 const repeatInput = (count: number, f: string): StepInput[] => Array.from({ length: count }, () => ({ f }));
 
@@ -36,15 +36,16 @@ const CAS_INPUTS = inputsFor('cas', [
   [1, 1],
 ]);
 
-const registerDomain: Domain = {
+const registerDomain: ModelTestDomain = {
   inputs: [...repeatInput(4, 'read'), ...inputsFor('write', [1, 2, null]), ...CAS_INPUTS],
-  answers: ({ f }) => answersOf(f, { read: readAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED_ANSWER] }),
+  answers: ({ f }) =>
+    getAnswersForFunction(f, { read: valuesToAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED_ANSWER] }),
 };
 
-function containerDomain(put: string, take: string, values: readonly Value[]): Domain {
+function containerDomain(put: string, take: string, values: readonly Value[]): ModelTestDomain {
   return {
     inputs: [...inputsFor(put, values), ...repeatInput(values.length, take)],
-    answers: ({ f }) => answersOf(f, { [take]: [...readAnswers(values), REFUSED_ANSWER] }),
+    answers: ({ f }) => getAnswersForFunction(f, { [take]: [...valuesToAnswers(values), REFUSED_ANSWER] }),
   };
 }
 
@@ -55,9 +56,12 @@ const LOCK_INPUTS: readonly StepInput[] = ['a', 'b'].flatMap((client) => [
   { f: 'acquire', client },
   { f: 'release', client },
 ]);
-const lockDomain: Domain = { inputs: LOCK_INPUTS, answers: () => [OK_ANSWER, OK_ANSWER, REFUSED_ANSWER] };
+const lockDomain: ModelTestDomain = {
+  inputs: LOCK_INPUTS,
+  answers: () => [OK_ANSWER, OK_ANSWER, REFUSED_ANSWER],
+};
 
-export const domains: Readonly<Record<string, Domain>> = {
+export const testDomainsByModel: Readonly<Record<string, ModelTestDomain>> = {
   register: registerDomain,
   'cas-register': registerDomain,
   'multi-register': {
@@ -91,16 +95,23 @@ export const domains: Readonly<Record<string, Domain>> = {
       ]),
     ],
     answers: ({ f }) =>
-      answersOf(f, { get: readAnswers([null, '', 'a', 'b', 'ab']), cas: [{ ok: true }, REFUSED_ANSWER] }),
+      getAnswersForFunction(f, {
+        get: valuesToAnswers([null, '', 'a', 'b', 'ab']),
+        cas: [{ ok: true }, REFUSED_ANSWER],
+      }),
   },
   'string-append': {
     inputs: [...repeatInput(3, 'read'), ...inputsFor('append', ['a', 'b', 'ab', ''])],
-    answers: ({ f }) => answersOf(f, { read: readAnswers([null, '', 'a', 'b', 'ab', 'ba', 'aab', 'aba']) }),
+    answers: ({ f }) =>
+      getAnswersForFunction(f, { read: valuesToAnswers([null, '', 'a', 'b', 'ab', 'ba', 'aab', 'aba']) }),
   },
   log: {
     inputs: [...inputsFor('append', [1, 2, 1]), ...repeatInput(2, 'read'), ...inputsFor('read', [1, 2])],
     answers: ({ f }) =>
-      answersOf(f, { append: [OK_ANSWER, ...readAnswers([0, 1, 2])], read: readAnswers(LOG_VALUES) }),
+      getAnswersForFunction(f, {
+        append: [OK_ANSWER, ...valuesToAnswers([0, 1, 2])],
+        read: valuesToAnswers(LOG_VALUES),
+      }),
   },
   'fifo-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
   'unordered-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
@@ -112,9 +123,9 @@ export const domains: Readonly<Record<string, Domain>> = {
       ...repeatInput(2, 'read'),
     ],
     answers: ({ f }) =>
-      answersOf(f, {
-        contains: readAnswers([true, false]),
-        read: [OK_ANSWER, ...readAnswers([...SET_VALUES, [1, 1]])],
+      getAnswersForFunction(f, {
+        contains: valuesToAnswers([true, false]),
+        read: [OK_ANSWER, ...valuesToAnswers([...SET_VALUES, [1, 1]])],
       }),
   },
   counter: {
@@ -124,7 +135,7 @@ export const domains: Readonly<Record<string, Domain>> = {
       ...repeatInput(1, 'dec'),
       ...repeatInput(4, 'read'),
     ],
-    answers: ({ f }) => answersOf(f, { read: readAnswers([-1, 0, 1, 2, 3]) }),
+    answers: ({ f }) => getAnswersForFunction(f, { read: valuesToAnswers([-1, 0, 1, 2, 3]) }),
   },
   'atomic-counter': {
     inputs: [
@@ -133,11 +144,11 @@ export const domains: Readonly<Record<string, Domain>> = {
       ...repeatInput(1, 'dec'),
       ...repeatInput(2, 'read'),
     ],
-    answers: ({ f }) => [...readAnswers([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [OK_ANSWER])],
+    answers: ({ f }) => [...valuesToAnswers([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [OK_ANSWER])],
   },
   'unique-ids': {
     inputs: repeatInput(1, 'generate'),
-    answers: () => [...readAnswers([1, 2, 3, 4, 5, 6]), OK_ANSWER],
+    answers: () => [...valuesToAnswers([1, 2, 3, 4, 5, 6]), OK_ANSWER],
   },
   mutex: { ...lockDomain, inputs: [...repeatInput(3, 'acquire'), ...repeatInput(3, 'release')] },
   'owned-mutex': lockDomain,
@@ -145,8 +156,8 @@ export const domains: Readonly<Record<string, Domain>> = {
   'fenced-mutex': {
     inputs: LOCK_INPUTS,
     answers: ({ f }) =>
-      answersOf(f, {
-        acquire: [...readAnswers([0, 1, 2, 3]), OK_ANSWER, REFUSED_ANSWER],
+      getAnswersForFunction(f, {
+        acquire: [...valuesToAnswers([0, 1, 2, 3]), OK_ANSWER, REFUSED_ANSWER],
         release: [OK_ANSWER, REFUSED_ANSWER],
       }),
   },
@@ -162,7 +173,7 @@ export const domains: Readonly<Record<string, Domain>> = {
   },
 };
 
-function answersOf(
+function getAnswersForFunction(
   f: string,
   byFunction: Readonly<Record<string, readonly StepAnswer[]>>,
 ): readonly StepAnswer[] {
@@ -173,10 +184,11 @@ function multiRegisterAnswers(argument: Value): readonly StepAnswer[] {
   const values = [null, 1, 2];
   const valuePairs = values.flatMap((x) => values.map((y) => ({ x, y })));
   if (!Array.isArray(argument))
-    return readAnswers('y' in Object(argument) ? valuePairs : values.map((x) => ({ x })));
-  if (argument.length === 1) return readAnswers(values.map((y) => ({ y })));
-  if (argument.length === 2) return readAnswers(values.map((x) => [['read', 'x', x], argument[1] as Value]));
-  return readAnswers(
+    return valuesToAnswers('y' in Object(argument) ? valuePairs : values.map((x) => ({ x })));
+  if (argument.length === 1) return valuesToAnswers(values.map((y) => ({ y })));
+  if (argument.length === 2)
+    return valuesToAnswers(values.map((x) => [['read', 'x', x], argument[1] as Value]));
+  return valuesToAnswers(
     valuePairs.map(({ x, y }) => [
       ['w', 'x', 2],
       ['r', 'x', x],

@@ -5,14 +5,14 @@
  */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { models } from '../models/models.ts';
-import { domains, type Domain, type StepAnswer, type StepInput } from './domains.ts';
+import { testDomainsByModel, type ModelTestDomain, type StepAnswer, type StepInput } from './domains.ts';
 import type { Random } from './random.ts';
 
 export type SmallHistory = readonly Operation<StepInput, StepAnswer>[];
 
 /** Returns the named model, with the options that `randomHistory` assumes. */
 export function modelOf(name: string): Model {
-  return models[name]!.make(domains[name]!.options);
+  return models[name]!.make(testDomainsByModel[name]!.options);
 }
 
 interface PlannedOperation {
@@ -25,7 +25,7 @@ interface PlannedOperation {
 }
 
 export function randomHistory(name: string, random: Random, maxOperations = 6): SmallHistory {
-  const domain = domains[name]!;
+  const domain = testDomainsByModel[name]!;
   const drafts = Array.from({ length: random.int(maxOperations) + 1 }, () => planOperation(domain, random));
   const answers = correctAnswers(modelOf(name), drafts, domain, random);
   const lies = random.int(4) === 0 ? 0 : 0.5;
@@ -37,7 +37,7 @@ export function randomHistory(name: string, random: Random, maxOperations = 6): 
   });
 }
 
-function planOperation(domain: Domain, random: Random): PlannedOperation {
+function planOperation(domain: ModelTestDomain, random: Random): PlannedOperation {
   const call = random.int(16);
   const length = random.int(6);
   const isLost = random.int(6) === 0;
@@ -58,7 +58,7 @@ function planOperation(domain: Domain, random: Random): PlannedOperation {
 function correctAnswers(
   model: Model,
   drafts: readonly PlannedOperation[],
-  domain: Domain,
+  domain: ModelTestDomain,
   random: Random,
 ): ReadonlyMap<PlannedOperation, StepAnswer> {
   const answers = new Map<PlannedOperation, StepAnswer>();

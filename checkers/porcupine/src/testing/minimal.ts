@@ -3,7 +3,7 @@
  * operations took effect.
  */
 import type { Model, Operation } from '../model.ts';
-import { withUnknownOutcome } from '../prefix.ts';
+import { makeOutcomeUnknown } from '../prefix.ts';
 import type { CheckedPartition } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 
@@ -17,7 +17,7 @@ export function whyNotMinimal<S, I, O>(
   const seen = history
     .filter(({ call }) => call <= blocked.return)
     .flatMap((operation) =>
-      operation.return <= blocked.return ? [operation] : withUnknownOutcome(model, operation),
+      operation.return <= blocked.return ? [operation] : makeOutcomeUnknown(model, operation),
     );
   const { operations, minimal } = counterexample!;
   const ids = new Set(operations.flatMap((operation) => (operation.needed ? [operation.id] : [])));

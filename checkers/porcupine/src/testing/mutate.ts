@@ -9,7 +9,7 @@ const MUTATIONS = {
   /** Replaces a read's result with that of a random read, or inverts the result of a cas. */
   answer(history: readonly KvOperation[], random: Random): KvOperation[] {
     const seen = history.flatMap(({ output }) => (output?.value === undefined ? [] : [output.value]));
-    return changeOne(history, random, isObserver, (operation) =>
+    return changeRandomOperation(history, random, isObserver, (operation) =>
       operation.input.f === 'cas'
         ? { ...operation, output: { ok: !operation.output!.ok } }
         : { ...operation, output: { value: seen[random.int(seen.length)] ?? null } },
@@ -28,7 +28,7 @@ const MUTATIONS = {
   },
   /** Shortens a completed operation to a tenth of its duration. */
   hurry(history: readonly KvOperation[], random: Random): KvOperation[] {
-    return changeOne(
+    return changeRandomOperation(
       history,
       random,
       ({ output }) => output !== undefined,
@@ -54,7 +54,7 @@ function isObserver({ input, output }: KvOperation): boolean {
   return output !== undefined && (input.f === 'get' || input.f === 'cas');
 }
 
-function changeOne(
+function changeRandomOperation(
   history: readonly KvOperation[],
   random: Random,
   predicate: (operation: KvOperation) => boolean,

@@ -3,7 +3,7 @@
  * unknown outcome take effect, some long after the client timed out. The same options always produce the same history.
  */
 import { ILLEGAL, type Operation } from '../model.ts';
-import { kv, valueOf, type KvInput, type KvOutput, type KvState } from '../models/kv.ts';
+import { kv, getStoredValue, type KvInput, type KvOutput, type KvState } from '../models/kv.ts';
 import type { Value } from '../models/value.ts';
 import { Random } from './random.ts';
 
@@ -52,7 +52,12 @@ export function simulate(options: SimulationSettings): KvOperation[] {
     for (; called < drafts.length && drafts[called]!.call <= time; called++) {
       const draft = drafts[called]!;
       const state = states.get(draft.key) ?? model.init();
-      draft.input = inputOf(random.pickWeighted(options.weights), draft.key, valueOf(state), value);
+      draft.input = createKvInput(
+        random.pickWeighted(options.weights),
+        draft.key,
+        getStoredValue(state),
+        value,
+      );
     }
   };
   for (const draft of byEffect) {
@@ -61,7 +66,7 @@ export function simulate(options: SimulationSettings): KvOperation[] {
     const input = draft.input!;
     const next = model.step(state, input, undefined);
     if (next === ILLEGAL) throw new Error('every operation is legal when its answer is open');
-    draft.output = outputFor(input, valueOf(state));
+    draft.output = computeKvOutput(input, getStoredValue(state));
     states.set(draft.key, next);
   }
   callUntil(Infinity);
@@ -129,7 +134,7 @@ function siftDown(heap: { at: number }[]): void {
   heap[hole] = moved;
 }
 
-function inputOf(f: KvInput['f'], key: string, present: Value, value: () => string): KvInput {
+function createKvInput(f: KvInput['f'], key: string, present: Value, value: () => string): KvInput {
   switch (f) {
     case 'get':
     case 'delete':
@@ -142,7 +147,7 @@ function inputOf(f: KvInput['f'], key: string, present: Value, value: () => stri
   }
 }
 
-function outputFor(input: KvInput, value: Value): KvOutput {
+function computeKvOutput(input: KvInput, value: Value): KvOutput {
   if (input.f === 'get') return { value };
   return input.f === 'cas' ? { ok: input.value[0] === value } : {};
 }
@@ -152,7 +157,7 @@ function outputFor(input: KvInput, value: Value): KvOutput {
  * qualifies. The stale value was read before the call of a write that returned before the changed read began. The
  * result is therefore invalid, provided that values are unique and there are no appends or deletes.
  */
-export function withStaleRead(history: readonly KvOperation[], part: number): KvOperation[] | undefined {
+export function injectStaleRead(history: readonly KvOperation[], part: number): KvOperation[] | undefined {
   const after = history[Math.floor(history.length * part)]!.call;
   const knownOperations = history.filter((operation) => operation.return !== Infinity);
   for (const read of knownOperations) {

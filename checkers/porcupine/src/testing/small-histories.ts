@@ -3,7 +3,7 @@
  * result changed, so that both verdicts are common.
  */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
-import { valueOf, type KvState } from '../models/kv.ts';
+import { getStoredValue, type KvState } from '../models/kv.ts';
 import type { Value } from '../models/value.ts';
 import type { Random } from './random.ts';
 
@@ -51,7 +51,7 @@ export function smallHistory<S, I, O>(
   const pickValue = (): Value => seen[random.int(seen.length)]!;
   const value = (): string => (mix.values === 'few' ? random.pick(['a', 'b', 'ab', 'ba']) : `${++fresh};`);
   const operations = drafts.map((draft, id): Operation<I, O> => {
-    const present = valueOf(state as KvState);
+    const present = getStoredValue(state as KvState);
     const f = random.pickWeighted({ read: mix.read, write: mix.write, cas: mix.cas, append: mix.append });
     const expected = random.fraction() < 0.6 ? present : pickValue();
     const input =
@@ -64,7 +64,7 @@ export function smallHistory<S, I, O>(
       const next = model.step(state, input as I, undefined);
       if (next !== ILLEGAL) state = next;
     }
-    const after = valueOf(state as KvState);
+    const after = getStoredValue(state as KvState);
     seen.push(after, ...(typeof input.value === 'string' ? [input.value] : []));
     let output: { value?: Value; ok?: boolean } | undefined =
       f === 'read' ? { value: present } : f === 'cas' ? { ok: expected === present } : {};

@@ -30,10 +30,10 @@ const DEFAULT_ALGORITHM: Readonly<Record<string, VerdictFunction>> = {
 };
 const ALL_ALGORITHMS: Readonly<Record<string, VerdictFunction>> = {
   ...DEFAULT_ALGORITHM,
-  jit: verdictBy('jit'),
-  general: verdictBy('general'),
-  zones: verdictBy('zones'),
-  distinct: verdictBy('distinct'),
+  jit: createVerdictFunction('jit'),
+  general: createVerdictFunction('general'),
+  zones: createVerdictFunction('zones'),
+  distinct: createVerdictFunction('distinct'),
   online(model, history) {
     const checker = online(model);
     for (const event of eventsOf(history)) checker.push(event);
@@ -42,7 +42,7 @@ const ALL_ALGORITHMS: Readonly<Record<string, VerdictFunction>> = {
   },
 };
 
-function verdictBy(algorithm: AlgorithmName): VerdictFunction {
+function createVerdictFunction(algorithm: AlgorithmName): VerdictFunction {
   return (model, history) => {
     const { verdict, partitions } = checkOperations(model, history, { algorithm });
     const passes = partitions.some(({ reason }) => reason?.kind === 'inapplicable');
@@ -50,7 +50,11 @@ function verdictBy(algorithm: AlgorithmName): VerdictFunction {
   };
 }
 
-export function compare(name: string, history: SmallHistory, deciding = DEFAULT_ALGORITHM): Comparison {
+export function compareWithBruteForce(
+  name: string,
+  history: SmallHistory,
+  deciding = DEFAULT_ALGORITHM,
+): Comparison {
   const model = modelOf(name);
   const expected = isLinearizable(model, history) ? 'valid' : 'invalid';
   for (const [algorithm, decide] of Object.entries(deciding)) {
@@ -61,7 +65,7 @@ export function compare(name: string, history: SmallHistory, deciding = DEFAULT_
 }
 
 function algorithmsDisagree(name: string, history: SmallHistory): boolean {
-  const { expected, actual } = compare(name, history, ALL_ALGORITHMS);
+  const { expected, actual } = compareWithBruteForce(name, history, ALL_ALGORITHMS);
   return expected !== actual;
 }
 
@@ -75,7 +79,7 @@ function shrinkDisagreement(name: string, history: SmallHistory): SmallHistory {
 
 export function explainDisagreement(name: string, history: SmallHistory): string {
   const small = shrinkDisagreement(name, history);
-  const { expected, actual, algorithm } = compare(name, small, ALL_ALGORITHMS);
+  const { expected, actual, algorithm } = compareWithBruteForce(name, small, ALL_ALGORITHMS);
   return `${name}: ${expected} by definition, ${actual} by ${algorithm}\n${drawHistory(modelOf(name), small)}`;
 }
 
@@ -88,7 +92,7 @@ function main(seconds: number, seed: number): number {
     for (const [name, count] of counts) {
       for (let i = 0; i < 100; i++) {
         const history = randomHistory(name, random);
-        const { expected, actual } = compare(name, history, ALL_ALGORITHMS);
+        const { expected, actual } = compareWithBruteForce(name, history, ALL_ALGORITHMS);
         if (expected !== actual) {
           process.stdout.write(`${explainDisagreement(name, history)}\n`);
           return 1;

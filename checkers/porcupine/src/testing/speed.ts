@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { checkOperations } from '../check.ts';
 import { kv } from '../models/kv.ts';
-import { simulate, withStaleRead, type KvOperation, type SimulationSettings } from './simulate.ts';
+import { simulate, injectStaleRead, type KvOperation, type SimulationSettings } from './simulate.ts';
 
 const DEFAULT_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const REGISTER_WEIGHTS = { get: 6, put: 4, cas: 0, append: 0, delete: 0 };
@@ -85,7 +85,7 @@ function main(): void {
     const valid = simulate({ ...options, seed: Number(values.seed) });
     variants.forEach((variant, i) => {
       if (!chosen[i] || (i > 0 && options.weights.append > 0)) return;
-      const history = i === 0 ? valid : withStaleRead(valid, i === 1 ? 0.5 : 0.99);
+      const history = i === 0 ? valid : injectStaleRead(valid, i === 1 ? 0.5 : 0.99);
       for (let run = 0; history && run < Number(values.runs); run++)
         process.stdout.write(`${measureCheck(variant, history)}\n`);
     });

@@ -23,20 +23,20 @@ export interface DrawnOutput {
   readonly ok?: boolean;
 }
 
-export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Operation<I, O>[] {
+export function parseTimeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Operation<I, O>[] {
   return dedentedLines(drawing).map((line, id) => {
     const call = line.indexOf('|');
     const end = line.lastIndexOf('|');
     const [callText, answered] = line.slice(0, call).trim().split(' → ');
     const [f, ...args] = callText!.trim().split(' ');
-    const values = args.map(parse);
+    const values = args.map(parseValue);
     const input = { f, ...(values.length > 0 && { value: values.length === 1 ? values[0] : values }) };
     const isOutcomeKnown = end > call;
     return {
       id,
       process: id,
       input: input as I,
-      output: (isOutcomeKnown ? outputOf(answered) : undefined) as O | undefined,
+      output: (isOutcomeKnown ? parseOutput(answered) : undefined) as O | undefined,
       call,
       return: isOutcomeKnown ? end : Infinity,
     };
@@ -52,14 +52,14 @@ function dedentedLines(drawing: string): string[] {
   return first === undefined ? [] : [first, ...others.map((line) => line.slice(indentation))];
 }
 
-function outputOf(text: string | undefined): DrawnOutput | undefined {
+function parseOutput(text: string | undefined): DrawnOutput | undefined {
   if (text === undefined) return {};
   if (text === '?') return undefined;
   if (text === 'ok') return { ok: true };
-  return REFUSAL_WORDS.has(text) ? { ok: false } : { value: parse(text) };
+  return REFUSAL_WORDS.has(text) ? { ok: false } : { value: parseValue(text) };
 }
 
-function parse(text: string): Value {
+function parseValue(text: string): Value {
   if (text === 'nil') return null;
   return /^(-?\d+$|true$|false$|["[{])/.test(text) ? (JSON.parse(text) as Value) : text;
 }

@@ -5,8 +5,8 @@
  */
 import { MODEL_ERROR, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
-import { ROW_BYTES, rowsOf, type Columns, type Rows } from '../rows.ts';
-import { Scratch } from '../scratch.ts';
+import { ROW_BYTES, encodeOperationRows, type Columns, type Rows } from '../rows.ts';
+import { ScratchArena } from '../scratch.ts';
 import type { StateTable } from '../states.ts';
 
 /** The algorithm does not apply or could not decide. */
@@ -25,7 +25,7 @@ export interface History<S, I, O> extends Columns {
   /** The appended string of each append operation, by position. */
   readonly appends: ReadonlyMap<number, string>;
   /** The arena that holds the columns and all arrays derived from them. */
-  readonly scratch: Scratch;
+  readonly scratch: ScratchArena;
 }
 
 /** Approximate bytes per operation, including derived arrays. */
@@ -37,8 +37,8 @@ export function toNumberedHistory<S, I, O>(
 ): History<S, I, O> | UndecidedResult {
   const { operations } = givenOperations;
   const count = operations.length;
-  const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
-  const rows = rowsOf(model, operations, scratch);
+  const scratch = new ScratchArena((BYTES_PER_OPERATION + ROW_BYTES) * count);
+  const rows = encodeOperationRows(model, operations, scratch);
   scratch.retainAll();
   return historyFromRows(rows, model, givenOperations, scratch);
 }
@@ -48,23 +48,23 @@ export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
   givenOperations: PartitionOperations<I, O>,
-  scratch: Scratch,
+  scratch: ScratchArena,
 ): History<S, I, O> | UndecidedResult {
   const { states, initial, appends, length, unsupportedKind, unsupportedOperation } = rows;
   switch (unsupportedKind) {
     case NONE:
       break;
     case OTHER:
-      return undecided('there are updates other than appends');
+      return createUndecidedResult('there are updates other than appends');
     case MODEL_ERROR:
       // Repeat the model calls, so that the error propagates.
       model.init();
       if (unsupportedOperation) model.effect?.(unsupportedOperation.input, unsupportedOperation.output);
-      return undecided('the model throws for some operations');
+      return createUndecidedResult('the model throws for some operations');
     case CONTRADICTORY:
-      return undecided(wrongHintReason(unsupportedOperation!));
+      return createUndecidedResult(wrongHintReason(unsupportedOperation!));
     default:
-      return undecided('some operations are not plain reads, writes or appends');
+      return createUndecidedResult('some operations are not plain reads, writes or appends');
   }
   // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
@@ -115,6 +115,6 @@ export function wrongHintReason({ id }: Operation): string {
   return `the model’s description of operation ${id} disagrees with its step function`;
 }
 
-export function undecided(reason: string): UndecidedResult {
+export function createUndecidedResult(reason: string): UndecidedResult {
   return { kind: 'undecided', why: reason };
 }

@@ -4,12 +4,12 @@
  * it (`slots.ts`), follow in an order consistent with real time.
  */
 import { NONE } from '../kinds.ts';
-import type { Scratch } from '../scratch.ts';
+import type { ScratchArena } from '../scratch.ts';
 import type { PartitionFacts } from './failed-cas.ts';
 import type { Slots } from './slots.ts';
 
 type OrderedPartition = Pick<PartitionFacts<unknown, unknown, unknown>, 'versions' | 'evidence'> & {
-  readonly history: { readonly scratch: Scratch };
+  readonly history: { readonly scratch: ScratchArena };
 };
 
 /**

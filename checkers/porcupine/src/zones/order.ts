@@ -7,7 +7,7 @@
  * first return or, if that time is inside a forward block, just before the forward block. `blocks.ts` defines these
  * terms.
  */
-import type { Scratch } from '../scratch.ts';
+import type { ScratchArena } from '../scratch.ts';
 import type { Blocks } from './blocks.ts';
 import { sortByTime } from '../by-time.ts';
 import type { Violation } from './evidence.ts';
@@ -19,7 +19,7 @@ export interface Order {
   readonly latestStarts: Float64Array;
 }
 
-export function orderBlocks(blocks: Blocks, scratch: Scratch): Order | Violation {
+export function orderBlocks(blocks: Blocks, scratch: ScratchArena): Order | Violation {
   const { first, last } = blocks;
   const count = first.length;
   const isForward = (b: number): boolean => first[b]! < last[b]!;

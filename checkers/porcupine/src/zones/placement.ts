@@ -23,7 +23,7 @@ import {
   type PartitionFacts,
 } from './failed-cas.ts';
 import type { PrefixResult } from './first-violation.ts';
-import { undecided } from './history.ts';
+import { createUndecidedResult } from './history.ts';
 import { UNKNOWN_CAS, NONE, NOOP, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
 import { Slots } from './slots.ts';
 import { INITIAL_VERSION } from './versions.ts';
@@ -53,7 +53,7 @@ export function placeOperations<S, I, O>(
     sweep.firstUnplacedCas === NONE
       ? undefined
       : violationFromUnchangedState(partitionFacts, sweep.firstUnplacedCas);
-  return violation ?? undecided('a failed cas has no valid position in this order');
+  return violation ?? createUndecidedResult('a failed cas has no valid position in this order');
 }
 
 class PlacementSweep<S, I, O> {
@@ -66,8 +66,8 @@ class PlacementSweep<S, I, O> {
   /** The block that contains the current version, or `NONE` if that version is unobserved and so is in no block. */
   #block = 0;
   /** The string that the object holds, if an unobserved append produced it. Such a version has no state number. */
-  #text: string | undefined;
-  #byText: Map<string, number> | undefined;
+  #unobservedAppendResult: string | undefined;
+  #stateByText: Map<string, number> | undefined;
   #state: number;
   /**
    * By version: the latest time at which it can begin. For the first version of a block, `order.latestStarts` is used
@@ -281,11 +281,14 @@ class PlacementSweep<S, I, O> {
     const unseen =
       this.#facts.history.kindOf[producingOperation] === UPDATE &&
       versionByOperation[producingOperation] === version;
-    this.#text = unseen
+    this.#unobservedAppendResult = unseen
       ? this.#currentText() + this.#facts.history.appends.get(producingOperation)!
       : undefined;
     this.#version = version;
-    this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
+    this.#state =
+      this.#unobservedAppendResult === undefined
+        ? state[version]!
+        : (this.#stateOf(this.#unobservedAppendResult) ?? NONE);
     if (this.#pendingFailedCas.length === 0) return;
     const looking = this.#pendingFailedCas;
     this.#pendingFailedCas = [];
@@ -298,7 +301,7 @@ class PlacementSweep<S, I, O> {
    */
   #currentText(): string {
     const { model, history, versions } = this.#facts;
-    if (this.#text !== undefined) return this.#text;
+    if (this.#unobservedAppendResult !== undefined) return this.#unobservedAppendResult;
     const appended: string[] = [];
     let version = this.#version;
     for (; versions.state[version] === NONE; version = versions.parent[version]!)
@@ -308,11 +311,11 @@ class PlacementSweep<S, I, O> {
 
   #stateOf(text: string): number | undefined {
     const { model, history } = this.#facts;
-    if (!this.#byText) {
-      this.#byText = new Map();
+    if (!this.#stateByText) {
+      this.#stateByText = new Map();
       for (let state = 0; state < history.states.size; state++)
-        this.#byText.set(model.text!(history.states.get(state))!, state);
+        this.#stateByText.set(model.text!(history.states.get(state))!, state);
     }
-    return this.#byText.get(text);
+    return this.#stateByText.get(text);
   }
 }

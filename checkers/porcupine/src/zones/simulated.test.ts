@@ -7,20 +7,20 @@
 import { describe, expect, test } from 'vitest';
 import type { AlgorithmResult, MakeAlgorithm } from '../algorithm.ts';
 import { Budget, OutOfBudget } from '../budget.ts';
-import { jit } from '../jit/jit.ts';
+import { createJitAlgorithm } from '../jit/jit.ts';
 import { kv } from '../models/kv.ts';
 import type { Value } from '../models/value.ts';
 import { Random } from '../testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { verifyWitness } from '../verify.ts';
-import { zones } from './zones.ts';
+import { createZonesAlgorithm } from './zones.ts';
 import { caseCount } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['ZONES_RUNS'] ?? caseCount(300));
 /** The time limit of the `jit` search, which may take exponential time on histories that are easy for `zones`. */
 const JIT_TIMEOUT_MS = 2000;
 
-const WEIGHTS = {
+const OPERATION_MIXES = {
   'reads and writes': { get: 5, put: 5, append: 0, cas: 0, delete: 0 },
   cas: { get: 4, put: 2, append: 0, cas: 4, delete: 0 },
   'mostly cas': { get: 1, put: 0.3, append: 0, cas: 5, delete: 0 },
@@ -29,7 +29,7 @@ const WEIGHTS = {
   deletes: { get: 5, put: 4, append: 0, cas: 1, delete: 0.2 },
 } satisfies Record<string, SimulationSettings['weights']>;
 
-describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
+describe.each(Object.entries(OPERATION_MIXES))('%s', (name, weights) => {
   test(
     'the zones algorithm for linearizability agrees with the search on generated histories',
     { timeout: 600_000 },
@@ -45,13 +45,13 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
           weights,
           unknownOutcomeShare: random.pick([0, 0.05, 0.2, 0.5]),
         });
-        const history = withChangedResults(simulated, random.int(3), random);
-        const answer = runAlgorithm(zones, history);
+        const history = corruptRandomResults(simulated, random.int(3), random);
+        const answer = runAlgorithm(createZonesAlgorithm, history);
         tally[answer.kind]++;
         if (answer.kind === 'undecided') continue;
         if (answer.kind === 'valid') expect(verifyWitness(kv(), history, answer.witness)).toBeUndefined();
         else {
-          const searched = runAlgorithm(jit, history);
+          const searched = runAlgorithm(createJitAlgorithm, history);
           if (searched.kind === 'undecided') tally.unsearched++;
           else expect(searched.kind, JSON.stringify(history)).toBe('invalid');
         }
@@ -73,7 +73,7 @@ function runAlgorithm(makeAlgorithm: MakeAlgorithm, history: readonly KvOperatio
 }
 
 /** Gives some reads the result of another read, or inverts the results of some cas operations. */
-function withChangedResults(
+function corruptRandomResults(
   history: readonly KvOperation[],
   times: number,
   random: Random,
@@ -87,5 +87,5 @@ function withChangedResults(
   const changedHistory = history.map((operation) =>
     operation === victim ? { ...operation, output } : operation,
   );
-  return withChangedResults(changedHistory, times - 1, random);
+  return corruptRandomResults(changedHistory, times - 1, random);
 }

@@ -5,7 +5,7 @@
  */
 import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
-import { undecided, type History, type UndecidedResult } from './history.ts';
+import { createUndecidedResult, type History, type UndecidedResult } from './history.ts';
 import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import { NO_PRODUCER, SEVERAL_PRODUCERS, StringProducerIndex, type Producer } from './texts.ts';
 
@@ -35,7 +35,7 @@ export interface Versions {
   readonly versionByOperation: Int32Array;
 }
 
-export function versionsOf<S, I, O>(
+export function buildVersions<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
   budget: Budget,
@@ -61,12 +61,12 @@ export function versionsOf<S, I, O>(
     made[leadsTo] = made[leadsTo] === NO_PRODUCER ? version : SEVERAL_PRODUCERS;
   }
   if (count > MAX_AVERAGE_PRODUCERS * states.size && appends.size === 0)
-    return undecided(REPEATED_VALUES_REASON);
+    return createUndecidedResult(REPEATED_VALUES_REASON);
   const maker = makers.subarray(0, count);
   const state = leads.subarray(0, count);
   const parent = scratch.int32(count, NONE);
   const versions = { producer: maker, parent, state, versionByState: made, versionByOperation };
-  const all = appends.size === 0 ? versions : withAppendVersions(model, history, versions, budget);
+  const all = appends.size === 0 ? versions : addAppendVersions(model, history, versions, budget);
   if ('why' in all) return all;
   for (let v = 1; v < count; v++) {
     const producingOperation = maker[v]!;
@@ -77,7 +77,7 @@ export function versionsOf<S, I, O>(
 }
 
 /** Returns the versions, followed by the append versions that the observed strings imply. */
-function withAppendVersions<S, I, O>(
+function addAppendVersions<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
   { producer, parent, state, versionByState, versionByOperation }: Versions,
@@ -119,8 +119,9 @@ function baseStrings<S, I, O>(
   const bases = new Map<string, Producer>();
   for (let state = 0; state < states.size; state++) {
     const text = model.text?.(states.get(state));
-    if (text === undefined) return undecided('some states do not support append');
-    if (text === '' && state !== initialState) return undecided('two states are the empty string');
+    if (text === undefined) return createUndecidedResult('some states do not support append');
+    if (text === '' && state !== initialState)
+      return createUndecidedResult('two states are the empty string');
     if (made[state] !== NO_PRODUCER) bases.set(text, made[state]!);
   }
   return bases;

@@ -13,7 +13,7 @@ import { isLinearizable } from '../testing/brute-force.ts';
 import { Random } from '../testing/random.ts';
 import { smallHistory, type OperationWeights } from '../testing/small-histories.ts';
 import { verifyWitness } from '../verify.ts';
-import { zones } from './zones.ts';
+import { createZonesAlgorithm } from './zones.ts';
 import { caseCount } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['ZONES_RUNS'] ?? caseCount(30_000, 1000));
@@ -29,7 +29,7 @@ function expectBruteForceAgrees<S, I, O>(
   history: readonly Operation<I, O>[],
   tally: Tally,
 ): void {
-  const answer = zones(model, { operations: history }, new Budget({})).run();
+  const answer = createZonesAlgorithm(model, { operations: history }, new Budget({})).run();
   tally[answer.kind]++;
   if (answer.kind === 'undecided') return;
   const right = isLinearizable(model, history) ? 'valid' : 'invalid';

@@ -3,9 +3,9 @@ import { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
 import { kv } from '../models/kv.ts';
 import { register } from '../models/register.ts';
-import { timeline } from '../testing/timeline.ts';
+import { parseTimeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
-import { zones } from './zones.ts';
+import { createZonesAlgorithm } from './zones.ts';
 
 /**
  * A test case. `expected` is `valid`, the ids of the operations that show the violation, or the reason why the history
@@ -321,8 +321,8 @@ describe.each([
   test.each(rows)(
     'the zones algorithm for linearizability returns a legal order, the conflicting operations or why it cannot decide: %s',
     (_name, expected, drawing) => {
-      const history = timeline(drawing);
-      const answer = zones(model, { operations: history }, new Budget({})).run();
+      const history = parseTimeline(drawing);
+      const answer = createZonesAlgorithm(model, { operations: history }, new Budget({})).run();
       const actual =
         answer.kind === 'invalid'
           ? answer.suspects!.toSorted((a, b) => a - b)

@@ -13,25 +13,31 @@ import type { PartitionOperations, Model } from '../model.ts';
 import { buildBlocks } from './blocks.ts';
 import { collectEvidence } from './evidence.ts';
 import { longestValidPrefix, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
-import { prefixUntil, toNumberedHistory, undecided, type History, type UndecidedResult } from './history.ts';
+import {
+  prefixUntil,
+  toNumberedHistory,
+  createUndecidedResult,
+  type History,
+  type UndecidedResult,
+} from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderBlocks } from './order.ts';
 import { placeOperations } from './placement.ts';
-import { versionsOf, type Versions } from './versions.ts';
+import { buildVersions, type Versions } from './versions.ts';
 
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
-export function zones<S, I, O>(
+export function createZonesAlgorithm<S, I, O>(
   model: Model<S, I, O>,
   givenOperations: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => History<S, I, O> | UndecidedResult,
 ): Algorithm {
-  return new Zones(model, givenOperations, budget, read);
+  return new ZonesAlgorithm(model, givenOperations, budget, read);
 }
 
 const NO_PROGRESS: Progress = { explainedCount: 0, longestLinearization: [] };
 
-class Zones<S, I, O> implements Algorithm {
+class ZonesAlgorithm<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
@@ -53,7 +59,7 @@ class Zones<S, I, O> implements Algorithm {
   run(): AlgorithmResult {
     const history = this.#readHistory?.() ?? toNumberedHistory(this.#model, this.#givenOperations);
     if ('why' in history) return history;
-    const versions = versionsOf(this.#model, history, this.#budget);
+    const versions = buildVersions(this.#model, history, this.#budget);
     if ('why' in versions) return versions;
     const { scratch } = history;
     const lease = scratch.generation;
@@ -117,7 +123,7 @@ class Zones<S, I, O> implements Algorithm {
     if ('suspects' in blocks) return blocks;
     const order = orderBlocks(blocks, history.scratch);
     if ('suspects' in order) return order;
-    if (evidence.undecidedReason !== undefined) return undecided(evidence.undecidedReason);
+    if (evidence.undecidedReason !== undefined) return createUndecidedResult(evidence.undecidedReason);
     return placeOperations(
       { model: this.#model, history, versions, evidence, blocks, order, cutoffTime },
       this.#budget,

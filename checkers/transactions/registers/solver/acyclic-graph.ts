@@ -37,7 +37,7 @@ export class AcyclicGraph {
   #search = 0;
 
   constructor(graph: Graph, ordering: NodeOrder, budget: Budget, onMove: (node: number) => void) {
-    budget.spend(4 * (graph.nodes + graph.edges));
+    budget.spend(4 * (graph.nodes + graph.edgeCount));
     this.ordering = { nodes: ordering.nodes.slice(), positions: ordering.positions.slice() };
     this.#budget = budget;
     this.#onMove = onMove;
@@ -155,10 +155,11 @@ function addEdge({ last, previous, ends }: Adjacency, node: number, end: number)
 
 function adjacenciesOf(graph: Graph): readonly [forward: Adjacency, backward: Adjacency] {
   const rows = graph.edgeOffsets();
-  const targets = new Int32Array(graph.edges);
-  const sources = new Int32Array(graph.edges);
+  const targets = new Int32Array(graph.edgeCount);
+  const sources = new Int32Array(graph.edgeCount);
   const backRows = new Int32Array(graph.nodes + 1);
-  for (let place = 0; place < targets.length; place++) backRows[(targets[place] = graph.to(place)) + 1]!++;
+  for (let place = 0; place < targets.length; place++)
+    backRows[(targets[place] = graph.edgeTargetAt(place)) + 1]!++;
   for (let node = 0; node < graph.nodes; node++) backRows[node + 1]! += backRows[node]!;
   const next = backRows.slice();
   for (let node = 0; node < graph.nodes; node++) {

@@ -54,7 +54,7 @@ function pathsOf(graph: Graph, cycle: readonly number[], assumed: readonly numbe
       continue;
     }
     let place = rows[from]!;
-    while (place < rows[from + 1]! && graph.to(place) !== to) place++;
+    while (place < rows[from + 1]! && graph.edgeTargetAt(place) !== to) place++;
     if (place === rows[from + 1]) return undefined;
     paths.at(-1)!.push(place);
   }

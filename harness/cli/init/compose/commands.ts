@@ -11,8 +11,8 @@ const COMMAND_PREFIX =
 /** Returns each simple command, starting with the program's base name. Empty if the image's default command runs. */
 export function commandsOf(service: Service): readonly string[] {
   const { entrypoint, command } = service.model;
-  const built = entrypoint ? [] : [instructionOf(service, 'ENTRYPOINT')];
-  const rest = command ?? (entrypoint ? [] : instructionOf(service, 'CMD'));
+  const built = entrypoint ? [] : [parseDockerfileInstruction(service, 'ENTRYPOINT')];
+  const rest = command ?? (entrypoint ? [] : parseDockerfileInstruction(service, 'CMD'));
   // An entrypoint usually ends by running the command.
   const lines = [[...(entrypoint ?? built.flat()), ...rest], ...(entrypoint?.length ? [rest] : [])];
   const commands = lines.flatMap((argv) => {
@@ -57,7 +57,7 @@ export function dockerfileOf({ model: { build } }: Service): string {
   );
 }
 
-function instructionOf(service: Service, name: string): readonly string[] {
+function parseDockerfileInstruction(service: Service, name: string): readonly string[] {
   const text = [...dockerfileOf(service).matchAll(new RegExp(`^\\s*${name}\\s+(.*)`, 'gim'))].at(-1)?.[1];
   if (text === undefined) return [];
   const argv = readOrUndefined((): unknown => JSON.parse(text));

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { projectFromConfig } from '../../../compose/project.ts';
 import { loadCatalogue, resolvePlan } from '../../../plan/index.ts';
-import { designOf } from './design.ts';
-import { firstPlan } from './first-plan.ts';
+import { designTestSetup } from './design.ts';
+import { renderFirstPlan } from './first-plan.ts';
 
 type Services = { readonly [name: string]: object };
 
 // With `isForReading`, a plan that lists its kinds is read without Compose.
-const catalogue = { ...(await loadCatalogue()), isForReading: true };
+const planCatalogue = { ...(await loadCatalogue()), isForReading: true };
 const commandService = (image: string, command: string, rest: object = {}) => ({
   image,
   command: command.split(' '),
@@ -31,9 +31,12 @@ const ETCD_SERVICE = {
 
 /** Returns the design and its plan, after checking that the plan is valid and has no password. */
 function designAndPlanOf(givenServices: Services, preferred?: readonly string[]) {
-  const design = designOf(projectFromConfig({ name: 'shop', services: givenServices }).services, preferred);
+  const design = designTestSetup(
+    projectFromConfig({ name: 'shop', services: givenServices }).services,
+    preferred,
+  );
   const isModule = (design.client.name ?? design.client.client?.['sql']) === undefined;
-  const text = firstPlan(design, {
+  const text = renderFirstPlan(design, {
     name: 'shop',
     files: ['compose.yaml'],
     module: isModule ? './client.mjs' : undefined,
@@ -48,7 +51,7 @@ function designAndPlanOf(givenServices: Services, preferred?: readonly string[])
     'system:\n',
     `system:\n  kinds: ${JSON.stringify(Object.fromEntries(kinds))}\n`,
   );
-  const result = resolvePlan(complete, '/project/plan.yaml', {}, catalogue);
+  const result = resolvePlan(complete, '/project/plan.yaml', {}, planCatalogue);
   expect('problems' in result && result.problems.map(({ message }) => message)).toBe(false);
   expect(text).not.toContain('s3cret');
   const plan = parse(text) as { system: object; nemesis: readonly { fault: string }[] };
@@ -278,9 +281,9 @@ test('an unsupported auxiliary service is omitted with its dependents, but an un
   });
   const refusing = (name: string) =>
     services.map((one) => (one.name === name ? { ...one, refusedSettings: ['`privileged`'] } : one));
-  expect(designOf(refusing('agent')).omittedServices.map(({ reason }) => reason)).toEqual([
+  expect(designTestSetup(refusing('agent')).omittedServices.map(({ reason }) => reason)).toEqual([
     'not supported: `privileged`',
     'depends on agent',
   ]);
-  expect(() => designOf(refusing('db'))).toThrow('the system under test (db) cannot run');
+  expect(() => designTestSetup(refusing('db'))).toThrow('the system under test (db) cannot run');
 });

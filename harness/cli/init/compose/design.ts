@@ -1,9 +1,9 @@
 /** Decides what a first plan runs, which services its faults hit, and which of these decisions are guesses. */
 import { describeRefusedKeys, type Service } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
-import { namesOf, type ClientChoice, type OptionalRemark } from './clients/choice.ts';
-import { clientFor } from './clients/index.ts';
-import { productNamed } from './products.ts';
+import { joinServiceNames, type ClientChoice, type OptionalRemark } from './clients/choice.ts';
+import { chooseClient } from './clients/index.ts';
+import { getProductByName } from './products.ts';
 import { roleOfService, usesService, type ServiceRole } from './roles.ts';
 import { systemUnderTest, type ServiceGroup } from './system-under-test.ts';
 
@@ -25,27 +25,27 @@ export interface Design {
 }
 
 /** `preferred` are the services that the user has named. Throws `SetupError` if the system under test cannot run. */
-export function designOf(services: readonly Service[], preferred: readonly string[] = []): Design {
+export function designTestSetup(services: readonly Service[], preferred: readonly string[] = []): Design {
   const parts = services.map(roleOfService);
   const system = systemUnderTest(parts, preferred);
   if (system === undefined)
-    throw new SetupError(`nothing keeps running: ${namesOf(services)} seem to be one-time jobs`);
+    throw new SetupError(`nothing keeps running: ${joinServiceNames(services)} seem to be one-time jobs`);
   const targets = [...system.services, ...system.supportingServices];
-  const refusals = describeRefusedKeys(withDependencies(targets, services));
+  const refusals = describeRefusedKeys(includeServiceDependencies(targets, services));
   if (refusals !== '')
     throw new SetupError(
-      `the system under test (${namesOf(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,
+      `the system under test (${joinServiceNames(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,
     );
   const preferredServices = services.filter(({ name }) => preferred.includes(name));
   const omitted = omittedServices(parts, [...targets, ...preferredServices]);
   const keptParts = parts.filter(({ service }) => !omitted.some((one) => one.service === service));
   const jobs = keptParts.filter(({ role }) => role === 'job');
-  const client = clientFor(
+  const client = chooseClient(
     system,
     keptParts.map(({ service }) => service),
   );
   const guessed = (list: readonly ServiceRole[]): string =>
-    namesOf(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
+    joinServiceNames(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
   const [guessedJobs, guessedOut] = [
     guessed(jobs),
     guessed(parts.filter((part) => !keptParts.includes(part))),
@@ -53,7 +53,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
   const needed = parts
     .filter((part) => !keptParts.includes(part) && !isAuxiliary(part))
     .map(({ service }) => service);
-  const rivals = system.alternatives.map((group) => namesOf(group.services)).join('; ');
+  const rivals = system.alternatives.map((group) => joinServiceNames(group.services)).join('; ');
   return {
     title: client.title ?? titleOf(system),
     productEvidence: system.productEvidence,
@@ -73,7 +73,8 @@ export function designOf(services: readonly Service[], preferred: readonly strin
       guessedJobs !== '' && `check \`jobs\`: only the name suggests that the service exits: ${guessedJobs}`,
       guessedOut !== '' &&
         `check \`services\`: only the name suggests that the system does not need ${guessedOut}`,
-      needed.length > 0 && `check \`services\`: the system may need ${namesOf(needed)}, which cannot run`,
+      needed.length > 0 &&
+        `check \`services\`: the system may need ${joinServiceNames(needed)}, which cannot run`,
     ]),
     edits: applicableRemarks(client.edits ?? []),
     notes: applicableRemarks(client.notes ?? []),
@@ -81,7 +82,9 @@ export function designOf(services: readonly Service[], preferred: readonly strin
 }
 
 function titleOf({ product, services }: ServiceGroup): string {
-  return product === undefined ? (services[0]!.model.image ?? 'a built image') : productNamed(product).title;
+  return product === undefined
+    ? (services[0]!.model.image ?? 'a built image')
+    : getProductByName(product).title;
 }
 
 /** Returns the services that cannot run, and the bystanders that no remaining service uses. */
@@ -91,7 +94,7 @@ function omittedServices(
 ): Design['omittedServices'] {
   const all = parts.map(({ service }) => service);
   const blockerOf = (service: Service) =>
-    withDependencies([service], all).find(({ refusedSettings }) => refusedSettings.length > 0);
+    includeServiceDependencies([service], all).find(({ refusedSettings }) => refusedSettings.length > 0);
   const runnable = parts.filter(({ service }) => blockerOf(service) === undefined);
   const keptParts = new Set(
     runnable.filter((part) => !isAuxiliary(part) || requiredServices.includes(part.service)),
@@ -113,7 +116,10 @@ function isAuxiliary({ role }: ServiceRole): boolean {
   return role === 'observer' || role === 'client';
 }
 
-function withDependencies(services: readonly Service[], all: readonly Service[]): readonly Service[] {
+function includeServiceDependencies(
+  services: readonly Service[],
+  all: readonly Service[],
+): readonly Service[] {
   const found = new Set(services);
   for (const { model } of found)
     for (const other of all) if (Object.hasOwn(model.depends_on, other.name)) found.add(other);

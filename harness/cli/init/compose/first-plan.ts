@@ -4,7 +4,7 @@ import type { Service } from '../../../compose/project.ts';
 import { printableLine } from '../../../words/printable.ts';
 import type { ClientChoice } from './clients/choice.ts';
 import type { Design } from './design.ts';
-import { sizeOf } from './system-under-test.ts';
+import { countReplicas } from './system-under-test.ts';
 
 export interface FirstPlanOptions {
   readonly name: string;
@@ -16,7 +16,7 @@ export interface FirstPlanOptions {
   readonly hasSelectedServices?: boolean;
 }
 
-export function firstPlan(
+export function renderFirstPlan(
   design: Design,
   { name, files, module, hasSelectedServices: isSelection }: FirstPlanOptions,
 ): string {
@@ -58,7 +58,7 @@ export function firstPlan(
       : 'workload: { name: kv, clients: 6, rate: 50/s, keys: 5 }',
     '# `among` restricts a fault to some services. `target` can also name one.',
     'nemesis:',
-    ...faultsOf(design),
+    ...renderFaultLines(design),
     'time: 20s',
     'settle: 60s',
     'require: { faults: some }',
@@ -71,14 +71,14 @@ export function clientNodesOf({ to, usesSingleReplica: isSingle }: ClientChoice)
 }
 
 /** The first crash always hits a node that clients talk to, so that a short run cannot miss all of them. */
-function faultsOf({ targets, otherServices, client }: Design): readonly string[] {
+function renderFaultLines({ targets, otherServices, client }: Design): readonly string[] {
   const amongField = (services: readonly Service[]): string =>
     services.length === targets.length + otherServices.length
       ? ''
       : `, among: ${toFlowYaml(services.map(({ kind }) => kind))}`;
   const nodes = clientNodesOf(client);
-  const clientNodeCount = client.usesSingleReplica ? 1 : sizeOf({ services: client.to });
-  const size = sizeOf({ services: targets });
+  const clientNodeCount = client.usesSingleReplica ? 1 : countReplicas({ services: client.to });
+  const size = countReplicas({ services: targets });
   const crashed =
     clientNodeCount === 1
       ? `target: ${toFlowYaml(nodes[0])}`

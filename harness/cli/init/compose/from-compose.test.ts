@@ -10,14 +10,14 @@ import { faultlineIn } from '../../testing/in-process.ts';
 
 const composeFileOf = (text: string): string => `services: { ${text} }\n`;
 
-function projectWith(files: { readonly [name: string]: string | Buffer }): string {
+function createTempProject(files: { readonly [name: string]: string | Buffer }): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-init-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return folder;
 }
 
-async function targetsOf(folder: string, ...args: readonly string[]): Promise<unknown> {
+async function initAndReadTargets(folder: string, ...args: readonly string[]): Promise<unknown> {
   const { stdout, stderr } = await faultlineIn(folder, 'init', '--json', ...args);
   return stderr || (JSON.parse(stdout) as { readonly targets: unknown }).targets;
 }
@@ -57,7 +57,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
   ])(
     'init with %s finds the services that Compose would run, or says why not',
     async (_, files, args, targets) => {
-      expect(await targetsOf(projectWith(files), ...args.split(' '))).toEqual(targets);
+      expect(await initAndReadTargets(createTempProject(files), ...args.split(' '))).toEqual(targets);
     },
   );
 
@@ -70,7 +70,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
   ])('a .env file with %s supplies secrets and logins', (_, bytes) => {
     const db =
       'db: { image: postgres, environment: { POSTGRES_PASSWORD_FILE: /run/secrets/key }, secrets: [key] }';
-    const folder = projectWith({
+    const folder = createTempProject({
       '.env': bytes,
       'x.yaml': `${composeFileOf(db)}secrets: { key: { environment: PASSWORD } }`,
     });
@@ -81,7 +81,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
   });
 
   test('for an unknown server, init writes a valid plan and a client module that refuses to run until it is completed', async () => {
-    const folder = projectWith({ 'x.yaml': composeFileOf('a: { image: own, expose: [7000] }') });
+    const folder = createTempProject({ 'x.yaml': composeFileOf('a: { image: own, expose: [7000] }') });
     expect((await faultlineIn(folder, 'init', '--from', 'x.yaml')).stdout).toContain(
       'edit the client module',
     );
@@ -90,10 +90,12 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
   });
 
   test('init writes nothing if the system under test is refused', async () => {
-    const folder = projectWith({
+    const folder = createTempProject({
       'x.yaml': composeFileOf('a: { image: etcd, privileged: true }, b: { image: nginx }'),
     });
-    expect(await targetsOf(folder, '--from', 'x.yaml')).toContain('the system under test (a) cannot run');
+    expect(await initAndReadTargets(folder, '--from', 'x.yaml')).toContain(
+      'the system under test (a) cannot run',
+    );
     expect(readdirSync(folder)).toEqual(['x.yaml']);
   });
 });

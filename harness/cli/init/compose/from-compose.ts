@@ -1,7 +1,7 @@
 /** Implements `faultline init --from compose.yaml`: writes a plan and, if no built-in client fits, a client module. */
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { profilesOf } from '../../../compose/config.ts';
+import { readProfiles } from '../../../compose/config.ts';
 import { defaultFilesFor, findMainFile } from '../../../compose/files.ts';
 import { readProject, readUnvalidatedProject, type Project } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
@@ -11,9 +11,9 @@ import { shellWord } from '../../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { printError, stdout } from '../../output.ts';
 import { moduleText } from './clients/module.ts';
-import { designOf } from './design.ts';
-import { firstPlan } from './first-plan.ts';
-import { summaryLines, summaryOf } from './summary.ts';
+import { designTestSetup } from './design.ts';
+import { renderFirstPlan } from './first-plan.ts';
+import { summaryLines, buildJsonSummary } from './summary.ts';
 
 /** `faultline run` finds this file without an argument. */
 const DEFAULT_FILE = 'faultline.yaml';
@@ -36,7 +36,7 @@ export function initFromCompose(name: string | undefined, options: ComposeOption
         `${plan}: already exists; name another file, as in "faultline init other.yaml ${from}"`,
       );
     }
-    write(plan, options);
+    writeStarterFiles(plan, options);
     return EXIT.met;
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
@@ -45,11 +45,11 @@ export function initFromCompose(name: string | undefined, options: ComposeOption
   }
 }
 
-function write(plan: string, options: ComposeOptions): void {
+function writeStarterFiles(plan: string, options: ComposeOptions): void {
   const { service: selected = [] } = options;
-  const files = filesOf(options.from);
-  const { project, notes } = activeProject(files, options);
-  const design = designOf(project.services, selected);
+  const files = resolveComposeFiles(options.from);
+  const { project, notes } = readActiveProject(files, options);
+  const design = designTestSetup(project.services, selected);
   const services = [...design.targets, ...design.otherServices, ...design.jobs].map(({ name }) => name);
   // Read the files as the plan will, for the notes on the services that remain.
   const remaining = readProject({ compose: files, services });
@@ -58,7 +58,7 @@ function write(plan: string, options: ComposeOptions): void {
   if (module !== undefined && existsSync(module))
     throw new SetupError(`${module}: already exists; remove it, or give the plan another name`);
   const folder = dirname(resolve(plan));
-  const text = firstPlan(design, {
+  const text = renderFirstPlan(design, {
     name: isPlanName(project.name) ? project.name : 'compose',
     files: files.map((file) => relative(folder, file)),
     module: module && `./${basename(module)}`,
@@ -76,12 +76,12 @@ function write(plan: string, options: ComposeOptions): void {
     files: files.map((file) => relative('.', file)),
     notes: [...notes, ...remaining.notes],
   };
-  if (options.json === true) stdout.json(summaryOf(design, written));
+  if (options.json === true) stdout.json(buildJsonSummary(design, written));
   else stdout.lines(summaryLines(design, written));
 }
 
 /** Several files are used as given, as with `docker compose -f`. One file gets the overrides that Compose would apply. */
-function filesOf(from: readonly string[]): readonly string[] {
+function resolveComposeFiles(from: readonly string[]): readonly string[] {
   const files = from.map((path) => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return resolve(path);
     const file = findMainFile(resolve(path));
@@ -92,11 +92,11 @@ function filesOf(from: readonly string[]): readonly string[] {
 }
 
 /** If every service has a profile and there is only one, selects it. */
-function activeProject(
+function readActiveProject(
   files: readonly string[],
   { service: services = [], profile: profiles = [] }: ComposeOptions,
 ): { readonly project: Project; readonly notes: readonly string[] } {
-  const availableProfiles = profilesOf(files);
+  const availableProfiles = readProfiles(files);
   const unknown = profiles.find((name) => name !== '*' && !availableProfiles.includes(name));
   if (unknown !== undefined)
     throw new SetupError(

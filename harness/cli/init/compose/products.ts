@@ -113,12 +113,12 @@ export const PRODUCTS = {
 
 export type ProductName = keyof typeof PRODUCTS;
 
-export function productNamed(name: ProductName): Product {
+export function getProductByName(name: ProductName): Product {
   return PRODUCTS[name];
 }
 
 /** Matches the images and names of services that observe or administer a system. */
-export const MONITORING_NAME =
+export const MONITORING_NAME_PATTERN =
   /^(grafana.*|prometheus|alertmanager|pushgateway|jaeger.*|all-in-one|zipkin.*|loki|promtail|tempo|.*otel.*|opentelemetry.*|cadvisor|kibana|logstash|.*beat|fluent-?(d|bit)|telegraf|portainer.*|watchtower|dozzle|adminer|phpmyadmin|pgadmin\d?|pgweb|mongo-express|redis-?(insight|commander)|kafdrop|akhq|cerebro|etcdkeeper|pmm-.*|.*admin|.*[-_](exporter|ui|dashboards?|vision|console|center|browser|manager-ui))$/;
 
 /** Matches the images of services that only forward connections. */

@@ -1,14 +1,20 @@
 /** Decides what each service of a compose project is: a server, a proxy, a one-time job or a bystander. */
 import { addressesOf, type Service } from '../../../compose/project.ts';
-import { textOf } from '../../../compose/settings.ts';
+import { collectServiceConfigText } from '../../../compose/settings.ts';
 import { commandsOf, imageNamesOf } from './commands.ts';
-import { MONITORING_NAME, productNamed, PRODUCTS, PROXY_IMAGE, type ProductName } from './products.ts';
+import {
+  MONITORING_NAME_PATTERN,
+  getProductByName,
+  PRODUCTS,
+  PROXY_IMAGE,
+  type ProductName,
+} from './products.ts';
 
 /** The usual names of services that run once. */
-const JOB_NAME =
+const JOB_NAME_PATTERN =
   /(^|[-_.])(init(iali[sz]er?|iator|db)?|setup|migrat\w+|seed(er)?|bootstrap(per)?|creat\w+|configur\w+|provision\w*)\d*($|[-_.])/i;
 /** The usual names of services and images that send requests to the system. */
-const CLIENT_NAME =
+const CLIENT_NAME_PATTERN =
   /(^|[-_.])(client|cli|tests?|tester|driver|bench(mark)?|workload|loadgen|k6|locust)[-_.]?\d*$/i;
 /** What follows a product's name in the name of one of its servers. */
 const MEMBER_SUFFIX =
@@ -36,17 +42,17 @@ export function roleOfService(service: Service): ServiceRole {
   if (service.isAwaited) return { service, role: 'job' };
   const commands = commandsOf(service);
   const images = imageNamesOf(service);
-  const byCommand = productMatching('command', commands);
+  const byCommand = findMatchingProduct('command', commands);
   if (byCommand !== undefined) {
     const isProxy = commands.some((command) => /^etcd (grpc-proxy|gateway)/.test(command));
     return isProxy
       ? { service, role: 'proxy' }
       : { service, role: 'server', product: byCommand, productEvidence: 'command' };
   }
-  if (images.some((image) => MONITORING_NAME.test(image))) return { service, role: 'observer' };
+  if (images.some((image) => MONITORING_NAME_PATTERN.test(image))) return { service, role: 'observer' };
   const work = commands.filter((command) => !GENERIC_COMMAND_PATTERN.test(command));
   const isIdle = commands.some((command) => IDLE_COMMAND.test(command));
-  const byImage = productMatching('image', images);
+  const byImage = findMatchingProduct('image', images);
   // A server's image that starts no server runs only tools. Other images may run an application after the tools.
   const mayServe = work.some((command) => /entrypoint|run\.sh/.test(command.split(' ')[0]!));
   const runsTools =
@@ -63,34 +69,34 @@ export function roleOfService(service: Service): ServiceRole {
     byImage !== undefined &&
     /seed|bootstrap|config/i.test(service.name) &&
     commands.every((command) => command.startsWith('-'));
-  if (JOB_NAME.test(service.name) && isSilent && mayExit && !isMember)
+  if (JOB_NAME_PATTERN.test(service.name) && isSilent && mayExit && !isMember)
     return { service, role: isIdle ? 'helper' : 'job', isGuess: true };
   if (byImage !== undefined) return { service, role: 'server', product: byImage, productEvidence: 'image' };
-  const byVariable = productMatching('variable', Object.keys(service.model.environment));
+  const byVariable = findMatchingProduct('variable', Object.keys(service.model.environment));
   if (byVariable !== undefined)
     return { service, role: 'server', product: byVariable, productEvidence: 'variables' };
-  if (MONITORING_NAME.test(service.name)) return { service, role: 'observer', isGuess: true };
-  if ([service.name, ...images].some((name) => CLIENT_NAME.test(name)))
+  if (MONITORING_NAME_PATTERN.test(service.name)) return { service, role: 'observer', isGuess: true };
+  if ([service.name, ...images].some((name) => CLIENT_NAME_PATTERN.test(name)))
     return { service, role: 'client', isGuess: true };
-  const byHealth = productMatching('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
+  const byHealth = findMatchingProduct('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
   if (byHealth !== undefined)
     return { service, role: 'server', product: byHealth, productEvidence: 'health check' };
-  const byName = productMatching('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
+  const byName = findMatchingProduct('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
   if (byName !== undefined) return { service, role: 'server', product: byName, productEvidence: 'name' };
   return { service, role: PROXY_IMAGE.test(service.name) ? 'proxy' : 'server' };
 }
 
 /** Returns whether the product's server command is known, so that its absence means something. */
 function hasKnownCommand(product: ProductName | undefined): boolean {
-  return product !== undefined && productNamed(product).command !== undefined;
+  return product !== undefined && getProductByName(product).command !== undefined;
 }
 
-function productMatching(
+function findMatchingProduct(
   sign: 'command' | 'image' | 'variable' | 'health',
   texts: readonly string[],
 ): ProductName | undefined {
   const names = Object.keys(PRODUCTS) as ProductName[];
-  return names.find((name) => texts.some((text) => productNamed(name)[sign]?.test(text)));
+  return names.find((name) => texts.some((text) => getProductByName(name)[sign]?.test(text)));
 }
 
 /** Returns the ports in the container that the service publishes or exposes. */
@@ -103,11 +109,12 @@ export function portsOf({ model: { ports, expose } }: Service): readonly number[
 export function usesService(service: Service, other: Service): boolean {
   return (
     service !== other &&
-    (Object.hasOwn(service.model.depends_on, other.name) || isNamedIn(textOf(service), other))
+    (Object.hasOwn(service.model.depends_on, other.name) ||
+      mentionsServiceHost(collectServiceConfigText(service), other))
   );
 }
 
-function isNamedIn(text: string, { name, model }: Service): boolean {
+function mentionsServiceHost(text: string, { name, model }: Service): boolean {
   const aliases = Object.values(model.networks).flatMap((network) => network?.aliases ?? []);
   const hosts = [name, model.container_name, model.hostname, ...aliases, ...addressesOf(model)];
   const words = new Set(text.match(/[\w.-]+/g));

@@ -14,7 +14,7 @@ export interface WrittenFiles {
 }
 
 /** Returns the output of `--json`. */
-export function summaryOf(design: Design, { plan, module, files, notes }: WrittenFiles) {
+export function buildJsonSummary(design: Design, { plan, module, files, notes }: WrittenFiles) {
   const { client } = design;
   const names = (services: readonly Service[]): readonly string[] => services.map(({ kind }) => kind);
   return {
@@ -39,7 +39,7 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
 }
 
 export function summaryLines(design: Design, writtenFiles: WrittenFiles): readonly string[] {
-  const { created, files, omitted, guesses, edits, notes } = summaryOf(design, writtenFiles);
+  const { created, files, omitted, guesses, edits, notes } = buildJsonSummary(design, writtenFiles);
   const counted = (services: readonly Service[]): string =>
     services
       .map(({ kind, replicas }) => (replicas === 1 ? kind : `${kind} (${replicas} replicas)`))

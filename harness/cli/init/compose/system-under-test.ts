@@ -1,6 +1,6 @@
 /** Groups the servers of a compose project into systems, and chooses the one to test. */
 import type { Service } from '../../../compose/project.ts';
-import { productNamed, type ProductName } from './products.ts';
+import { getProductByName, type ProductName } from './products.ts';
 import { portsOf, usesService, type ServiceRole } from './roles.ts';
 
 /** The services that run one product or, if the product is unknown, one image. */
@@ -29,13 +29,13 @@ export function systemUnderTest(
     running.filter(({ service }) => isNamed(service)),
     running,
   ].find((list) => list.length > 0);
-  const groups = groupsOf(candidates ?? []);
+  const groups = groupServices(candidates ?? []);
   const needs = (group: ServiceGroup, other: ServiceGroup): boolean =>
     group !== other && group.services.some((one) => other.services.some((used) => usesService(one, used)));
   const isCoordinating = (group: ServiceGroup): boolean =>
     group.product !== undefined &&
-    productNamed(group.product).isCoordinator === true &&
-    groups.some((other) => needs(other, group) && (other.product !== undefined || sizeOf(other) > 1));
+    getProductByName(group.product).isCoordinator === true &&
+    groups.some((other) => needs(other, group) && (other.product !== undefined || countReplicas(other) > 1));
   const isApplication = (group: ServiceGroup): boolean =>
     group.product === undefined &&
     group.services.some((service) => portsOf(service).length > 0) &&
@@ -45,7 +45,7 @@ export function systemUnderTest(
     [
       group.services.some(isNamed),
       !isCoordinating(group),
-      sizeOf(group),
+      countReplicas(group),
       isApplication(group),
       group.product !== undefined,
       group.services.some((service) => portsOf(service).length > 0),
@@ -62,11 +62,11 @@ export function systemUnderTest(
   const supporting = others.filter(
     (other) => needs(chosen, other) && (chosen.product === undefined || isCoordinating(other)),
   );
-  const isReplicatedProduct = chosen.product !== undefined && sizeOf(chosen) > 1;
+  const isReplicatedProduct = chosen.product !== undefined && countReplicas(chosen) > 1;
   const isRival = (other: ServiceGroup): boolean =>
     (other.services.some(isNamed) || !chosen.services.some(isNamed)) &&
     !(isCoordinating(other) && chosen.product !== undefined) &&
-    !(isReplicatedProduct && sizeOf(other) === 1);
+    !(isReplicatedProduct && countReplicas(other) === 1);
   return {
     ...chosen,
     supportingServices: supporting.flatMap(({ services }) => services),
@@ -74,11 +74,11 @@ export function systemUnderTest(
   };
 }
 
-export function sizeOf({ services }: Pick<ServiceGroup, 'services'>): number {
+export function countReplicas({ services }: Pick<ServiceGroup, 'services'>): number {
   return services.reduce((sum, { replicas }) => sum + replicas, 0);
 }
 
-function groupsOf(parts: readonly ServiceRole[]): readonly ServiceGroup[] {
+function groupServices(parts: readonly ServiceRole[]): readonly ServiceGroup[] {
   const keyOf = ({ product, service: { model, image } }: ServiceRole): string =>
     product ??
     (model.build && model.image === undefined ? `${model.build.context} ${model.build.dockerfile}` : image);

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { folderWith, needsGo } from '../../../go-test/testing/go.ts';
+import { createFixtureFolder, needsGo } from '../../../go-test/testing/go.ts';
 import { templateFolder } from '../../../templates.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 import { extractDeclarations } from './go-source.ts';
@@ -40,7 +40,7 @@ const SOLUTION_SOURCE = 'func send() { end.Call("Raft.AppendEntries") }\n';
 afterEach(() => void vi.unstubAllEnvs());
 
 test('init ignores an unfinished lab skeleton, and a package directory selects its service', () => {
-  const folder = writeFiles(folderWith(), {
+  const folder = writeFiles(createFixtureFolder(), {
     'src/go.mod': 'module example.com/labs\n',
     'src/labrpc/labrpc.go': '',
     'src/kvraft1/client.go': 'package kvraft\n// ok := ck.clnt.Call(server)\n',
@@ -55,7 +55,7 @@ test('init ignores an unfinished lab skeleton, and a package directory selects i
 });
 
 test('init rejects a repository with several copies of the course labs, or none', () => {
-  const folder = writeFiles(folderWith(), {
+  const folder = writeFiles(createFixtureFolder(), {
     'a/src/labrpc/x.go': '',
     'b/src/labrpc/x.go': '',
     'c/d/e/notes.md': '',
@@ -67,7 +67,7 @@ test('init rejects a repository with several copies of the course labs, or none'
 test.each(['../labrpc', 'labrpc'])(
   'in a Go lab without go.mod, init turns an import of "%s" into a module import',
   (path) => {
-    const folder = writeFiles(folderWith(), {
+    const folder = writeFiles(createFixtureFolder(), {
       'src/labrpc/labrpc.go': 'package labrpc\n',
       'src/raft/raft.go': `package raft\nimport "sync"\nimport "${path}"\n${SOLUTION_SOURCE}`,
       'src/raft/config.go': 'package raft\ntype config struct{ t *testing.T }\n',
@@ -93,7 +93,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   beforeEach(needsGo);
 
   test('a project that init generates from a Go lab builds without edits, is updated in place, and leaves the repository unchanged', async () => {
-    const folder = folderWith('lab');
+    const folder = createFixtureFolder('lab');
     writeFiles(folder, { 'lab/raft/extra.go': 'package raft\n' });
     const before = folderContents(join(folder, 'lab'));
     const args = ['init', '--for', 'go-lab', '--from', 'lab'];
@@ -113,7 +113,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('init creates a project that builds from a key-value lab in the course layout of 2025', async () => {
-    const folder = folderWith();
+    const folder = createFixtureFolder();
     cpSync(templateFolder('go-lab'), join(folder, 'src'), { recursive: true });
     expect(await faultlineIn(folder, 'init', 'mine', '--from', 'src')).toMatchObject({
       exitCode: 0,
@@ -123,7 +123,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test('explore passes the correct Raft and finds a seeded bug', async () => {
-    const folder = folderWith('lab');
+    const folder = createFixtureFolder('lab');
     await faultlineIn(folder, 'init', 'mine', '--from', 'lab');
     const project = join(folder, 'mine');
     buildServer(project);

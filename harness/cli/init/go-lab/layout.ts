@@ -39,7 +39,7 @@ export function readLayout(path: string): Layout {
   const root = labRoot(path);
   const moduleRoot = ancestorFolders(root).find((parent) => existsSync(join(parent, 'go.mod')));
   const prefix = moduleRoot === undefined ? DEFAULT_MODULE : importPath(moduleRoot, root);
-  const service = serviceOf(root, folder);
+  const service = detectLabService(root, folder);
   const hasTesterClient = goFiles(join(root, service)).some(({ source }) =>
     /^func StartKVServer\([^)]*\bTesterClnt\b/m.test(source),
   );
@@ -90,7 +90,7 @@ function labRoot(path: string): string {
 }
 
 /** Returns the service whose directory contains `folder`, or for the labs' root, the first implemented service. */
-function serviceOf(root: string, folder: string): LabService {
+function detectLabService(root: string, folder: string): LabService {
   const [topFolder = ''] = relative(root, folder).split(sep);
   const candidates =
     topFolder === '' || topFolder === '..' ? LAB_SERVICES : LAB_SERVICES.filter((name) => name === topFolder);

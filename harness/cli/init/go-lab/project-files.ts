@@ -17,7 +17,7 @@ const TEMPLATE_PACKAGES: { readonly [name: string]: string | undefined } = {
 };
 const TEMPLATE_MODULE = '6.5840';
 /** Go compiles code without a `go.mod` as this version of the language. */
-const GOPATH_LANGUAGE = '1.21';
+const GOPATH_LANGUAGE_VERSION = '1.21';
 
 /**
  * Returns the project's file contents by relative path. The course's test files are left out, except for the
@@ -35,7 +35,7 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
     files.set(path, source);
     for (const { path: imported } of importsOf(source)) {
       if (imported.startsWith(`${moduleName}/`)) addPackage(imported.slice(moduleName.length + 1));
-      else needsOtherModules ||= !isStandard(imported, files.get('go.mod')!);
+      else needsOtherModules ||= !isStandardLibraryImport(imported, files.get('go.mod')!);
     }
   }
 
@@ -43,7 +43,7 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
     if (visited.has(path)) return;
     visited.add(path);
     const name = posix.relative(`/${rootPath}`, `/${path}`);
-    const supplied = suppliedFiles(name, prefix);
+    const supplied = readTemplatePackageFiles(name, prefix);
     const names = new Set(
       [...needed].flatMap((entry) =>
         [path, '*'].includes(entry.split(' ')[0]!) ? [entry.split(' ')[1]!] : [],
@@ -52,7 +52,7 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
     for (const file of supplied) add(`${path}/${file.name}`, file.source);
     for (const file of goFiles(join(moduleRoot, path))) {
       const source =
-        layout.moduleRoot === undefined ? withModuleImports(file.source, path, layout) : file.source;
+        layout.moduleRoot === undefined ? rewriteToModuleImports(file.source, path, layout) : file.source;
       // Always use the lab's own persister, because its methods differ between years and students add to them.
       const isKept = file.name === 'persister.go' || (supplied.length === 0 && !isTestHelper(file));
       const keptSource = isKept ? source : extractDeclarations(source, names);
@@ -67,13 +67,13 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
 }
 
 /** Paths of the standard library have no dot in their first element. A local module may have none either. */
-function isStandard(path: string, goMod: string): boolean {
+function isStandardLibraryImport(path: string, goMod: string): boolean {
   const [first = ''] = path.split('/');
   const required = [...goMod.matchAll(/([^\s/]+)\S*[ \t]+v\d/g)].map(([, name]) => name);
   return !first.includes('.') && !required.includes(first);
 }
 
-function suppliedFiles(name: string, prefix: string): readonly GoFile[] {
+function readTemplatePackageFiles(name: string, prefix: string): readonly GoFile[] {
   const template = TEMPLATE_PACKAGES[name];
   if (template === undefined) return [];
   return goFiles(join(templateFolder(template), name)).map((file) => ({
@@ -84,7 +84,7 @@ function suppliedFiles(name: string, prefix: string): readonly GoFile[] {
 
 /** Keeps the lab's `go.mod`, whose Go version determines the semantics of loop variables. */
 function moduleFiles({ moduleRoot, prefix }: Layout): [string, string][] {
-  if (moduleRoot === undefined) return [['go.mod', `module ${prefix}\n\ngo ${GOPATH_LANGUAGE}\n`]];
+  if (moduleRoot === undefined) return [['go.mod', `module ${prefix}\n\ngo ${GOPATH_LANGUAGE_VERSION}\n`]];
   const absolute = (_: string, path: string): string => `=> ${JSON.stringify(resolve(moduleRoot, path))}`;
   return ['go.mod', 'go.sum']
     .filter((name) => existsSync(join(moduleRoot, name)))
@@ -95,7 +95,7 @@ function moduleFiles({ moduleRoot, prefix }: Layout): [string, string][] {
 }
 
 /** Rewrites `../labrpc` and `labrpc`, as labs without a `go.mod` import their packages. */
-function withModuleImports(source: string, from: string, { root, prefix }: Layout): string {
+function rewriteToModuleImports(source: string, from: string, { root, prefix }: Layout): string {
   return mapImports(source, (path) => {
     if (path.startsWith('.')) return `${prefix}/${posix.join(from, path)}`;
     return goFiles(join(root, path)).length > 0 ? `${prefix}/${path}` : path;

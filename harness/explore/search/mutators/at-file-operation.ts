@@ -11,12 +11,12 @@ import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
 import {
-  familiesOf,
+  toleratedFaultTypes,
   canAddFaults,
   withFaults,
   type Mutator,
   type Proposal,
-  type Request,
+  type ProposalRequest,
 } from './mutator.ts';
 
 type Parent = Omit<ParentSeed, 'feature'>;
@@ -52,7 +52,7 @@ export class FileOperationMutator implements Mutator {
    * Takes the rarest open sequence among those whose last two operations were tried least. Every fourth seed, starting
    * with the first, takes the most common one instead, if possible from a single node, where no peer can hide a lost write.
    */
-  propose({ hasRoom, seed, random }: Request): Proposal | undefined {
+  propose({ hasRoom, seed, random }: ProposalRequest): Proposal | undefined {
     const parentOf = ({ parents }: SequenceTarget): Parent | undefined =>
       parents.findLast(({ candidate }) => hasRoom(candidate));
     const open = [...this.#targets.values()].filter((one) => one.isOpen && parentOf(one) !== undefined);
@@ -88,7 +88,7 @@ export class FileOperationMutator implements Mutator {
   learn({ observed }: JudgedSeed, seed: Parent | undefined): void {
     if (observed === undefined || seed === undefined) return;
     const { candidate: parent } = seed;
-    if (!familiesOf(parent.space).includes('power-loss') || !canAddFaults(parent, 1)) return;
+    if (!toleratedFaultTypes(parent.space).includes('power-loss') || !canAddFaults(parent, 1)) return;
     for (const [text, count] of Object.entries(observed.operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
     // Other nodes can repair what one node loses, so the sequences of single nodes are tracked separately.

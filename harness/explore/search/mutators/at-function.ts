@@ -9,12 +9,12 @@ import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
 import {
-  familiesOf,
+  toleratedFaultTypes,
   canAddFaults,
   withFaults,
   type Mutator,
   type Proposal,
-  type Request,
+  type ProposalRequest,
 } from './mutator.ts';
 
 interface FunctionTarget {
@@ -39,11 +39,11 @@ export class FunctionTriggerMutator implements Mutator {
   readonly name = 'at-function';
   readonly weight = 2.5;
   readonly #targets = new Map<string, FunctionTarget>();
-  #seeds = 0;
+  #seedCount = 0;
 
-  propose({ hasRoom, seed, random }: Request): Proposal | undefined {
-    if (this.#seeds < MIN_SEEDS) return undefined;
-    const limit = Math.min(MAX_SEEDS_PER_FUNCTION - 1, this.#seeds / 2);
+  propose({ hasRoom, seed, random }: ProposalRequest): Proposal | undefined {
+    if (this.#seedCount < MIN_SEEDS) return undefined;
+    const limit = Math.min(MAX_SEEDS_PER_FUNCTION - 1, this.#seedCount / 2);
     const rare = [...this.#targets.values()].filter(
       ({ parent, seeds }) => parent !== undefined && seeds <= limit && hasRoom(parent),
     );
@@ -52,7 +52,7 @@ export class FunctionTriggerMutator implements Mutator {
       pickWeighted(functionTargets, ({ seeds, attemptCount }) => (seeds + 3 * attemptCount) ** -2, random);
     const first = draw(rare);
     const parent = first.parent!;
-    const families = familiesOf(parent.space);
+    const families = toleratedFaultTypes(parent.space);
     const ending = (['power-loss', 'crash'] as const).find((fault) => families.includes(fault));
     const mayHold = Boolean(parent.plan.holds);
     const isHold = mayHold && (ending === undefined || chance(50, random));
@@ -62,7 +62,7 @@ export class FunctionTriggerMutator implements Mutator {
       ...new Set([first, ...Array.from({ length: isHold ? HOLDS_PER_RUN - 1 : 0 }, () => draw(siblings))]),
     ];
     const faults = targets.map(({ name }) =>
-      faultAt(name, isHold ? 'hold' : ending!, parent.plan.time, random),
+      drawFunctionEntryFault(name, isHold ? 'hold' : ending!, parent.plan.time, random),
     );
     const candidate = withFaults(parent, faults, seed);
     // No system call separates the functions of one step, so a restart at any of them leaves the same files.
@@ -78,7 +78,7 @@ export class FunctionTriggerMutator implements Mutator {
 
   learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
     if (code === undefined) return;
-    this.#seeds++;
+    this.#seedCount++;
     const parent =
       seed?.isRepeatable === true && canAddFaults(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
     for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
@@ -96,7 +96,7 @@ export class FunctionTriggerMutator implements Mutator {
   }
 }
 
-function faultAt(
+function drawFunctionEntryFault(
   name: string,
   fault: 'hold' | 'power-loss' | 'crash',
   time: number,

@@ -5,7 +5,7 @@ import type { JudgedSeed } from '../../outcome.ts';
 import { validCandidate, type Candidate } from '../../strategy.ts';
 import { MAX_LANES, mutate } from '../../variation.ts';
 import type { ParentSeed } from '../corpus.ts';
-import { withTracing, type Mutator, type Proposal, type Request } from './mutator.ts';
+import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
 interface MarkTarget {
   readonly mark: string;
@@ -18,7 +18,7 @@ export class MarkTriggerMutator implements Mutator {
   /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
   readonly #printedMarks = new Map<string, MarkTarget & { attemptCount: number }>();
 
-  propose(request: Request): Proposal | undefined {
+  propose(request: ProposalRequest): Proposal | undefined {
     const { seed, source, random } = request;
     const target = request.space.isProgram ? this.#printedMark(request) : rareMark(request);
     const faults = target?.parent.space.faults;
@@ -50,7 +50,7 @@ export class MarkTriggerMutator implements Mutator {
   }
 
   /** A program has few marks, so its common ones get faults too. */
-  #printedMark({ hasRoom, random }: Request): MarkTarget | undefined {
+  #printedMark({ hasRoom, random }: ProposalRequest): MarkTarget | undefined {
     const all = [...this.#printedMarks.values()].filter(({ parent }) => hasRoom(parent));
     return all.length === 0
       ? undefined
@@ -58,7 +58,7 @@ export class MarkTriggerMutator implements Mutator {
   }
 }
 
-function rareMark({ corpus, random }: Request): MarkTarget | undefined {
+function rareMark({ corpus, random }: ProposalRequest): MarkTarget | undefined {
   const parent = corpus.pick(random, ({ feature }) => feature.kind === 'mark');
   return parent && { mark: parent.feature.name, parent: parent.candidate };
 }

@@ -1,7 +1,7 @@
 /** Repeats a parent exactly until it has reached a rare feature, and draws the rest of the run anew. */
-import { withBranch } from '../../../../nemesis/branching.ts';
+import { addBranch } from '../../../../nemesis/branching.ts';
 import { logUniform } from '../../../faults/draw.ts';
-import { repetitionOf } from '../../strategy.ts';
+import { repeatPlanAsSeed } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
 import type { Mutator } from './mutator.ts';
 
@@ -19,7 +19,7 @@ export const branchMutator: Mutator = {
     const { space, variation, plan } = candidate;
     const at = Math.ceil(feature.time ?? start + plan.time * logUniform(0.1, LATEST_BRANCH_SHARE, random));
     return {
-      candidate: { space, variation, plan: withBranch(repetitionOf(plan, seed), { at, seed }) },
+      candidate: { space, variation, plan: addBranch(repeatPlanAsSeed(plan, seed), { at, seed }) },
       parent: candidate,
     };
   },

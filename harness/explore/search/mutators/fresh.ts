@@ -1,8 +1,8 @@
 /** Draws a plan without a parent, so that no region of the space is neglected. */
 import { subSeed } from '../../../../nemesis/random.ts';
-import type { Space } from '../../space.ts';
+import type { SearchSpace } from '../../space.ts';
 import { freshCandidate, type Candidate } from '../../strategy.ts';
-import { withTracing, type Mutator, type Proposal, type Request } from './mutator.ts';
+import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 import { VariantCounts } from './variant-counts.ts';
 
 /** The number of combinations of variants, and then of whole plans, from which the seed of a program is chosen. */
@@ -18,25 +18,25 @@ interface CandidateDraw {
 export class FreshMutator implements Mutator {
   readonly name = 'fresh';
   readonly weight = 10;
-  readonly #space: Space;
-  readonly #settings = new Set<string>();
+  readonly #space: SearchSpace;
+  readonly #seenSettingKeys = new Set<string>();
   readonly #variants = new VariantCounts();
   /** The result of `#leastUsedDraws` for the latest request. */
-  readonly #drawsByRequest = new WeakMap<Request, readonly CandidateDraw[]>();
+  readonly #drawsByRequest = new WeakMap<ProposalRequest, readonly CandidateDraw[]>();
 
-  constructor(space: Space) {
+  constructor(space: SearchSpace) {
     this.#space = space;
   }
 
   /** Most bugs need only the right variant, so each variant gets a seed before any seed gets a child. */
-  isUrgent(request: Request): boolean {
+  isUrgent(request: ProposalRequest): boolean {
     return (
       this.#space.isProgram && this.#variants.countUnused(this.#leastUsedDraws(request)[0]!.variants) > 0
     );
   }
 
   /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
-  propose(request: Request): Proposal {
+  propose(request: ProposalRequest): Proposal {
     const { seed, source } = request;
     if (!this.#space.isProgram) return { candidate: freshCandidate(this.#space, seed, source) };
     const candidates = this.#leastUsedDraws(request).map((draw) =>
@@ -44,7 +44,7 @@ export class FreshMutator implements Mutator {
     );
     const best = candidates.reduce((a, b) => (this.#noveltyScore(b) > this.#noveltyScore(a) ? b : a));
     const onChosen = (): void => {
-      for (const setting of settingsOf(best)) this.#settings.add(setting);
+      for (const setting of candidateSettingKeys(best)) this.#seenSettingKeys.add(setting);
       this.#variants.add(best.space.variants ?? []);
     };
     return { candidate: withTracing(best), onChosen };
@@ -52,12 +52,14 @@ export class FreshMutator implements Mutator {
 
   /** An untried cluster size outweighs all other settings, and a small one comes first because it runs faster. */
   #noveltyScore(candidate: Candidate): number {
-    const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
+    const [size, ...others] = candidateSettingKeys(candidate).map((setting) =>
+      Number(!this.#seenSettingKeys.has(setting)),
+    );
     return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
   }
 
   /** Returns draws whose variants have had the fewest seeds. */
-  #leastUsedDraws(request: Request): readonly CandidateDraw[] {
+  #leastUsedDraws(request: ProposalRequest): readonly CandidateDraw[] {
     const cached = this.#drawsByRequest.get(request);
     if (cached !== undefined) return cached;
     const { variantsFor } = this.#space;
@@ -74,7 +76,7 @@ export class FreshMutator implements Mutator {
   }
 }
 
-function settingsOf({ space: { variants = [] }, plan }: Candidate): readonly string[] {
+function candidateSettingKeys({ space: { variants = [] }, plan }: Candidate): readonly string[] {
   const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
   const faults = new Set(plan.nemesis.map(({ fault }) => fault));
   return [`nodes ${plan.system.nodes}`, ...pairs, ...faults];

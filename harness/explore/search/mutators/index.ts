@@ -1,4 +1,4 @@
-import type { Space } from '../../space.ts';
+import type { SearchSpace } from '../../space.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
 import { FunctionTriggerMutator } from './at-function.ts';
 import { MarkTriggerMutator } from './at-mark.ts';
@@ -8,7 +8,7 @@ import type { Mutator } from './mutator.ts';
 import { variationMutator } from './vary.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
-export function mutatorsFor(space: Space): readonly Mutator[] {
+export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
   return [
     new FreshMutator(space),
     variationMutator,

@@ -2,8 +2,8 @@
 import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
-import type { Space } from '../../space.ts';
-import { repetitionOf, type Candidate } from '../../strategy.ts';
+import type { SearchSpace } from '../../space.ts';
+import { repeatPlanAsSeed, type Candidate } from '../../strategy.ts';
 import { MAX_LANES } from '../../variation.ts';
 import type { Corpus, ParentSeed } from '../corpus.ts';
 
@@ -12,15 +12,15 @@ export interface Mutator {
   /** Its initial share of the seeds, relative to the other mutators that have a proposal. */
   readonly weight: number;
   /** Returns undefined if it has nothing to try. Must not change any state, because the search may drop the proposal. */
-  propose(request: Request): Proposal | undefined;
+  propose(request: ProposalRequest): Proposal | undefined;
   /** Called for the seeds of all mutators, in seed order. `parent` is undefined unless later seeds may build on the seed. */
   learn?(outcome: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void;
   /** Returns whether it must be asked before the others. */
-  isUrgent?(request: Request): boolean;
+  isUrgent?(request: ProposalRequest): boolean;
 }
 
-export interface Request {
-  readonly space: Space;
+export interface ProposalRequest {
+  readonly space: SearchSpace;
   readonly corpus: Corpus;
   /** Returns whether a seed may have another child. */
   readonly hasRoom: (parent: Candidate) => boolean;
@@ -55,7 +55,7 @@ export function withFaults(
   const { space, variation, plan: before } = parent;
   if (!canAddFaults(parent, addedEntries.length)) return undefined;
   const plan = {
-    ...repetitionOf(before, seed),
+    ...repeatPlanAsSeed(before, seed),
     nemesis: [...before.nemesis, ...addedEntries],
     // A further fault may interrupt or prevent one that the plan injects only once.
     require: { ...before.require, faults: 'some' as const },
@@ -65,7 +65,7 @@ export function withFaults(
 }
 
 /** Returns the types of fault that the system is meant to survive. */
-export function familiesOf({ faults, base }: Space): readonly NemesisEntry['fault'][] {
+export function toleratedFaultTypes({ faults, base }: SearchSpace): readonly NemesisEntry['fault'][] {
   return faults?.families ?? base.nemesis.map(({ fault }) => fault);
 }
 
@@ -74,7 +74,7 @@ export function withTracing(candidate: Candidate): Candidate {
   const { space, plan } = candidate;
   if (!space.isProgram) return candidate;
   const traces = {
-    ...(familiesOf(space).includes('power-loss') && { traceFiles: true }),
+    ...(toleratedFaultTypes(space).includes('power-loss') && { traceFiles: true }),
     ...(space.faults?.program?.hasRoles === true && { traceStatus: true }),
   };
   return { ...candidate, plan: { ...traces, ...plan } };

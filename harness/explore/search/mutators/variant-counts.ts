@@ -9,11 +9,12 @@ type VariantChoices = readonly string[];
 export class VariantCounts {
   readonly #usedVariants = new Set<string>();
   /** The number of seeds whose variants begin with each prefix. */
-  readonly #seeds = new Map<string, number>();
+  readonly #seedCountByPrefix = new Map<string, number>();
 
   add(variants: VariantChoices): void {
     for (const variant of variants) this.#usedVariants.add(variant);
-    for (const prefix of prefixesOf(variants)) this.#seeds.set(prefix, (this.#seeds.get(prefix) ?? 0) + 1);
+    for (const prefix of prefixesOf(variants))
+      this.#seedCountByPrefix.set(prefix, (this.#seedCountByPrefix.get(prefix) ?? 0) + 1);
   }
 
   /** Returns how many of the choices have had no seed. */
@@ -28,7 +29,7 @@ export class VariantCounts {
   leastUsed<T extends { readonly variants: VariantChoices }>(items: readonly T[]): readonly T[] {
     const ranks = items.map(({ variants }) => [
       -this.countUnused(variants),
-      ...prefixesOf(variants).map((prefix) => this.#seeds.get(prefix) ?? 0),
+      ...prefixesOf(variants).map((prefix) => this.#seedCountByPrefix.get(prefix) ?? 0),
     ]);
     const best = ranks.reduce((a, b) => (compare(b, a) < 0 ? b : a));
     return items.filter((_, index) => compare(ranks[index]!, best) === 0);

@@ -20,7 +20,7 @@ export async function untilListening(port: number): Promise<void> {
   }, POLL_OPTIONS);
 }
 
-export class Site {
+export class AttachedTestProject {
   readonly folder = mkdtempSync(join(tmpdir(), 'faultline-attached-'));
 
   constructor() {

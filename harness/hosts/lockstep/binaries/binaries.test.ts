@@ -13,8 +13,8 @@ import { buildFixtures, isInstalled } from '../holds/testing/compile.ts';
 import { BinaryCache, readFunctions, type Binary } from './binary.ts';
 import { Decoder } from './decoder.ts';
 import { functionMatcher, plainName } from './function-names.ts';
-import { goOrigins } from './go-names.ts';
-import { locate } from './locate.ts';
+import { createGoOriginClassifier } from './go-names.ts';
+import { resolveSourceLocations } from './locate.ts';
 import { isSupportCode, isSyncFunction } from './native-names.ts';
 import { compareWithObjdump } from './testing/objdump.ts';
 
@@ -79,8 +79,14 @@ test('a function name pattern matches a symbol with any number of complete leadi
 
 test("a package of Go's standard library counts as the program's own code only in that package's tests", () => {
   const names = ['main.main', 'cache.Get[go.shape.int]', 'database/sql.Open', 'runtime.chansend', 'gogo'];
-  expect(names.map(goOrigins(names))).toEqual(['own', 'own', 'standard', 'runtime', 'runtime']);
-  expect(goOrigins(['database/sql_test.TestOpen'])('database/sql.Open')).toBe('own');
+  expect(names.map(createGoOriginClassifier(names))).toEqual([
+    'own',
+    'own',
+    'standard',
+    'runtime',
+    'runtime',
+  ]);
+  expect(createGoOriginClassifier(['database/sql_test.TestOpen'])('database/sql.Open')).toBe('own');
 });
 
 test.each([
@@ -159,7 +165,10 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
       const { id, sites } = new BinaryCache(join(folder, 'cache')).load(path)!;
       const { start } = readFunctions(path).at(-1)!;
       expect(sites.addresses).toContain(start);
-      expect([locate(path, id, [start]), locate(path, 'another', [start])]).toEqual([[location], [{}]]);
+      expect([
+        resolveSourceLocations(path, id, [start]),
+        resolveSourceLocations(path, 'another', [start]),
+      ]).toEqual([[location], [{}]]);
     },
   );
 
@@ -173,7 +182,9 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
       const path = join(folder, 'go', 'ticket.test');
       const binary = new BinaryCache(join(folder, 'cache')).load(path)!;
       const name = 'example.com/tickets/ticket.(*office).isSoldOut';
-      const lines = locate(path, binary.id, sitesIn(binary, path, name)).map(({ line }) => line);
+      const lines = resolveSourceLocations(path, binary.id, sitesIn(binary, path, name)).map(
+        ({ line }) => line,
+      );
       // The code of `Lock` is inlined at line 15.
       expect(new Set(lines)).toEqual(new Set([14, 15, 16, 17]));
     },

@@ -19,7 +19,7 @@ export class Binary {
   readonly sites: Sites;
 
   constructor(file: ElfFile, cacheFolder: string) {
-    this.id = idOf(file);
+    this.id = computeBinaryId(file);
     this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
     this.segments = file.segments;
     this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file));
@@ -44,7 +44,7 @@ export class Binary {
   }
 
   /** Returns the index of the site that each call of `func` passes once. Some functions have none. */
-  entryOf({ start, end }: FunctionRange): number | undefined {
+  findFunctionEntrySite({ start, end }: FunctionRange): number | undefined {
     const { addresses, flags } = this.sites;
     for (let site = this.firstSiteFrom(start); (addresses[site] ?? end) < end; site++)
       if ((flags[site]! & SITE_FLAGS.entry) !== 0) return site;
@@ -63,7 +63,7 @@ export class BinaryCache {
 
   /** Returns undefined if `path` is not a readable x86-64 binary. */
   load(path: string): Binary | undefined {
-    const version = versionOf(path);
+    const version = fileStatFingerprint(path);
     if (version === undefined) return undefined;
     if (!this.#loadedByPath.has(version)) {
       if (this.#loadedByPath.size === MAX_CACHED_BINARIES) this.#loadedByPath.clear();
@@ -81,7 +81,7 @@ export function readFunctions(path: string): readonly FunctionRange[] {
   return ElfFile.read(path, (file) => listFunctions(file, GoTable.fromElf(file))) ?? [];
 }
 
-export function idOf(file: ElfFile): string {
+export function computeBinaryId(file: ElfFile): string {
   const hash = createHash('sha1').update(JSON.stringify([file.segments, file.sections]));
   for (const segment of file.segments) if (segment.isExecutable) hash.update(file.bytesOf(segment));
   for (const section of file.sections)
@@ -98,7 +98,7 @@ function sitesOrNone(file: ElfFile): Sites {
   }
 }
 
-function versionOf(path: string): string | undefined {
+function fileStatFingerprint(path: string): string | undefined {
   try {
     const { dev, ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
     return [dev, ino, size, mtimeNs, ctimeNs].join();

@@ -1,6 +1,6 @@
 /** Follows a stopped thread's stack to the calls that led there, within one binary, by the rules in `.eh_frame`. */
 import { Cursor } from './cursor.ts';
-import { indexAt, readUint64, type ElfFile } from './elf.ts';
+import { findRangeIndex, readUint64, type ElfFile } from './elf.ts';
 import { frameRanges, type Frame } from './frames.ts';
 
 /** The registers of a thread, and a copy of its stack from `rsp` on. */
@@ -47,26 +47,26 @@ export function createCallerUnwinder(file: ElfFile): (address: number, stack: St
     const load = (at: number): number =>
       at >= top && at + WORD_BYTES <= top + bytes.length ? readUint64(bytes, at - top) : NaN;
     for (let [pc, rsp, rbp] = [address, top, firstRbp]; callers.length < MAX_CALLERS;) {
-      const frame = frames[indexAt(frames, pc)];
-      const rule = frame && ruleAt(frame, pc);
+      const frame = frames[findRangeIndex(frames, pc)];
+      const rule = frame && findCfaRule(frame, pc);
       if (rule === undefined || (rule.register !== RSP && rule.register !== RBP)) break;
       rsp = (rule.register === RSP ? rsp : rbp) + rule.offset;
       if (rule.savedRbp !== undefined) rbp = load(rsp - rule.savedRbp);
       // A return address follows its call, and may belong to the next line.
       pc = load(rsp - WORD_BYTES) - base - 1;
-      if (indexAt(frames, pc) < 0) break;
+      if (findRangeIndex(frames, pc) < 0) break;
       callers.push(pc);
     }
     return callers;
   };
 }
 
-function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): CfaRule | undefined {
+function findCfaRule({ start, rules, hasAugmentation }: Frame, address: number): CfaRule | undefined {
   const cursor = new Cursor(rules);
-  if (hasAugmentation) cursor.at = cursor.varint() + cursor.at;
+  if (hasAugmentation) cursor.offset = cursor.varint() + cursor.offset;
   const rememberedRules: CfaRule[] = [];
   let rule: CfaRule | undefined = { register: RSP, offset: WORD_BYTES };
-  for (let at = start; at <= address && cursor.at < rules.length && rule !== undefined;) {
+  for (let at = start; at <= address && cursor.offset < rules.length && rule !== undefined;) {
     const byte = cursor.byte();
     const [op, low] = byte < CFA_OPCODES.advance ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
     if (op === CFA_OPCODES.advance) at += low;

@@ -1,23 +1,23 @@
 /** Reads consecutive values from a buffer. Throws a `RangeError` at its end. */
 export class Cursor {
   readonly bytes: Buffer;
-  at: number;
+  offset: number;
 
   constructor(bytes: Buffer, at = 0) {
     this.bytes = bytes;
-    this.at = at;
+    this.offset = at;
   }
 
   byte(): number {
-    return this.bytes.readUInt8(this.at++);
+    return this.bytes.readUInt8(this.offset++);
   }
 
   /** Reads a little-endian integer of 2, 4 or 8 bytes. */
   integer(size: number, isSigned = false): number {
-    const { bytes, at } = this;
-    this.at += size;
-    if (size === 8) return Number(isSigned ? bytes.readBigInt64LE(at) : bytes.readBigUInt64LE(at));
-    return isSigned ? bytes.readIntLE(at, size) : bytes.readUIntLE(at, size);
+    const { bytes, offset } = this;
+    this.offset += size;
+    if (size === 8) return Number(isSigned ? bytes.readBigInt64LE(offset) : bytes.readBigUInt64LE(offset));
+    return isSigned ? bytes.readIntLE(offset, size) : bytes.readUIntLE(offset, size);
   }
 
   /** Reads an unsigned LEB128 number. It also skips a signed one. */
@@ -30,8 +30,8 @@ export class Cursor {
   }
 
   string(): string {
-    const start = this.at;
+    const start = this.offset;
     while (this.byte() !== 0);
-    return this.bytes.toString('latin1', start, this.at - 1);
+    return this.bytes.toString('latin1', start, this.offset - 1);
   }
 }

@@ -80,7 +80,9 @@ export class ElfFile {
     this.#fd = fd;
     this.#size = fstatSync(fd).size;
     this.hasFixedLoadAddress = header.readUInt16LE(16) === ET_EXEC;
-    const segments = this.#readTable(readUint64(header, 32), header.readUInt16LE(56), 56).map(segmentOf);
+    const segments = this.#readTable(readUint64(header, 32), header.readUInt16LE(56), 56).map(
+      parseProgramHeader,
+    );
     this.segments = segments.filter(({ type }) => type === PT_LOAD);
     this.frameIndex = segments.find(({ type }) => type === PT_GNU_EH_FRAME)?.start;
     this.#relocatedConstants = segments.find(({ type }) => type === PT_GNU_RELRO);
@@ -163,7 +165,7 @@ export class ElfFile {
   }
 }
 
-function segmentOf(entry: Buffer): Segment {
+function parseProgramHeader(entry: Buffer): Segment {
   const [flags, start] = [entry.readUInt32LE(4), readUint64(entry, 16)];
   return {
     type: entry.readUInt32LE(0),
@@ -186,7 +188,7 @@ export function stringAt(bytes: Buffer, at: number): string {
 }
 
 /** Returns the index of the range that contains `address`, or -1. `ranges` must be sorted and must not overlap. */
-export function indexAt(ranges: readonly Range[], address: number): number {
+export function findRangeIndex(ranges: readonly Range[], address: number): number {
   let [low, high] = [0, ranges.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -21,8 +21,8 @@ export function frameRanges(file: ElfFile): Frame[] {
   const encodings = new Map<number, number | undefined>();
   const ranges: Frame[] = [];
   const cursor = new Cursor(bytes);
-  while (cursor.at + 8 <= bytes.length) {
-    const record = cursor.at;
+  while (cursor.offset + 8 <= bytes.length) {
+    const record = cursor.offset;
     const length = cursor.integer(4);
     if (length === 0 || length === EXTENDED_LENGTH || record + 4 + length > bytes.length) break;
     const toCommonRecord = cursor.integer(4);
@@ -34,14 +34,14 @@ export function frameRanges(file: ElfFile): Frame[] {
           readEncodedPointer(cursor, encoding, address),
           readEncodedPointer(cursor, encoding & 15, address),
         ];
-        const rules = bytes.subarray(cursor.at, record + 4 + length);
+        const rules = bytes.subarray(cursor.offset, record + 4 + length);
         // Only an augmentation can select another encoding.
         const hasAugmentation = encoding !== ABSOLUTE;
         if (start !== undefined && size !== undefined)
           ranges.push({ start, end: start + size, rules, hasAugmentation });
       }
     }
-    cursor.at = record + 4 + length;
+    cursor.offset = record + 4 + length;
   }
   return ranges;
 }
@@ -81,6 +81,6 @@ function addressEncoding(cursor: Cursor): number | undefined {
 function readEncodedPointer(cursor: Cursor, encoding: number, base: number): number | undefined {
   const [size, relation] = [POINTER_SIZES[encoding & 7], encoding & 0xf0];
   if (size === undefined || (relation !== ABSOLUTE && relation !== PC_RELATIVE)) return undefined;
-  const origin = relation === PC_RELATIVE ? base + cursor.at : 0;
+  const origin = relation === PC_RELATIVE ? base + cursor.offset : 0;
   return origin + cursor.integer(size, (encoding & SIGNED) !== 0);
 }

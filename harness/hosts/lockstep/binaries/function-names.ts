@@ -1,6 +1,6 @@
 /** Turns the symbols of C++ and Rust into names as people write them, and matches such names against patterns. */
-import { itaniumParts } from './itanium-names.ts';
-import { rustParts } from './rust-names.ts';
+import { demangleItaniumNameParts } from './itanium-names.ts';
+import { demangleRustNameParts } from './rust-names.ts';
 
 /** Compilers add such suffixes to copies and parts of a function. */
 const CLONE_SUFFIX = /(?:\.(?:isra|constprop|part|cold|lto_priv|llvm|localalias|abi0)(?:\.\d+)?)+$/;
@@ -12,9 +12,9 @@ const CLONE_SUFFIX = /(?:\.(?:isra|constprop|part|cold|lto_priv|llvm|localalias|
 export function plainName(symbol: string): string {
   const name = symbol.replace(CLONE_SUFFIX, '');
   const parts = name.startsWith('_Z')
-    ? itaniumParts(name)
+    ? demangleItaniumNameParts(name)
     : name.startsWith('_R')
-      ? rustParts(name)
+      ? demangleRustNameParts(name)
       : undefined;
   return parts === undefined || parts.length === 0 ? name : parts.join('::');
 }

@@ -1,5 +1,5 @@
 /** Lists the functions of a binary, from Go's table, the unwinding table and the symbols. */
-import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
+import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
 import { frameRanges } from './frames.ts';
 import type { GoFunction, GoTable } from './go-table.ts';
 
@@ -14,8 +14,8 @@ export function listFunctions(file: ElfFile, goTable: GoTable | undefined): Func
   const framed = withoutOverlaps(
     frameRanges(file).map(({ start, end }) => ({ start, end, name: names.get(start) })),
   );
-  const unframed = symbols.filter(({ start }) => indexAt(framed, start) < 0);
-  const native = [...framed, ...unframed].filter(({ start }) => indexAt(goFunctions, start) < 0);
+  const unframed = symbols.filter(({ start }) => findRangeIndex(framed, start) < 0);
+  const native = [...framed, ...unframed].filter(({ start }) => findRangeIndex(goFunctions, start) < 0);
   return withoutOverlaps([...goFunctions, ...native]).filter(({ start, end }) => {
     const segment = file.segmentAt(start);
     return segment?.isExecutable === true && !segment.isWritable && end <= segment.start + segment.size;

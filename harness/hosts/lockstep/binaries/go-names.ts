@@ -32,7 +32,7 @@ export function packageOf(name: string): string {
 }
 
 /** Returns a classifier for the functions of one binary. A standard package counts as own code in its own tests. */
-export function goOrigins(names: readonly string[]): (name: string) => GoOrigin {
+export function createGoOriginClassifier(names: readonly string[]): (name: string) => GoOrigin {
   const tests = names.filter((name) => /^[^(]*\.Test[A-Z]\w*$/.test(name));
   const tested = new Set(tests.flatMap((name) => [packageOf(name), packageOf(name).replace(/_test$/, '')]));
   return (name) => {

@@ -6,7 +6,7 @@ import type { LineRow } from './line-table.ts';
 /** The first byte of the table, by the Go release that introduced the format. */
 const FORMAT_BY_RELEASE = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
 /** The rest of the magic number, the padding, the instruction alignment and the pointer size. */
-const HEADER_TAIL = Buffer.from('ffffff00000108', 'hex');
+const HEADER_SIGNATURE_SUFFIX = Buffer.from('ffffff00000108', 'hex');
 /** Offsets in `runtime.moduledata`. */
 const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as const;
 /** Offsets in `runtime._func`, after the entry address. */
@@ -54,7 +54,7 @@ export class GoTable {
     const merged = file.section('.go.buildinfo') && file.section('.data.rel.ro');
     if (merged === undefined) return undefined;
     const bytes = file.bytesOf(merged);
-    for (let at = 0; (at = bytes.indexOf(HEADER_TAIL, at + 1)) > 0;)
+    for (let at = 0; (at = bytes.indexOf(HEADER_SIGNATURE_SUFFIX, at + 1)) > 0;)
       if (isHeader(bytes, at - 1)) return new GoTable(file, merged.start + at - 1);
     return undefined;
   }
@@ -188,7 +188,7 @@ export class GoTable {
 
 function isHeader(bytes: Buffer, at: number): boolean {
   const isKnown = Object.values(FORMAT_BY_RELEASE).some((format) => format === bytes[at]);
-  return isKnown && bytes.subarray(at + 1, at + 8).equals(HEADER_TAIL);
+  return isKnown && bytes.subarray(at + 1, at + 8).equals(HEADER_SIGNATURE_SUFFIX);
 }
 
 /**

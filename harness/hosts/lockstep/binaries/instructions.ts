@@ -36,19 +36,19 @@ const UNSTEPPABLE_OPCODES = new Set([
 ]);
 
 /** Returns undefined if the function does not decode to its exact end, or if it branches into an instruction. */
-export function instructionsOf(file: ElfFile, func: Range): Instruction[] | undefined {
+export function decodeFunctionInstructions(file: ElfFile, func: Range): Instruction[] | undefined {
   const code = file.bytesAt(func.start);
   const decoder = new Decoder();
   const instructions: Instruction[] = [];
   let address = func.start;
   for (; address < func.end; address += decoder.length) {
     if (!decoder.decode(code, address - func.start)) return undefined;
-    instructions.push(instructionOf(decoder, address, file.hasFixedLoadAddress));
+    instructions.push(buildInstruction(decoder, address, file.hasFixedLoadAddress));
   }
   return address === func.end && markReachableInstructions(instructions, func) ? instructions : undefined;
 }
 
-function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Instruction {
+function buildInstruction(decoder: Decoder, address: number, isFixed: boolean): Instruction {
   const { opcode, base, displacement, isVector, isThreadLocal } = decoder;
   const next = address + decoder.length;
   const flow = controlFlowOf(decoder);
@@ -90,7 +90,7 @@ function markReachableInstructions(instructions: readonly Instruction[], { start
       const { flow, target } = instruction;
       instruction.isReached = true;
       if (target !== undefined && target > start && target < end) {
-        const found = indexOf(instructions, target);
+        const found = findInstructionIndex(instructions, target);
         // A call within a function is a way to obtain the address of the data that follows it.
         if (found < 0 || flow === 'call') return false;
         pending.push(found);
@@ -111,7 +111,7 @@ function markReachableInstructions(instructions: readonly Instruction[], { start
   return true;
 }
 
-function indexOf(instructions: readonly Instruction[], address: number): number {
+function findInstructionIndex(instructions: readonly Instruction[], address: number): number {
   let [low, high] = [0, instructions.length - 1];
   while (low < high) {
     const middle = (low + high) >>> 1;

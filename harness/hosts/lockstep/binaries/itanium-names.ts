@@ -29,7 +29,7 @@ const LAMBDA_NAME = '{lambda}';
 const CLOSURE_TYPE = /^(?:N[rVKRO]*)?(?:Ul|\d+\$_\d)/;
 
 /** Returns undefined for a symbol that it does not understand. */
-export function itaniumParts(symbol: string): string[] | undefined {
+export function demangleItaniumNameParts(symbol: string): string[] | undefined {
   // A thunk adjusts `this`, and then continues in the function.
   const parts = nameAt(symbol, /^_Z(?:T[hv](?:n?\d+_)+)?/.exec(symbol)![0].length);
   if (parts === undefined) return undefined;

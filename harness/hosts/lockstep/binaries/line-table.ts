@@ -36,10 +36,10 @@ export function lineRows(file: ElfFile): LineRow[] {
   const section = (name: string): Buffer =>
     sections.get(name) ?? sections.set(name, readSection(file, name)).get(name)!;
   try {
-    for (const cursor = new Cursor(section('.debug_line')); cursor.at < cursor.bytes.length;) {
-      const end = cursor.integer(4) + cursor.at;
-      readUnit(new Cursor(cursor.bytes.subarray(cursor.at, end)), section, rows);
-      cursor.at = end;
+    for (const cursor = new Cursor(section('.debug_line')); cursor.offset < cursor.bytes.length;) {
+      const end = cursor.integer(4) + cursor.offset;
+      readUnit(new Cursor(cursor.bytes.subarray(cursor.offset, end)), section, rows);
+      cursor.offset = end;
     }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -65,27 +65,27 @@ function readSection(file: ElfFile, name: string): Buffer {
 function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineRow[]): void {
   const version = cursor.integer(2);
   if (version < 2 || version > 5) throw new RangeError('unknown version');
-  if (version === 5) cursor.at += 2; // sizes of addresses and segment selectors
-  const program = cursor.integer(4) + cursor.at;
-  cursor.at += version >= 4 ? 2 : 1; // lengths of instructions, which are 1 on x86-64
+  if (version === 5) cursor.offset += 2; // sizes of addresses and segment selectors
+  const program = cursor.integer(4) + cursor.offset;
+  cursor.offset += version >= 4 ? 2 : 1; // lengths of instructions, which are 1 on x86-64
   const startsAsStatement = cursor.byte() !== 0;
   const [lineBase, lineRange, firstSpecial] = [cursor.integer(1, true), cursor.byte(), cursor.byte()];
   const operandCounts = Array.from({ length: firstSpecial - 1 }, () => cursor.byte());
-  const files = version === 5 ? filesOf(cursor, section) : filesBeforeVersion5(cursor);
-  cursor.at = program;
+  const files = version === 5 ? readFileNameTable(cursor, section) : filesBeforeVersion5(cursor);
+  cursor.offset = program;
   let [address, file, line, isStatement, isLinked] = [0, 1, 1, startsAsStatement, false];
   const add = (isCounted: boolean): void => {
     // The optimizer moves the instructions that start no statement, so they do not show that their line has run.
     if (isLinked) rows.push({ address, file: files[file] ?? '', line: isCounted && files[file] ? line : 0 });
   };
-  while (cursor.at < cursor.bytes.length) {
+  while (cursor.offset < cursor.bytes.length) {
     const op = cursor.byte();
     if (op >= firstSpecial) {
       address += Math.floor((op - firstSpecial) / lineRange);
       line += lineBase + ((op - firstSpecial) % lineRange);
       add(isStatement);
     } else if (op === LINE_OPCODES.extended) {
-      const next = cursor.varint() + cursor.at;
+      const next = cursor.varint() + cursor.offset;
       const kind = cursor.byte();
       // The linker gives the address 0 or -1 to code that it has left out.
       if (kind === SET_ADDRESS) isLinked = (address = cursor.integer(8, true)) > 1;
@@ -93,7 +93,7 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
         add(false);
         [file, line, isStatement, isLinked] = [1, 1, startsAsStatement, false];
       }
-      cursor.at = next;
+      cursor.offset = next;
     } else if (op === LINE_OPCODES.copy) add(isStatement);
     else if (op === LINE_OPCODES.pc) address += cursor.varint();
     else if (op === LINE_OPCODES.line) line += signedVarint(cursor);
@@ -106,7 +106,7 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
 }
 
 /** The first folder is the compiler's working directory. */
-function filesOf(cursor: Cursor, section: (name: string) => Buffer): string[] {
+function readFileNameTable(cursor: Cursor, section: (name: string) => Buffer): string[] {
   const valueOf = (form: number): string | number => {
     if (form === DWARF_FORMS.string) return cursor.string();
     if (form === DWARF_FORMS.udata) return cursor.varint();
@@ -118,7 +118,7 @@ function filesOf(cursor: Cursor, section: (name: string) => Buffer): string[] {
     const size = FORM_SIZES[form];
     if (size === undefined) throw new RangeError('unknown form');
     if (size <= 8) return cursor.integer(size);
-    cursor.at += size;
+    cursor.offset += size;
     return 0;
   };
   const entries = (): ReadonlyMap<number, string | number>[] => {
@@ -150,7 +150,7 @@ const joinIfRelative = (folder: string | undefined, path: string): string =>
   posix.join(path.startsWith('/') ? '' : (folder ?? ''), path);
 
 function signedVarint(cursor: Cursor): number {
-  const start = cursor.at;
-  const [value, range] = [cursor.varint(), 128 ** (cursor.at - start)];
+  const start = cursor.offset;
+  const [value, range] = [cursor.varint(), 128 ** (cursor.offset - start)];
   return value < range / 2 ? value : value - range;
 }

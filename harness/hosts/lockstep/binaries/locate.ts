@@ -1,8 +1,8 @@
 /** Names the function and the source line of an address in a binary, as far as the file tells. */
 import { spawnSync } from 'node:child_process';
-import { idOf } from './binary.ts';
+import { computeBinaryId } from './binary.ts';
 import { createCallerUnwinder, type StackCopy } from './callers.ts';
-import { ElfFile, indexAt } from './elf.ts';
+import { ElfFile, findRangeIndex } from './elf.ts';
 import { isStandardName, plainName } from './function-names.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
 import { isStandard, packageOf } from './go-names.ts';
@@ -20,17 +20,17 @@ export const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/r
  * Returns one location for each address. They are empty if the file is no longer the binary `id`. With the `stacks` of
  * threads at these addresses, code of the standard library is located at its call in the program's own code.
  */
-export function locate(
+export function resolveSourceLocations(
   path: string,
   id: string,
   addresses: readonly number[],
   stacks: readonly (StackCopy | undefined)[] = [],
 ): Location[] {
   const locations = ElfFile.read(path, (file) => {
-    if (idOf(file) !== id) return undefined;
+    if (computeBinaryId(file) !== id) return undefined;
     const goTable = GoTable.fromElf(file);
     const functions = listFunctions(file, goTable);
-    const owners = addresses.map((address) => functions[indexAt(functions, address)]);
+    const owners = addresses.map((address) => functions[findRangeIndex(functions, address)]);
     const callersOf = stacks.length === 0 ? undefined : createCallerUnwinder(file);
     const native = addresses.map((address, index): readonly number[] => {
       if (owners[index] && isGoFunction(owners[index])) return [];
@@ -38,7 +38,7 @@ export function locate(
     });
     const lines = debugPositions(path, [...new Set(native.flat())]);
     const positionsAt = (address: number): readonly SourcePosition[] =>
-      withLambdaName(lines.get(address) ?? [], functions[indexAt(functions, address)]?.name);
+      withLambdaName(lines.get(address) ?? [], functions[findRangeIndex(functions, address)]?.name);
     return addresses.map((address, index): Location => {
       const func = owners[index];
       // Of the functions that were inlined into each other, the innermost of the program's own tells the most.

@@ -5,7 +5,7 @@ const BASE_62 = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 const MAX_NODES = 2000;
 
 /** Returns undefined for a symbol that it does not understand. */
-export function rustParts(symbol: string): string[] | undefined {
+export function demangleRustNameParts(symbol: string): string[] | undefined {
   let [at, nodes] = [2, 0];
   const take = (pattern: RegExp): string | undefined => {
     const [text] = pattern.exec(symbol.slice(at)) ?? [];

@@ -1,5 +1,5 @@
 /** Suggests functions for a name that matches none. */
-import { nearest } from '../../../fields/nearest.ts';
+import { findClosestWord } from '../../../fields/nearest.ts';
 import { normalizeName, plainName, shortName } from './function-names.ts';
 
 const MAX_SUGGESTIONS = 5;
@@ -26,7 +26,7 @@ export function similarNames(name: string, symbols: Iterable<string>): string[] 
       byEnding.set(ending, [...(byEnding.get(ending) ?? []).slice(0, MAX_SUGGESTIONS), candidateName]);
     }
     while (suggestions.size < MAX_SUGGESTIONS) {
-      const found = nearest(nameParts.slice(-length).join('.'), [...byEnding.keys()]);
+      const found = findClosestWord(nameParts.slice(-length).join('.'), [...byEnding.keys()]);
       if (found === undefined) break;
       for (const candidateName of byEnding.get(found)!) suggestions.add(candidateName);
       byEnding.delete(found);

@@ -1,11 +1,11 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
 import { findBasicBlocks } from './blocks.ts';
 import { BASE_REGISTER_CODES } from './decoder.ts';
-import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
+import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
-import { goOrigins, isClosure, isSynchronizingFunction } from './go-names.ts';
+import { createGoOriginClassifier, isClosure, isSynchronizingFunction } from './go-names.ts';
 import { GoTable } from './go-table.ts';
-import { instructionsOf, type Instruction } from './instructions.ts';
+import { decodeFunctionInstructions, type Instruction } from './instructions.ts';
 import { isSupportCode, isSyncFunction } from './native-names.ts';
 
 /** The bits of a site's flags. */
@@ -43,17 +43,17 @@ const MAX_ADDRESS = 2 ** 32;
 export function findSites(file: ElfFile): Sites {
   const goTable = GoTable.fromElf(file);
   const functions = listFunctions(file, goTable);
-  const originOf = goOrigins(goTable?.functions.map(({ name }) => name) ?? []);
+  const originOf = createGoOriginClassifier(goTable?.functions.map(({ name }) => name) ?? []);
   const isSyncCall = createSyncCallPredicate(file, functions, isSyncFunction);
   const isSyncCallInSupport = createSyncCallPredicate(file, functions, () => false);
   const containsData = new Set<number>();
   const found = functions.map((func): readonly (readonly [address: number, flags: number])[] => {
     const origin = isGoFunction(func) ? originOf(func.name) : 'own';
     const instructions =
-      origin === 'runtime' || func.end > MAX_ADDRESS ? undefined : instructionsOf(file, func);
+      origin === 'runtime' || func.end > MAX_ADDRESS ? undefined : decodeFunctionInstructions(file, func);
     if (instructions === undefined) return [];
     for (const { operand, base, isReached } of instructions) {
-      const index = operand === undefined || !isReached ? -1 : indexAt(functions, operand);
+      const index = operand === undefined || !isReached ? -1 : findRangeIndex(functions, operand);
       // The address of a function's start is an ordinary function pointer.
       if (index >= 0 && (base !== BASE_REGISTER_CODES.none || operand !== functions[index]!.start))
         containsData.add(index);
@@ -129,7 +129,7 @@ function createSyncCallPredicate(
 ): (call: Instruction) => boolean {
   const isSyncByTarget = new Map<number, boolean>();
   const isSyncTarget = (target: number): boolean => {
-    const callee = functions[indexAt(functions, target)];
+    const callee = functions[findRangeIndex(functions, target)];
     if (callee !== undefined && isGoFunction(callee))
       return callee.start === target && isSynchronizingFunction(callee.name);
     if (callee?.start === target && callee.name !== undefined && isSyncSymbol(callee.name)) return true;

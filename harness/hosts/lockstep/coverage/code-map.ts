@@ -25,8 +25,8 @@ export interface CodeMap {
   readonly files: readonly string[];
 }
 
-export const packedMap = (map: CodeMap): Buffer => gzipSync(JSON.stringify(map), { level: 1 });
+export const packCodeMap = (map: CodeMap): Buffer => gzipSync(JSON.stringify(map), { level: 1 });
 
 /** `packed` is in base64. */
-export const unpackedMap = (packed: string): CodeMap =>
+export const unpackCodeMap = (packed: string): CodeMap =>
   JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString()) as CodeMap;

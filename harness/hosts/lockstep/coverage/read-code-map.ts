@@ -6,12 +6,12 @@ import { ElfFile, type FunctionRange, type Range } from '../binaries/elf.ts';
 import { listFunctions, isGoFunction } from '../binaries/functions.ts';
 import { isStandard as isStandardPackage, packageOf } from '../binaries/go-names.ts';
 import { GoTable } from '../binaries/go-table.ts';
-import { instructionsOf } from '../binaries/instructions.ts';
+import { decodeFunctionInstructions } from '../binaries/instructions.ts';
 import { lineRows, type LineRow } from '../binaries/line-table.ts';
 import { LIBRARY_SOURCE } from '../binaries/locate.ts';
 import { cachedBytes, siteCacheFolder } from '../binaries/site-cache.ts';
 import { entryInstructionOf, SITE_FLAGS } from '../binaries/sites.ts';
-import { packedMap, type CodeMap, type MappedFunction } from './code-map.ts';
+import { packCodeMap, type CodeMap, type MappedFunction } from './code-map.ts';
 import { nameFunctions } from './named-functions.ts';
 
 const DEPENDENCY_SOURCE = /\/(?:\.cargo\/(?:registry|git)|deps|vendor|third[_-]party)\//;
@@ -22,7 +22,7 @@ export function readPackedMap(path: string, binary: Binary): string | undefined 
     const read = (debug: ElfFile): string => {
       const table = binary.isGo ? undefined : debug.section('.debug_line');
       const name = `${binary.id}-${table === undefined ? 0 : checksumOfLines(debug)}.map`;
-      const make = (): Buffer => packedMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
+      const make = (): Buffer => packCodeMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
       return cachedBytes(siteCacheFolder(), name, make).toString('base64');
     };
     return (file.section('.debug_line') ? undefined : ElfFile.read(debugFileOf(file), read)) ?? read(file);
@@ -88,7 +88,7 @@ function blockAddresses(binary: Binary, { start, end }: Range): number[] {
 
 /** Sites do not tell where a block ends, and code that belongs to no block, such as an exception handler, may follow. */
 function blockRanges(file: ElfFile, func: FunctionRange): Range[] {
-  const instructions = instructionsOf(file, func)!;
+  const instructions = decodeFunctionInstructions(file, func)!;
   return findBasicBlocks(instructions, entryInstructionOf(func, instructions)).map(({ first, end }) => ({
     start: instructions[first]!.address,
     end: instructions[end]?.address ?? func.end,

@@ -1,5 +1,5 @@
 /** Builds the little-endian data of ELF and DWARF. */
-export class Bytes {
+export class ByteWriter {
   length = 0;
   #buffer = Buffer.allocUnsafe(4096);
 

@@ -1,6 +1,6 @@
 /** Translates Go's table of functions, lines and frame sizes into DWARF 4. */
 import type { GoFunction, GoTable } from '../binaries/go-table.ts';
-import { Bytes } from './bytes.ts';
+import { ByteWriter } from './bytes.ts';
 
 /** gdb reads only the units that it needs. */
 const FUNCTIONS_PER_UNIT = 100;
@@ -31,7 +31,7 @@ const OUTERMOST_FUNCTIONS =
 
 /** Returns the sections by name. */
 export function buildDwarfSections(goTable: GoTable): Readonly<Record<string, Buffer>> {
-  const [info, lines, frames] = [new Bytes(), new Bytes(), new Bytes()];
+  const [info, lines, frames] = [new ByteWriter(), new ByteWriter(), new ByteWriter()];
   for (let first = 0; first < goTable.functions.length; first += FUNCTIONS_PER_UNIT) {
     const functions = goTable.functions.slice(first, first + FUNCTIONS_PER_UNIT);
     writeUnit(info, functions, lines.length);
@@ -47,7 +47,7 @@ export function buildDwarfSections(goTable: GoTable): Readonly<Record<string, Bu
   };
 }
 
-function writeUnit(bytes: Bytes, functions: readonly GoFunction[], lineTable: number): void {
+function writeUnit(bytes: ByteWriter, functions: readonly GoFunction[], lineTable: number): void {
   const [{ start }, { end }] = [functions[0]!, functions.at(-1)!];
   bytes.lengthPrefixed(() => {
     bytes.int(4, 2).int(0, 4).int(8, 1);
@@ -68,7 +68,7 @@ function writeUnit(bytes: Bytes, functions: readonly GoFunction[], lineTable: nu
   });
 }
 
-function writeLines(bytes: Bytes, goTable: GoTable, functions: readonly GoFunction[]): void {
+function writeLines(bytes: ByteWriter, goTable: GoTable, functions: readonly GoFunction[]): void {
   const rows = functions.flatMap((func) => goTable.lineRows(func)).filter(({ line }) => line > 0);
   const files = new Map([...new Set(rows.map(({ file }) => file))].map((file, index) => [file, index + 1]));
   bytes.lengthPrefixed(() => {
@@ -95,7 +95,7 @@ function writeLines(bytes: Bytes, goTable: GoTable, functions: readonly GoFuncti
   });
 }
 
-function writeFrame(bytes: Bytes, goTable: GoTable, func: GoFunction): void {
+function writeFrame(bytes: ByteWriter, goTable: GoTable, func: GoFunction): void {
   bytes
     .int(0, 4)
     .int(func.start, 8)

@@ -5,7 +5,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { ElfFile } from '../binaries/elf.ts';
 import { GoTable } from '../binaries/go-table.ts';
-import { Bytes } from './bytes.ts';
+import { ByteWriter } from './bytes.ts';
 import { buildDwarfSections } from './dwarf.ts';
 
 /** The identity of a 64-bit ELF file. */
@@ -47,7 +47,7 @@ function hasDebugInformation(file: ElfFile): boolean {
 function symbolFile(file: ElfFile, goTable: GoTable): Buffer | undefined {
   const [text, frames] = [file.section('.text'), file.section('.eh_frame')];
   if (text === undefined) return undefined;
-  const [strings, symbols] = [new Bytes().string(''), new Bytes().bytes(Buffer.alloc(SYMBOL_SIZE))];
+  const [strings, symbols] = [new ByteWriter().string(''), new ByteWriter().bytes(Buffer.alloc(SYMBOL_SIZE))];
   for (const { name = '', start, end } of [...goTable.functions, ...file.symbols()]) {
     symbols
       .int(strings.length, 4)
@@ -79,7 +79,7 @@ function buildElfFile(type: number, givenSections: readonly Section[]): Buffer {
     ...givenSections,
     { name: '.shstrtab', type: SECTION_TYPES.strings, bytes: Buffer.from(names) },
   ];
-  const [body, table] = [new Bytes(), new Bytes().bytes(Buffer.alloc(HEADER_SIZE))];
+  const [body, table] = [new ByteWriter(), new ByteWriter().bytes(Buffer.alloc(HEADER_SIZE))];
   for (const { name, type, bytes, flags = 0, start = 0, size = bytes.length } of sections) {
     const hasSymbols = type === SECTION_TYPES.symbols;
     table
@@ -95,7 +95,7 @@ function buildElfFile(type: number, givenSections: readonly Section[]): Buffer {
       .int(hasSymbols ? SYMBOL_SIZE : 0, 8);
     body.bytes(bytes).align();
   }
-  const header = new Bytes().bytes(ELF_IDENT).int(type, 2).int(X86_64, 2).int(1, 4).int(0, 8).int(0, 8);
+  const header = new ByteWriter().bytes(ELF_IDENT).int(type, 2).int(X86_64, 2).int(1, 4).int(0, 8).int(0, 8);
   header.int(HEADER_SIZE + body.length, 8).int(0, 4);
   for (const value of [HEADER_SIZE, 0, 0, HEADER_SIZE, sections.length + 1, sections.length])
     header.int(value, 2);

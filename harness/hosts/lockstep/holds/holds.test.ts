@@ -1,7 +1,7 @@
 /** Holds in the tracer, on programs that are compiled here. */
 import { describe, expect, test } from 'vitest';
 import { lockstepAvailability } from '../support.ts';
-import { keepTracers } from '../index.ts';
+import { enableTracerReuse } from '../index.ts';
 import { trace } from '../testing/trace.ts';
 import { readHolds } from './hold.ts';
 import { buildFixtures, isInstalled } from './testing/compile.ts';
@@ -11,7 +11,7 @@ const SEEDS = Array.from({ length: 25 }, (_, index) => index + 1);
 const CLEAN_EXIT = { kind: 'exited', code: 0 };
 
 function withWarmTracer(work: () => Promise<void>): Promise<void> {
-  const close = keepTracers();
+  const close = enableTracerReuse();
   return work().finally(close);
 }
 

@@ -23,7 +23,7 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
     else
       dumps.push(
         unwinder
-          ? await unwindDump(withSymbols(dump, folder), folder, unwinder)
+          ? await unwindDump(attachGoSymbols(dump, folder), folder, unwinder)
           : { ...dump, problem: NO_UNWINDER_MESSAGE },
       );
   }
@@ -60,12 +60,12 @@ async function unwindDump(dump: Dump, folder: string, unwinder: Unwinder): Promi
     return { ...dump, problem: `${unwinder.program} found no stacks: ${errors.split('\n').at(-1)}` };
   const threads = dump.threads.map((thread) => ({
     ...thread,
-    frames: framesOf(stacks.get(thread.tid) ?? [], dump.code),
+    frames: resolveFrames(stacks.get(thread.tid) ?? [], dump.code),
   }));
   return { ...dump, threads, problem: undefined };
 }
 
-function withSymbols(dump: Dump, folder: string): Dump {
+function attachGoSymbols(dump: Dump, folder: string): Dump {
   const symbols = `${CORES_FOLDER}/${basename(dump.executable)}-${crc32(dump.executable).toString(16)}.symbols`;
   const hasSymbols =
     existsSync(join(folder, symbols)) ||
@@ -74,7 +74,7 @@ function withSymbols(dump: Dump, folder: string): Dump {
 }
 
 /** Ends the stack at code without a file, such as a JIT's. An unwinder only guesses from there on. */
-function framesOf(frames: readonly RawFrame[], code: readonly MappedCode[]): Frame[] {
+function resolveFrames(frames: readonly RawFrame[], code: readonly MappedCode[]): Frame[] {
   const locatedFrames = frames.map(({ pc = -1, ...frame }): Frame => {
     const mapping = code.find(({ start, end }) => start <= pc && pc < end);
     return {

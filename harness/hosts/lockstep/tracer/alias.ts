@@ -32,7 +32,7 @@ function makeMountPoint(path: string): void {
   let parentPath = dirname(path);
   while (!existsSync(parentPath)) parentPath = dirname(parentPath);
   const covered = realpathSync(parentPath);
-  const entries = entriesOf(covered);
+  const entries = readFolderOrEmpty(covered);
   throwIfError('mounting a folder', sys.mount('faultline', STAGING_FOLDER, 'tmpfs', 0, 'mode=1777'));
   // Otherwise the copy of `/dev` would contain the new folder itself.
   sys.mount(null, STAGING_FOLDER, null, UNBINDABLE, null);
@@ -51,7 +51,7 @@ function makeMountPoint(path: string): void {
 }
 
 /** A folder that the user cannot read, such as another user's home, appears empty. */
-function entriesOf(folder: string): readonly Dirent[] {
+function readFolderOrEmpty(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {

@@ -100,7 +100,7 @@ function createControlMethods(
     problemWithFunction(name, nodes) {
       failpoints ??= new Failpoints(world.breakpoints);
       const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));
-      return failpoints.problemWith(name, processes) ?? null;
+      return failpoints.whyCannotStopInFunction(name, processes) ?? null;
     },
     release: (node, id) =>
       id === null ? disks.get(node).gate.releaseAll(false) : disks.get(node).gate.release(id),

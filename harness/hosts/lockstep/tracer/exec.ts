@@ -39,7 +39,7 @@ const vdsoPatches = [...vdsoJumps()].flatMap(([name, jump]) => {
 export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectCall) => void): void {
   const { process, memory } = thread;
   world.threads.afterExec(thread);
-  thread.toSyscallStop();
+  thread.runToSyscallStop();
   thread.loadRegisters();
   if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new UnsupportedError('is a 32-bit program');
   const wasDriver = thread.isDriver;
@@ -52,7 +52,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   // `vdsoPatches`. The jump to the virtual clock that is written there below removes the instruction again.
   const instruction = vdso + vdsoPatches[0]![0];
   memory.write(instruction, SYSCALL_INSTRUCTION);
-  thread.withoutSignals(() => {
+  thread.runWithSignalsBlocked(() => {
     const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     mapClock(thread, inject, world.clock.file);
     // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.

@@ -49,7 +49,7 @@ export class IdleDriver {
   }
 
   /** Makes the driver the root of `world`. Each of its threads then begins its wait again. */
-  enter(world: World, group: Group): void {
+  becomeRootProcess(world: World, group: Group): void {
     const main = world.threads.addProcess(this.pid, group);
     world.root = main.process;
     for (const tid of this.#tids.slice(1)) world.threads.addThread(tid, main.process).loadCall();
@@ -69,7 +69,7 @@ function runUntilIdle(scheduler: Scheduler): boolean {
 
 /** Gives the driver the run's clock, and its main thread the run's namespaces. Other threads only work on files. */
 function joinRun(thread: Thread, world: World): void {
-  thread.withoutSignals(() => {
+  thread.runWithSignalsBlocked(() => {
     const tracer = throwIfError(
       'pidfd_open',
       thread.execute({ 0: process.pid, 1: 0 }, syscallNumber('pidfd_open')),

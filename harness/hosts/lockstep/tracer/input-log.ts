@@ -50,9 +50,9 @@ export class InputLog implements Observer {
     }
     if (syscall === EXECVE || syscall === EXECVEAT) this.#recordedProcesses.delete(process);
     else if (syscall === OPEN) this.#addOpenedFile(thread, AT_FDCWD, 0);
-    else if (syscall === OPENAT) this.#addOpenedFile(thread, thread.int(0), 1);
-    else if (syscall === MMAP && (thread.int(2) & PROT_EXEC) !== 0 && thread.int(4) >= 0)
-      this.#addLinkTarget('library', `/proc/${tid}/fd/${thread.int(4)}`);
+    else if (syscall === OPENAT) this.#addOpenedFile(thread, thread.intArg(0), 1);
+    else if (syscall === MMAP && (thread.intArg(2) & PROT_EXEC) !== 0 && thread.intArg(4) >= 0)
+      this.#addLinkTarget('library', `/proc/${tid}/fd/${thread.intArg(4)}`);
   }
 
   #addLinkTarget(kind: Input['kind'], link: string): void {
@@ -61,8 +61,8 @@ export class InputLog implements Observer {
 
   /** `at` is the position of the path among the arguments. The flags follow it. */
   #addOpenedFile(thread: Thread, folder: number, at: number): void {
-    if ((thread.int(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
-    const rawPath = thread.memory.string(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
+    if ((thread.intArg(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
+    const rawPath = thread.memory.readString(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
     const key = `${thread.process.pid} ${folder} ${rawPath}`;
     if (IGNORED_PATH.test(rawPath) || this.#openedPaths.has(key)) return;
     this.#openedPaths.add(key);

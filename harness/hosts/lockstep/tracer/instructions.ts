@@ -2,7 +2,7 @@
  * Instructions whose results differ between two runs. `rdtsc` and `cpuid` fault in traced programs, and the tracer
  * emulates them. `rdrand` and `rdseed` cannot be made to fault, so `cpuid` denies that the processor has them.
  */
-import { machineFunction } from './kernel/libc.ts';
+import { loadMachineCodeFunction } from './kernel/libc.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { ARCH_SET_CPUID } from './kernel/traps.ts';
 import type { Thread } from './world/thread.ts';
@@ -34,7 +34,7 @@ const HIDDEN_CPUID_BITS: Readonly<Record<number, readonly number[]>> = {
 /** A program may leave any value in the register of a subleaf that it does not use. */
 const MAX_CPUID_CACHE_ENTRIES = 4096;
 
-let runCpuid: ReturnType<typeof machineFunction> | undefined;
+let runCpuid: ReturnType<typeof loadMachineCodeFunction> | undefined;
 /** By leaf and subleaf. `cpuid` is slow in a virtual machine, and the tracer stays on one processor. */
 const cpuidCache = new Map<string, Int32Array>();
 
@@ -55,7 +55,7 @@ export function emulateInstruction(thread: Thread, { clock, processors }: World)
     const cycles = clock.now * 2;
     thread.setRegister(REGISTER.rax, cycles >>> 0);
     thread.setRegister(REGISTER.rdx, Math.floor(cycles / 2 ** 32));
-    if (isRdtscp) thread.setRegister(REGISTER.rcx, processors.currentOf(thread));
+    if (isRdtscp) thread.setRegister(REGISTER.rcx, processors.getCurrentCpu(thread));
   } else return false;
   thread.setRegister(REGISTER.rip, rip + (isRdtscp ? 3 : 2));
   thread.storeRegisters();
@@ -63,7 +63,7 @@ export function emulateInstruction(thread: Thread, { clock, processors }: World)
 }
 
 function identifyProcessor(thread: Thread): void {
-  runCpuid ??= machineFunction(Buffer.from(CPUID_CODE, 'hex'));
+  runCpuid ??= loadMachineCodeFunction(Buffer.from(CPUID_CODE, 'hex'));
   const [leaf, subleaf] = [thread.registerLow32(REGISTER.rax), thread.registerLow32(REGISTER.rcx)];
   const key = `${leaf} ${subleaf}`;
   const values = cpuidCache.get(key) ?? new Int32Array(4);

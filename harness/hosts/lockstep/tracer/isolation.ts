@@ -53,7 +53,7 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmptyTmpfs(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
-  privateTmp(visiblePaths);
+  mountPrivateTmp(visiblePaths);
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
   mountEmptyTmpfs(folder);
@@ -64,7 +64,7 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
 }
 
 /** Returns `env` with a `HOME` that is the same for every user: a link in the run's private folder. */
-export function withFixedHome(env: Readonly<Record<string, string>>): Record<string, string> {
+export function linkFixedHomeFolder(env: Readonly<Record<string, string>>): Record<string, string> {
   const link = join(TRACER_FOLDER, 'home');
   symlinkSync(env['HOME'] || '/', link);
   return stableEnvironment({ ...env, HOME: link });
@@ -92,7 +92,7 @@ function mountEmptyTmpfs(folder: string): void {
  * Gives the run its own `/tmp`, in which the machine's entries stay visible. Every run of a seed picks the same
  * "random" names, so a shared folder would let runs see each other's files.
  */
-function privateTmp(visiblePaths: readonly string[]): void {
+function mountPrivateTmp(visiblePaths: readonly string[]): void {
   const original = `/proc/self/fd/${openSync(TMP, 'r')}`;
   const isNeeded = (name: string): boolean => visiblePaths.some((path) => path.includes(`${TMP}/${name}`));
   const entries = readdirSync(TMP, { withFileTypes: true })

@@ -21,9 +21,9 @@ import { createControl } from './control.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
-import { FIRST_PID, isolateRun, withFixedHome } from './isolation.ts';
+import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
-import { statFields, Stops } from './kernel/stops.ts';
+import { statFields, ThreadStopWaiter } from './kernel/stops.ts';
 import { withTraps } from './kernel/traps.ts';
 import { startRoot } from './root.ts';
 import { GoMonitors } from './schedule/go-monitor.ts';
@@ -49,7 +49,7 @@ export class Run {
   readonly #startCpu: number;
   readonly #memoryFolders = new MemoryFolders();
   readonly #inputs: InputLog;
-  readonly #stops: Stops;
+  readonly #stopWaiter: ThreadStopWaiter;
   readonly #world: World;
   readonly #scheduler: Scheduler;
   readonly #stdio: readonly number[];
@@ -66,7 +66,7 @@ export class Run {
     const outputs = output === undefined ? [1, 2, CHANNEL_FD] : [output, output];
     this.#stdio = [openSync('/dev/null', 'r'), ...outputs];
     const queue = new RunQueue();
-    this.#stops = new Stops(spinLimit);
+    this.#stopWaiter = new ThreadStopWaiter(spinLimit);
     this.#world = new World({
       seed,
       branches: options.branches,
@@ -81,9 +81,9 @@ export class Run {
       externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
       ),
-      stops: this.#stops,
+      stops: this.#stopWaiter,
     });
-    this.#env = withFixedHome(this.#env);
+    this.#env = linkFixedHomeFolder(this.#env);
     this.#inputs = new InputLog(startedAt);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
@@ -146,7 +146,7 @@ export class Run {
 
   close(keepsDriver: boolean): void {
     this.#killAll(keepsDriver);
-    this.#stops.close();
+    this.#stopWaiter.close();
     this.#world.clock.close();
   }
 
@@ -160,7 +160,7 @@ export class Run {
       // Otherwise virtual time would pass while the driver waits for the plan.
       if (isDriver && awaitsPlan) while (!new Descriptor(CHANNEL_FD).isReady(POLLIN, -1));
       if (isDriver) world.control = createControl(world, this.#memoryFolders, this.#driver !== undefined);
-      if (this.#driver !== undefined) this.#driver.enter(world, group);
+      if (this.#driver !== undefined) this.#driver.becomeRootProcess(world, group);
       else
         startRoot(world, {
           argv,

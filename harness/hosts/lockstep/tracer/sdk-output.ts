@@ -7,13 +7,14 @@ import { join } from 'node:path';
 import { ASSERTIONS_FILE, TRACER_FOLDER } from '../protocol.ts';
 
 /** The same in every run, because the environment affects a program's memory. */
-export const SDK_OUTPUT = join(TRACER_FOLDER, ASSERTIONS_FILE);
-export const SDK_VARIABLES = { ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT };
+export const SDK_OUTPUT_PATH = join(TRACER_FOLDER, ASSERTIONS_FILE);
+export const SDK_VARIABLES = { ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT_PATH };
 
-/** Call before a program creates `SDK_OUTPUT`. A program that has the file open keeps writing to it. */
+/** Call before a program creates `SDK_OUTPUT_PATH`. A program that has the file open keeps writing to it. */
 export function setSdkOutputAside(): void {
-  const stat = lstatSync(SDK_OUTPUT, { throwIfNoEntry: false });
-  if (stat?.isFile() === true) renameSync(SDK_OUTPUT, `${SDK_OUTPUT}.${String(stat.ino).padStart(16, '0')}`);
+  const stat = lstatSync(SDK_OUTPUT_PATH, { throwIfNoEntry: false });
+  if (stat?.isFile() === true)
+    renameSync(SDK_OUTPUT_PATH, `${SDK_OUTPUT_PATH}.${String(stat.ino).padStart(16, '0')}`);
 }
 
 /** Joins the files in the run's folder. Call after all programs have ended. */

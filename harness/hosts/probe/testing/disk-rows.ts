@@ -10,7 +10,7 @@ import {
   distinctResults,
   observedValues,
   type FaultEntry,
-  type Row,
+  type FaultTestRow,
 } from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
@@ -31,7 +31,7 @@ const EXPECTED_DISK_STATES: Record<Losses | 'nothing', { readonly always: RegExp
     folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
   };
 
-export function diskRows({ runs }: HostDefinition): readonly Row[] {
+export function diskRows({ runs }: HostDefinition): readonly FaultTestRow[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
     ...DISK_FAULT_KINDS.map((faultKind) => DISK_FAULT_ROWS[faultKind]),
@@ -42,7 +42,7 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
     ...DATA_LOSS_KINDS.map((loses) =>
       rowWithUnsyncedData(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
     ),
-    flipRow,
+    bitFlipRow,
   ];
 }
 
@@ -69,12 +69,12 @@ function expectOneRestart(
   return starts[0]!;
 }
 
-function restartRow(name: string, entry: FaultEntry): Row {
+function restartRow(name: string, entry: FaultEntry): FaultTestRow {
   const node = String(entry['target']);
   return {
     name,
     entry,
-    stops: node,
+    silencedNode: node,
     checkDuring({ during }) {
       expect(during(node, 'beat')).toEqual([]);
       expect(distinctResults(during('n2', 'dial', node))).not.toContain('ok');
@@ -84,7 +84,7 @@ function restartRow(name: string, entry: FaultEntry): Row {
 }
 
 /** The test case for a crash of a JavaScript system, after which a prefix of the unsynced writes may remain. */
-function moduleCrashRow(name: string, entry: FaultEntry): Row {
+function moduleCrashRow(name: string, entry: FaultEntry): FaultTestRow {
   return {
     ...restartRow(name, entry),
     checkAfterSomeRound(seen) {
@@ -97,7 +97,11 @@ function moduleCrashRow(name: string, entry: FaultEntry): Row {
   };
 }
 
-function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'nothing' = 'nothing'): Row {
+function rowWithUnsyncedData(
+  name: string,
+  entry: FaultEntry,
+  loses: Losses | 'nothing' = 'nothing',
+): FaultTestRow {
   const { always, once } = EXPECTED_DISK_STATES[loses];
   const sceneOf = (probeObservations: ProbeObservations): string => {
     const { pages, early, late } = expectOneRestart(
@@ -121,7 +125,7 @@ function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'n
 const expectSyncsAgain = ({ after }: ProbeObservations): void =>
   expect(distinctResults(after('n1', 'sync'))).toContain('ok');
 
-const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
+const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], FaultTestRow> = {
   slow: {
     name: 'disk, slow',
     entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW_DISK_MS}ms` },
@@ -153,7 +157,7 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
   },
 };
 
-const flipRow: Row = {
+const bitFlipRow: FaultTestRow = {
   ...restartRow('flip', { fault: 'flip', target: 'n3' }),
   checkAfter(seen) {
     expectOneRestart(seen, 'n3');

@@ -3,12 +3,18 @@ import { expect } from 'vitest';
 import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
 import type { CutMode } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
-import { receivedMessages, observedDurations, expectAtLeast, distinctResults, type Row } from './row.ts';
+import {
+  receivedMessages,
+  observedDurations,
+  expectAtLeast,
+  distinctResults,
+  type FaultTestRow,
+} from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const DELAY_MS = 80;
 
-export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
+export function networkRows({ cutModes }: HostDefinition): readonly FaultTestRow[] {
   return [
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partitionRow(mode, direction))),
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartitionRow(mode, direction))),
@@ -17,7 +23,7 @@ export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
   ];
 }
 
-function partitionRow(mode: CutMode, direction: Direction): Row {
+function partitionRow(mode: CutMode, direction: Direction): FaultTestRow {
   const links = [
     { from: 'n1', to: 'n2', isCut: direction !== 'in' },
     { from: 'n2', to: 'n1', isCut: direction !== 'out' },
@@ -76,7 +82,7 @@ function checkConnections(
   else if (mode === 'stall') expect(during(to, 'line', from).length === 0).toBe(isCut);
 }
 
-function clientPartitionRow(mode: CutMode, direction: Direction): Row {
+function clientPartitionRow(mode: CutMode, direction: Direction): FaultTestRow {
   return {
     name: `partition of clients, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'clients', target: 'n1', mode, direction },
@@ -99,7 +105,7 @@ function clientPartitionRow(mode: CutMode, direction: Direction): Row {
   };
 }
 
-const delayRow: Row = {
+const delayRow: FaultTestRow = {
   name: 'delay',
   entry: { fault: 'delay', delay: `${DELAY_MS}ms` },
   checkDuring(seen) {
@@ -114,28 +120,28 @@ const delayRow: Row = {
 };
 
 /** Returns the send times of the messages or datagrams that n2 received from n1, in order of arrival. */
-const sendTimes = (select: ProbeObservations['during']): number[] =>
+const messageSendTimes = (select: ProbeObservations['during']): number[] =>
   select('n2', 'message', 'n1').map(({ began }) => began);
 const sortAscending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
 
 function expectUndisturbed({ after }: ProbeObservations): void {
-  const times = sendTimes(after);
+  const times = messageSendTimes(after);
   expect(times.length).toBeGreaterThan(5);
   expect(new Set(times).size).toBe(times.length);
 }
 
-const packetRows: readonly Row[] = [
+const packetRows: readonly FaultTestRow[] = [
   {
     name: 'packet, loss',
     entry: { fault: 'packet', loss: '100%' },
-    checkDuring: ({ during }) => expect(sendTimes(during)).toEqual([]),
+    checkDuring: ({ during }) => expect(messageSendTimes(during)).toEqual([]),
     checkAfter: expectUndisturbed,
   },
   {
     name: 'packet, duplicate',
     entry: { fault: 'packet', duplicate: '50%' },
     checkDuring({ during }) {
-      expect(new Set(sendTimes(during)).size).toBeLessThan(sendTimes(during).length);
+      expect(new Set(messageSendTimes(during)).size).toBeLessThan(messageSendTimes(during).length);
       const lines = during('n2', 'line', 'n1').map(({ began }) => began);
       expect(new Set(lines).size, 'TCP hides duplicates').toBe(lines.length);
     },
@@ -144,7 +150,8 @@ const packetRows: readonly Row[] = [
   {
     name: 'packet, reorder',
     entry: { fault: 'packet', reorder: '50%' },
-    checkDuring: ({ during }) => expect(sendTimes(during)).not.toEqual(sortAscending(sendTimes(during))),
+    checkDuring: ({ during }) =>
+      expect(messageSendTimes(during)).not.toEqual(sortAscending(messageSendTimes(during))),
     checkAfter: expectUndisturbed,
   },
 ];

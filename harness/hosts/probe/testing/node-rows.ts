@@ -1,6 +1,6 @@
 /** Test cases for faults of a node's processes, its clock and the clients, with what the probe nodes must observe. */
 import { expect } from 'vitest';
-import { observedValues, type Row } from './row.ts';
+import { observedValues, type FaultTestRow } from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const CLOCK_OFFSET_MS = -600_000;
@@ -18,11 +18,11 @@ function expectNoClientRequests({ during, completions }: ProbeObservations): voi
   expect(completions).toEqual([]);
 }
 
-export const nodeRows: readonly Row[] = [
+export const nodeRows: readonly FaultTestRow[] = [
   {
     name: 'pause',
     entry: { fault: 'pause', target: 'n1' },
-    stops: 'n1',
+    silencedNode: 'n1',
     checkDuring: ({ during }) => expect(during('n1', 'beat')).toEqual([]),
     checkAfter: ({ since }) => expect(since('n1', 'start')).toEqual([]),
   },
@@ -38,7 +38,7 @@ export const nodeRows: readonly Row[] = [
   {
     name: 'clock, bump',
     entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${CLOCK_OFFSET_MS / 1000}s` },
-    stops: 'n1',
+    silencedNode: 'n1',
     checkDuring({ during }) {
       expect(observedValues(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
       expect(new Set(clockOffsets(during, 'n3'))).toEqual(new Set([0]));
@@ -48,7 +48,7 @@ export const nodeRows: readonly Row[] = [
   {
     name: 'clock, drift',
     entry: { fault: 'clock', target: 'n1', mode: 'drift', drift: '-50%' },
-    stops: 'n1',
+    silencedNode: 'n1',
     checkDuring({ during }) {
       const readings = during('n2', 'clock', 'n1');
       const [first, last] = [readings[0]!, readings.at(-1)!];
@@ -65,7 +65,7 @@ export const nodeRows: readonly Row[] = [
       offset: `${CLOCK_OFFSET_MS / 1000}s`,
       period: '200ms',
     },
-    stops: 'n1',
+    silencedNode: 'n1',
     checkDuring: ({ during }) => expect(clockOffsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
     checkAfter: expectCorrectClock,
   },

@@ -8,13 +8,13 @@ import { loadCatalogue, loadPlan, type Plan } from '../../../plan/index.ts';
 import { runPlan } from '../../../runner/run.ts';
 import type { RunOptions } from '../../../runner/executor.ts';
 import type { SystemKind } from '../../definition.ts';
-import { HOSTS, hosts, type HostName } from '../../registry.ts';
+import { HOST_NAMES, hosts, type HostName } from '../../registry.ts';
 
 /** Set by `.ci/machines.sh`, whose machines share this machine's files. */
 const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
 
 /** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
-export const PROBED_HOSTS = HOSTS.filter((name) => hosts[name].runs !== 'running');
+export const PROBED_HOSTS = HOST_NAMES.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
 const fixturePath = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
 
@@ -36,8 +36,8 @@ export interface Observation {
 
 /** Returns the registered hosts that work on this machine. */
 export async function availableHosts(): Promise<readonly HostName[]> {
-  const availabilities = await Promise.all(HOSTS.map((name) => hosts[name].available?.()));
-  return HOSTS.filter(
+  const availabilities = await Promise.all(HOST_NAMES.map((name) => hosts[name].available?.()));
+  return HOST_NAMES.filter(
     (name, index) =>
       availabilities[index]?.available !== false && (!hosts[name].needsMachines || SSH_CONFIG !== undefined),
   );
@@ -66,7 +66,7 @@ export class ProbeRun {
       machines: ['m1', 'm2', 'm3'],
       ssh: ['ssh', '-F', SSH_CONFIG],
     };
-    const system = { ...systemOf(hosts[host].runs, folder, exits), ...machines };
+    const system = { ...probeSystemFields(hosts[host].runs, folder, exits), ...machines };
     // The probe stores no data, so the plan selects only a trivial check.
     const plan = { name: 'probe', host, seed: 1, system, workload, checks: ['log-pattern'], ...fields };
     writeFileSync(file, JSON.stringify(plan));
@@ -126,7 +126,7 @@ export class ProbeRun {
   }
 }
 
-function systemOf(kind: SystemKind, reports: string, exits: string): object {
+function probeSystemFields(kind: SystemKind, reports: string, exits: string): object {
   const nodes = NODES.length;
   if (kind === 'modules') return { name: fixturePath('system.mjs'), nodes, options: { exits } };
   // A version manager's `python3` is a script that would slow down every restart.

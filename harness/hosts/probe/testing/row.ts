@@ -9,13 +9,13 @@ import type { ProbeObservations } from './seen.ts';
 export type FaultEntry = { readonly fault: FaultName; readonly [field: string]: unknown };
 type ObservationCheck = (probeObservations: ProbeObservations) => void;
 
-export interface Row {
+export interface FaultTestRow {
   readonly name: string;
   readonly entry: FaultEntry;
   /** A fault that runs before each round of `entry`. */
   readonly prepare?: FaultEntry;
   /** The node that the fault keeps from reporting. All others must keep running. */
-  readonly stops?: string;
+  readonly silencedNode?: string;
   /** A check that must pass while the fault is active, and must fail without the fault. */
   readonly checkDuring: ObservationCheck;
   readonly checkAfter?: ObservationCheck;
@@ -29,10 +29,10 @@ export interface Row {
 const MIN_HEARTBEATS = 8;
 
 export function checkDuring(
-  { stops, checkDuring: during }: Pick<Row, 'stops' | 'checkDuring'>,
+  { silencedNode, checkDuring: during }: Pick<FaultTestRow, 'silencedNode' | 'checkDuring'>,
   probeObservations: ProbeObservations,
 ): void {
-  for (const node of NODES.filter((node) => node !== stops))
+  for (const node of NODES.filter((node) => node !== silencedNode))
     expect(probeObservations.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(
       MIN_HEARTBEATS,
     );
@@ -40,7 +40,7 @@ export function checkDuring(
 }
 
 /** Also checks that every link works again, so that the next row starts on a healthy system. */
-export function checkAfter({ checkAfter: after }: Row, probeObservations: ProbeObservations): void {
+export function checkAfter({ checkAfter: after }: FaultTestRow, probeObservations: ProbeObservations): void {
   for (const to of NODES)
     for (const from of NODES.filter((node) => node !== to))
       expect(

@@ -15,7 +15,7 @@ import {
   checkDuring,
   observedDurations,
   type FaultEntry,
-  type Row,
+  type FaultTestRow,
 } from './row.ts';
 import { observationsInWindow, type ProbeObservations, type FaultWindow } from './seen.ts';
 
@@ -28,14 +28,14 @@ const FAULT_DURATION_MS = 1500;
 const PREPARATION_MS = 100;
 const UNBOUNDED_WINDOW = { stoppingAt: Infinity, stoppedAt: Infinity, nextRequestedAt: Infinity };
 
-export interface TableRun {
+export interface FaultTableResult {
   /** The error of each row that failed. */
-  readonly errors: ReadonlyMap<Row, unknown>;
+  readonly errors: ReadonlyMap<FaultTestRow, unknown>;
   /** What the probe saw before the first fault, presented as if a fault had been active. */
   readonly control: ProbeObservations;
 }
 
-export async function runRows(host: HostName, rows: readonly Row[]): Promise<TableRun> {
+export async function runRows(host: HostName, rows: readonly FaultTestRow[]): Promise<FaultTableResult> {
   const probe = new ProbeRun(host);
   try {
     return await (hosts[host].isVirtual ? runInVirtualTime : runInRealTime)(probe, rows);
@@ -46,7 +46,7 @@ export async function runRows(host: HostName, rows: readonly Row[]): Promise<Tab
 
 /** Calls `round` until the row's `once` check holds. Returns the error if the row fails. */
 async function retryRow(
-  row: Row,
+  row: FaultTestRow,
   rounds: number,
   round: (index: number) => Promise<ProbeObservations>,
 ): Promise<unknown> {
@@ -68,7 +68,7 @@ async function retryRow(
 /** The machine's monotonic time in ms. The probe nodes read the same clock. */
 const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+async function runInRealTime(probe: ProbeRun, rows: readonly FaultTestRow[]): Promise<FaultTableResult> {
   // List the faults in the plan so that the host prepares for them, but schedule them after the test has ended.
   const entries = [...new Set(rows.flatMap(({ prepare, entry }) => (prepare ? [prepare, entry] : [entry])))];
   const nemesis = entries.map((entry) => ({ ...entry, after: '20m', every: '10m', for: '1s' }));
@@ -127,9 +127,9 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
     const startedAt = monotonicMs();
     const control = await until(
       { ...UNBOUNDED_WINDOW, requestedAt: startedAt, startedAt, ops: [0, Infinity] },
-      checkControl,
+      checkFaultFreePeriod,
     );
-    const errors = new Map<Row, unknown>();
+    const errors = new Map<FaultTestRow, unknown>();
     for (const row of rows) {
       const error = await retryRow(row, MAX_ROUNDS, async () => {
         if (row.prepare !== undefined) await apply(handle, row.prepare);
@@ -148,7 +148,7 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
 /**
  * Checks the control period, which has no fault: the system must be healthy for as long as the shortest fault lasts.
  */
-function checkControl(probeObservations: ProbeObservations): void {
+function checkFaultFreePeriod(probeObservations: ProbeObservations): void {
   checkDuring(
     { checkDuring: () => expect(probeObservations.completions.some(({ type }) => type === 'ok')).toBe(true) },
     probeObservations,
@@ -163,7 +163,7 @@ function checkControl(probeObservations: ProbeObservations): void {
     expect(Math.min(...observedDurations(timed))).toBeLessThan(70);
 }
 
-async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+async function runInVirtualTime(probe: ProbeRun, rows: readonly FaultTestRow[]): Promise<FaultTableResult> {
   const nemesis: object[] = [];
   let time = FAULT_DURATION_MS;
   /** Returns the lane of the entry. */
@@ -188,7 +188,7 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
   const observationsOf = (window: FaultWindow): ProbeObservations =>
     observationsInWindow(window, hosts[probe.host], observations, history);
 
-  const errors = new Map<Row, unknown>();
+  const errors = new Map<FaultTestRow, unknown>();
   for (const [index, row] of rows.entries()) {
     const error = await retryRow(row, VIRTUAL_ROUNDS, async (round) => {
       const lane = rounds[index]![round]!;
@@ -218,7 +218,7 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
     nextRequestedAt: end,
     ops: [0, first.index],
   });
-  checkControl(control);
+  checkFaultFreePeriod(control);
   return { errors, control };
 }
 

@@ -23,7 +23,7 @@ export interface RaftTrio {
 }
 
 /** Call once per test file. The members of the result refer to the currently running test. */
-export function raftTrio(): RaftTrio {
+export function useRaftTrio(): RaftTrio {
   const config = { bugs: [], options: defaultOptions(system) };
   let directory: string;
   let events: HostEvent[];

@@ -49,7 +49,10 @@ export function setAttributes(
   if (mode !== undefined) chmodSync(path, mode);
   if (atime !== undefined || mtime !== undefined) {
     const now = statOf(inodes, inode);
-    const times = [atime ?? seconds(now.atimeNs), mtime ?? seconds(now.mtimeNs)] as const;
+    const times = [
+      atime ?? nanosecondsToSeconds(now.atimeNs),
+      mtime ?? nanosecondsToSeconds(now.mtimeNs),
+    ] as const;
     if (file === undefined) lutimesSync(path, ...times);
     else futimesSync(file, ...times);
   }
@@ -60,6 +63,6 @@ export function setOwner(path: string, { uid, gid }: FileOwner): void {
   if (stat.uid !== uid || stat.gid !== gid) lchownSync(path, uid, gid);
 }
 
-function seconds(nanoseconds: bigint): number {
+function nanosecondsToSeconds(nanoseconds: bigint): number {
   return Number(nanoseconds) / 1e9;
 }

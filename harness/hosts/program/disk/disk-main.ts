@@ -15,8 +15,8 @@ import { flipStoredBit } from './flip.ts';
 import { OperationGate } from './gate.ts';
 import { DiskHealth } from './health.ts';
 import { summarizeDataLoss } from './losses.ts';
-import { REQUEST_SIZE, readRequest } from './protocol.ts';
-import { Requests } from './requests.ts';
+import { MAX_REQUEST_BYTES, readRequest } from './protocol.ts';
+import { FuseRequestHandler } from './requests.ts';
 
 const { ENODEV, ENOENT, EINTR, EAGAIN } = constants.errno;
 
@@ -24,37 +24,37 @@ const [folder = '', latency, flag] = process.argv.slice(2);
 process.umask(0); // the kernel has already applied the program's umask
 process.chdir(folder); // after the mount, the backing folder is reachable only through the working directory
 const fuseDevice = openSync('/dev/fuse', 'r+');
-const requestBuffer = Buffer.alloc(REQUEST_SIZE);
+const requestBuffer = Buffer.alloc(MAX_REQUEST_BYTES);
 
 const diskHealth = new DiskHealth(Number(latency));
 const files = new Files('.', { logsNames: flag === '--log-names' });
-const gate = new OperationGate();
-const requests = new Requests({ files, health: diskHealth, gate, root: '.', send });
+const operationGate = new OperationGate();
+const requests = new FuseRequestHandler({ files, health: diskHealth, gate: operationGate, root: '.', send });
 
 const { ready, refuse } = serveHost<DiskCalls>({
   trouble: (diskFault) => diskHealth.setFault(diskFault),
   counters: () => diskHealth.counters,
   settle() {
     files.makeDurable();
-    gate.restartTrace();
+    operationGate.restartTrace();
   },
   powerOff(loses, seed) {
     diskHealth.setPower(false);
-    gate.releaseAll(true);
+    operationGate.releaseAll(true);
     return summarizeDataLoss(loses, files.losePower(loses, seed), !requests.isSyncfsIntercepted);
   },
   failWaitingSyncs() {
-    gate.releaseAll(true);
+    operationGate.releaseAll(true);
     diskHealth.failWaitingSyncs();
   },
   powerOn() {
-    files.refresh();
+    files.invalidateKernelCache();
     requests.isSyncfsIntercepted = false;
     diskHealth.setPower(true);
   },
-  watch: (id, moment) => gate.watch(id, moment),
-  release: (id) => (id === null ? gate.releaseAll(false) : gate.release(id)),
-  trace: () => gate.trace,
+  watch: (id, moment) => operationGate.watch(id, moment),
+  release: (id) => (id === null ? operationGate.releaseAll(false) : operationGate.release(id)),
+  trace: () => operationGate.trace,
   flip: (relativePosition) => flipStoredBit('.', relativePosition),
 });
 

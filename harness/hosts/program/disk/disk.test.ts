@@ -14,7 +14,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shellWord } from '../../../words/shell-words.ts';
 import { isAlive, pidsWithArgument } from '../../os/testing/proc.ts';
 import { TestSandbox, worksInSandbox } from '../../sandbox/testing/sandbox.ts';
-import { trySandbox } from '../../sandbox/support.ts';
+import { checkSandboxSupport } from '../../sandbox/support.ts';
 import { Disk } from './disk.ts';
 
 const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
@@ -208,6 +208,6 @@ print(open('mapped', 'rb').read()[4095:4100])`;
 });
 
 test('the disk fault tests are skipped only on a machine that cannot run disk faults', async () => {
-  const { isSupported, capabilities } = await trySandbox();
+  const { isSupported, capabilities } = await checkSandboxSupport();
   expect(isSupported && canMount).toBe(isSupported && capabilities.includes('disks'));
 });

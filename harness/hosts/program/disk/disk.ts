@@ -13,7 +13,7 @@ import { findExecutable } from '../../executables.ts';
 import { HelperProcess } from '../helper.ts';
 import type { DiskCalls } from './control.ts';
 import type { FlippedBit } from './flip.ts';
-import { syncFilter } from './sync-filter.ts';
+import { syncFilterCommandPrefix } from './sync-filter.ts';
 
 const FUSE_DEVICE = '/dev/fuse';
 
@@ -40,7 +40,7 @@ export class Disk {
   #nextWatch = 0;
 
   private constructor(helper: HelperProcess<DiskCalls>, folder: string) {
-    this.wrapper = syncFilter(folder, findExecutable('perl', process.env['PATH'] ?? ''));
+    this.wrapper = syncFilterCommandPrefix(folder, findExecutable('perl', process.env['PATH'] ?? ''));
     this.#helper = helper;
   }
 

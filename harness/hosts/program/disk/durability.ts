@@ -12,10 +12,10 @@ import { NameLog } from './name-log.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** Call it when the sync has succeeded. It makes durable what was written before the sync started. */
-export type CommitSync = () => void;
+export type SyncCommitCallback = () => void;
 
 export class Durability {
-  readonly names: NameLog;
+  readonly nameLog: NameLog;
   readonly #inodes: Inodes;
   readonly #journal: Journal;
   readonly #unsyncedInodes = new Set<Inode>();
@@ -23,7 +23,7 @@ export class Durability {
   constructor(inodes: Inodes, journal: Journal, logsNames: boolean) {
     this.#inodes = inodes;
     this.#journal = journal;
-    this.names = new NameLog(inodes, journal, logsNames, (inode) => this.discard(inode));
+    this.nameLog = new NameLog(inodes, journal, logsNames, (inode) => this.discard(inode));
   }
 
   get isSynced(): boolean {
@@ -32,7 +32,7 @@ export class Durability {
 
   /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed permanently. */
   markUnsynced(inode: Inode): UndoLog | undefined {
-    if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
+    if (inode.isRemoved && !this.nameLog.mayRestore(inode)) return undefined;
     this.#unsyncedInodes.add(inode);
     return inode.undoLog;
   }
@@ -44,17 +44,17 @@ export class Durability {
   }
 
   /** `data` is the result of starting the sync in the file's undo log. */
-  syncFile(inode: Inode, data: CommitSync): CommitSync {
+  syncFile(inode: Inode, data: SyncCommitCallback): SyncCommitCallback {
     return this.#sync([inode], [data]);
   }
 
-  syncFolder(folder: Inode): CommitSync {
-    return this.#sync([], [this.names.sync(folder)]);
+  syncFolder(folder: Inode): SyncCommitCallback {
+    return this.#sync([], [this.nameLog.sync(folder)]);
   }
 
-  syncAll(): CommitSync {
+  syncAll(): SyncCommitCallback {
     const inodes = [...this.#unsyncedInodes];
-    return this.#sync(inodes, [...inodes.map(({ undoLog: undo }) => undo.sync()), this.names.sync('all')]);
+    return this.#sync(inodes, [...inodes.map(({ undoLog: undo }) => undo.sync()), this.nameLog.sync('all')]);
   }
 
   /** Simulates a power loss, and returns what it undid. */
@@ -62,7 +62,7 @@ export class Durability {
     const inodes = this.#inodes;
     const random = randomStream(seed, 'power-loss');
     const survivors = survivingPageSelector(loses, random);
-    const { earliestPosition, latest, undo } = this.names.chooseLoss(loses, random);
+    const { earliestPosition, latest, undo } = this.nameLog.chooseLoss(loses, random);
     const cut =
       loses === 'unsynced' || earliestPosition === latest
         ? earliestPosition
@@ -71,11 +71,11 @@ export class Durability {
       .filter((inode) => inodes.isReachable(inode))
       .map((inode) => ({
         inode,
-        bytes: inodes.withFile(inode, (file) => inode.undoLog.undo(file, cut, survivors)),
+        bytes: inodes.withWritableDescriptor(inode, (file) => inode.undoLog.undo(file, cut, survivors)),
       }));
     for (const inode of this.#unsyncedInodes) this.discard(inode);
     const names = undo();
-    this.names.clear();
+    this.nameLog.clear();
     const files = lost
       .filter(({ inode, bytes }) => bytes > 0 && inode.names.length > 0)
       .map(({ inode, bytes }) => ({ file: inodes.relativePath(inodes.path(inode)), bytes }));
@@ -83,7 +83,7 @@ export class Durability {
   }
 
   /** Every sync commits the journal. */
-  #sync(inodes: readonly Inode[], commits: readonly CommitSync[]): CommitSync {
+  #sync(inodes: readonly Inode[], commits: readonly SyncCommitCallback[]): SyncCommitCallback {
     const position = this.#journal.nextPosition;
     return () => {
       this.#journal.commit(position);

@@ -98,7 +98,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     Buffer.concat([bytes, Buffer.alloc(size)]).subarray(0, size);
   const lose = (): void => {
     files.losePower();
-    files.refresh();
+    files.invalidateKernelCache();
     pending = [];
     for (const file of new Set(model.values())) {
       const committedResizes = file.resizes.splice(0).filter(({ position }) => position < committed);

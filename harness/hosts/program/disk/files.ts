@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import type { Losses } from '../../../../nemesis/host.ts';
 import { setAttributes, statOf, type Attributes, type FileOwner } from './attributes.ts';
-import { Durability, type CommitSync } from './durability.ts';
+import { Durability, type SyncCommitCallback } from './durability.ts';
 import { throwErrno } from './errno.ts';
 import { Folders, type FolderEntry } from './folders.ts';
 import { Inodes, type Inode } from './inodes.ts';
@@ -51,13 +51,14 @@ export class Files {
 
   changeAttributes(id: number, { size, ...attributes }: AttributeChanges): void {
     const inode = this.#inodes.get(id);
-    if (size !== undefined) this.#inodes.withFile(inode, (file) => this.#resize(inode, file, size));
+    if (size !== undefined)
+      this.#inodes.withWritableDescriptor(inode, (file) => this.#resize(inode, file, size));
     setAttributes(this.#inodes, inode, attributes);
   }
 
   /** Returns the id of the file with this inode number in the backing folder, if a power loss can affect it. */
-  idOfBacking(number: bigint): number | undefined {
-    const inode = this.#inodes.withBacking(number) ?? this.#durability.names.findRestorable(number);
+  findIdByBackingInode(number: bigint): number | undefined {
+    const inode = this.#inodes.findByBackingInode(number) ?? this.#durability.nameLog.findRestorable(number);
     return inode !== undefined && this.#inodes.isReachable(inode) ? inode.id : undefined;
   }
 
@@ -68,7 +69,7 @@ export class Files {
   }
 
   create(folder: number, name: string, mode: number, isNew: boolean, owner: FileOwner): OpenedEntry {
-    const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
+    const path = this.#inodes.childPath(this.#inodes.get(folder), name);
     const exists = this.folders.hasEntry(folder, name);
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
     const entry = exists
@@ -82,13 +83,13 @@ export class Files {
     const file = openSync(this.#inodes.path(this.#inodes.get(folder)), O_TMPFILE | O_RDWR, mode);
     const stat = fstatSync(file);
     if (stat.uid !== uid || stat.gid !== gid) fchownSync(file, uid, gid);
-    return this.adopt(file);
+    return this.adoptDescriptor(file);
   }
 
   /** Takes over a descriptor of a backing file whose name is unknown, or that may still get its first name. */
-  adopt(file: number): OpenedEntry {
+  adoptDescriptor(file: number): OpenedEntry {
     const stat = fstatSync(file, { bigint: true });
-    const inode = this.#inodes.withBacking(stat.ino) ?? this.#inodes.add(stat.ino);
+    const inode = this.#inodes.findByBackingInode(stat.ino) ?? this.#inodes.add(stat.ino);
     return { id: inode.id, stat, handle: this.#registerHandle(inode, file) };
   }
 
@@ -130,7 +131,7 @@ export class Files {
   }
 
   /** Zeroes a range without extending the file. `perform` is as for `resize`. */
-  punch(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
+  punchHole(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
     const record = this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
     perform();
     record?.();
@@ -142,7 +143,7 @@ export class Files {
   }
 
   /** Starts a sync of a file, or of the pages that `range` touches. */
-  sync(handle: number, range?: Range): CommitSync {
+  sync(handle: number, range?: Range): SyncCommitCallback {
     const inode = this.#inodeOfHandle(handle);
     return this.#durability.syncFile(
       inode,
@@ -150,11 +151,11 @@ export class Files {
     );
   }
 
-  syncFolder(id: number): CommitSync {
+  syncFolder(id: number): SyncCommitCallback {
     return this.#durability.syncFolder(this.#inodes.get(id));
   }
 
-  syncAll(): CommitSync {
+  syncAll(): SyncCommitCallback {
     return this.#durability.syncAll();
   }
 
@@ -174,7 +175,7 @@ export class Files {
   }
 
   /** Invalidates everything that the kernel has cached. */
-  refresh(): void {
+  invalidateKernelCache(): void {
     this.#inodes.renumber();
   }
 

@@ -18,7 +18,7 @@ import { setOwner, type FileOwner } from './attributes.ts';
 import type { Durability } from './durability.ts';
 import { throwErrno } from './errno.ts';
 import { ROOT_INODE, type Inode, type Inodes } from './inodes.ts';
-import type { DirectoryName, PendingRemoval } from './name-log.ts';
+import type { NameInFolder, PendingRemoval } from './name-log.ts';
 import { linkOpenFile } from './native.ts';
 import { DIRECTORY_TYPE, direntTypeOf, type DirectoryEntry } from './protocol.ts';
 
@@ -101,7 +101,7 @@ export class Folders {
 
   /** Records a name that has just been created. */
   recordCreation(folder: number, name: string): FolderEntry {
-    this.#durability.names.recordCreation({ folder: this.#inodes.get(folder), name });
+    this.#durability.nameLog.recordCreation({ folder: this.#inodes.get(folder), name });
     return this.lookup(folder, name);
   }
 
@@ -113,7 +113,7 @@ export class Folders {
     const place = { folder: this.#inodes.get(folder), name };
     const { inode, stat } = this.#inodes.lookUpName(place.folder, name);
     const removal = this.#removeWithUndo(place, () => remove(this.#path(folder, name)));
-    this.#durability.names.recordRemoval(place, removal);
+    this.#durability.nameLog.recordRemoval(place, removal);
     this.#dropName(inode, place, stat);
   }
 
@@ -136,19 +136,19 @@ export class Folders {
     const removal = this.#removeWithUndo(replaced && target, () =>
       move(this.#path(folder, name), this.#path(toFolder, toName)),
     );
-    this.#durability.names.recordRename(source, target, removal);
+    this.#durability.nameLog.recordRename(source, target, removal);
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);
   }
 
   #path(folder: number, name: string): string {
-    return this.#inodes.pathOf(this.#inodes.get(folder), name);
+    return this.#inodes.childPath(this.#inodes.get(folder), name);
   }
 
   /** Calls `remove`, which unlinks or replaces the entry `directoryName`. Returns the data needed to undo the removal. */
-  #removeWithUndo(directoryName: DirectoryName | undefined, remove: () => void): PendingRemoval | undefined {
-    const removal = directoryName && this.#durability.names.beforeRemoval(directoryName);
+  #removeWithUndo(directoryName: NameInFolder | undefined, remove: () => void): PendingRemoval | undefined {
+    const removal = directoryName && this.#durability.nameLog.beforeRemoval(directoryName);
     try {
       remove();
     } catch (error) {
@@ -159,9 +159,9 @@ export class Folders {
   }
 
   /** Drops a name, and the undo log if the file is gone permanently. `stat` must predate the removal. */
-  #dropName(inode: Inode, { folder, name }: DirectoryName, stat: BigIntStats): void {
+  #dropName(inode: Inode, { folder, name }: NameInFolder, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.removeName(inode, folder, name, isLast);
-    if (isLast && !this.#durability.names.mayRestore(inode)) this.#durability.discard(inode);
+    if (isLast && !this.#durability.nameLog.mayRestore(inode)) this.#durability.discard(inode);
   }
 }

@@ -40,7 +40,7 @@ export class Inodes {
     return this.#byId.get(id) ?? throwErrno('ESTALE');
   }
 
-  withBacking(number: bigint): Inode | undefined {
+  findByBackingInode(number: bigint): Inode | undefined {
     return this.#byBackingInode.get(number);
   }
 
@@ -50,7 +50,7 @@ export class Inodes {
   }
 
   /** Calls `use` with a new writable descriptor, even if the file is read-only. */
-  withFile<T>(inode: Inode, use: (file: number) => T): T {
+  withWritableDescriptor<T>(inode: Inode, use: (file: number) => T): T {
     const path = this.path(inode);
     const { mode } = statSync(path);
     const isLocked = (mode & 0o200) === 0;
@@ -68,12 +68,12 @@ export class Inodes {
   path(inode: Inode): string {
     if (inode.id === ROOT_INODE) return this.#root;
     const [link] = inode.names;
-    if (link !== undefined) return this.pathOf(link.folder, link.name);
+    if (link !== undefined) return this.childPath(link.folder, link.name);
     const [file] = inode.openDescriptors;
     return file === undefined ? throwErrno('ESTALE') : `/proc/self/fd/${file}`;
   }
 
-  pathOf(folder: Inode, name: string): string {
+  childPath(folder: Inode, name: string): string {
     return `${this.path(folder)}/${name}`;
   }
 
@@ -83,10 +83,10 @@ export class Inodes {
   }
 
   /** Binds a removed inode to the backing file that was just restored under `name`. */
-  rebind(inode: Inode, folder: Inode, name: string): void {
+  bindToRestoredFile(inode: Inode, folder: Inode, name: string): void {
     if (this.#byBackingInode.get(inode.backingInode) === inode)
       this.#byBackingInode.delete(inode.backingInode);
-    inode.backingInode = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
+    inode.backingInode = lstatSync(this.childPath(folder, name), { bigint: true }).ino;
     inode.names.push({ folder, name });
     inode.isRemoved = false;
     this.#byBackingInode.set(inode.backingInode, inode);
@@ -95,7 +95,7 @@ export class Inodes {
 
   /** Looks up a name. Throws ENOENT if it does not exist. */
   lookUpName(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
-    const stat = lstatSync(this.pathOf(folder, name), { bigint: true });
+    const stat = lstatSync(this.childPath(folder, name), { bigint: true });
     const inode = this.#byBackingInode.get(stat.ino) ?? this.add(stat.ino);
     if (!inode.names.some((link) => link.folder === folder && link.name === name)) {
       inode.names.push({ folder, name });

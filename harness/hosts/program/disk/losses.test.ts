@@ -129,7 +129,7 @@ test('a power loss keeps or undoes a punched hole as a whole, and keeps it after
   const punch = (files: Files): void => {
     const handle = writePages(files, 'a', 'xyz');
     files.sync(handle)();
-    files.punch(handle, pageRange(0, 2));
+    files.punchHole(handle, pageRange(0, 2));
   };
   expect(statesAfterPowerLoss('pages', punch)).toEqual(['a=__z', 'a=xyz']);
   expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncFolder(ROOT_INODE)()))).toEqual([

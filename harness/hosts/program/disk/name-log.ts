@@ -27,7 +27,7 @@ import type { Journal } from './journal.ts';
  */
 const MAX_CHANGES = 500;
 
-export interface DirectoryName {
+export interface NameInFolder {
   readonly folder: Inode;
   readonly name: string;
 }
@@ -92,7 +92,7 @@ export class NameLog {
   }
 
   /** Call before `directoryName` is removed or replaced, and pass the result to `recordRemoval` or `recordRename`. */
-  beforeRemoval(directoryName: DirectoryName): PendingRemoval | undefined {
+  beforeRemoval(directoryName: NameInFolder): PendingRemoval | undefined {
     if (!this.#isEnabled) return undefined;
     const { inode, stat } = this.#inodes.lookUpName(directoryName.folder, directoryName.name);
     // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
@@ -113,7 +113,7 @@ export class NameLog {
           lchownSync(path, Number(stat.uid), Number(stat.gid));
           if (target === undefined) chmodSync(path, Number(stat.mode) & 0o7777);
         }
-        this.#inodes.rebind(inode, directoryName.folder, directoryName.name);
+        this.#inodes.bindToRestoredFile(inode, directoryName.folder, directoryName.name);
       },
       release: () => {
         if (file !== undefined && inode.openDescriptors.delete(file)) closeSync(file);
@@ -122,13 +122,13 @@ export class NameLog {
     };
   }
 
-  recordCreation(directoryName: DirectoryName): void {
+  recordCreation(directoryName: NameInFolder): void {
     this.#add(`create ${this.#relativePath(directoryName)}`, [directoryName.folder], undefined, () =>
       this.#removeTree(directoryName),
     );
   }
 
-  recordRemoval(directoryName: DirectoryName, removal: PendingRemoval | undefined): void {
+  recordRemoval(directoryName: NameInFolder, removal: PendingRemoval | undefined): void {
     if (removal === undefined) this.clear();
     else
       this.#add(`remove ${this.#relativePath(directoryName)}`, [directoryName.folder], removal, () =>
@@ -136,7 +136,7 @@ export class NameLog {
       );
   }
 
-  recordRename(from: DirectoryName, to: DirectoryName, replacedRemoval: PendingRemoval | undefined): void {
+  recordRename(from: NameInFolder, to: NameInFolder, replacedRemoval: PendingRemoval | undefined): void {
     this.#add(
       `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
       [from.folder, to.folder],
@@ -229,7 +229,7 @@ export class NameLog {
   }
 
   /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */
-  #removeTree(directoryName: DirectoryName): void {
+  #removeTree(directoryName: NameInFolder): void {
     const path = this.#path(directoryName);
     const { inode, stat } = this.#inodes.lookUpName(directoryName.folder, directoryName.name);
     if (stat.isDirectory()) {
@@ -244,11 +244,11 @@ export class NameLog {
     );
   }
 
-  #path({ folder, name }: DirectoryName): string {
-    return this.#inodes.pathOf(folder, name);
+  #path({ folder, name }: NameInFolder): string {
+    return this.#inodes.childPath(folder, name);
   }
 
-  #relativePath(directoryName: DirectoryName): string {
+  #relativePath(directoryName: NameInFolder): string {
     return this.#inodes.relativePath(this.#path(directoryName));
   }
 }

@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { faultlineIn } from '../../../cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../lockstep/support.ts';
-import { trySandbox } from '../../sandbox/support.ts';
+import { checkSandboxSupport } from '../../sandbox/support.ts';
 
 const PROGRAM_PATH = fileURLToPath(new URL('fixtures/power-loss.py', import.meta.url));
 const IS_HOST_AVAILABLE = {
   lockstep: (await lockstepAvailability()).available,
   netns:
-    (await trySandbox()).isSupported &&
+    (await checkSandboxSupport()).isSupported &&
     existsSync('/dev/fuse') &&
     process.getuid?.() === 0 &&
     process.arch === 'x64',

@@ -53,9 +53,9 @@ export const SETATTR_FLAGS = {
 
 const MAX_WRITE_BYTES = 1 << 20;
 /** Maximum request size in bytes. */
-export const REQUEST_SIZE = MAX_WRITE_BYTES + 65_536;
+export const MAX_REQUEST_BYTES = MAX_WRITE_BYTES + 65_536;
 const HEADER_SIZE = 40;
-const REPLY_HEADER = 16;
+const REPLY_HEADER_SIZE = 16;
 
 export interface Request {
   readonly op: number;
@@ -113,8 +113,8 @@ export function encodeReply(
   errno: number,
   body: Uint8Array = new Uint8Array(),
 ): Uint8Array[] {
-  const header = Buffer.alloc(REPLY_HEADER);
-  header.writeUInt32LE(REPLY_HEADER + body.length, 0);
+  const header = Buffer.alloc(REPLY_HEADER_SIZE);
+  header.writeUInt32LE(REPLY_HEADER_SIZE + body.length, 0);
   header.writeInt32LE(-errno, 4);
   header.writeBigUInt64LE(unique, 8);
   return [header, body];

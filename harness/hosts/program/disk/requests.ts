@@ -30,23 +30,23 @@ type ErrorCallback = (error: unknown) => void;
 type SendReply = (message: Uint8Array[]) => void;
 
 /** Mode flags of `fallocate`. */
-const KEEP_SIZE = 1;
-const PUNCH_HOLE = 2;
+const FALLOC_FL_KEEP_SIZE = 1;
+const FALLOC_FL_PUNCH_HOLE = 2;
 const NO_REPLACE = 1;
 /** A `fuse_ioctl_out` with result 0. */
 const IOCTL_SUCCESS_REPLY = new Uint8Array(16);
 /** Mask of the access mode in open flags. */
 const ACCESS_MODE_MASK = constants.O_WRONLY | constants.O_RDWR;
 
-export class Requests {
+export class FuseRequestHandler {
   readonly #files: Files;
   readonly #diskHealth: DiskHealth;
   readonly #gate: OperationGate;
   readonly #root: string;
   readonly #send: SendReply;
   /** Snapshots of the folders being listed, by handle. */
-  readonly #folders = new Map<number, readonly DirectoryEntry[]>();
-  #nextFolder = 1;
+  readonly #listingsByHandle = new Map<number, readonly DirectoryEntry[]>();
+  #nextFolderHandle = 1;
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
   isSyncfsIntercepted = false;
 
@@ -171,14 +171,14 @@ export class Requests {
       case OPCODES.statfs:
         return statfsReply(statfsSync(this.#root, { bigint: true }), this.#diskHealth.isFull);
       case OPCODES.opendir:
-        return openReply(this.#nextFolder++);
+        return openReply(this.#nextFolderHandle++);
       case OPCODES.readdir: {
         const [handle, offset] = [body.u64(0), body.u64(8)];
-        if (offset === 0) this.#folders.set(handle, folders.list(node));
-        return direntsReply(this.#folders.get(handle) ?? [], offset, body.u32(16));
+        if (offset === 0) this.#listingsByHandle.set(handle, folders.list(node));
+        return direntsReply(this.#listingsByHandle.get(handle) ?? [], offset, body.u32(16));
       }
       case OPCODES.releasedir:
-        this.#folders.delete(body.u64(0));
+        this.#listingsByHandle.delete(body.u64(0));
         return undefined;
       case OPCODES.ioctl:
         if (body.u32(12) !== IOCTL_FILTERED) throwErrno('ENOTTY');
@@ -207,8 +207,9 @@ export class Requests {
     const [handle, from, mode] = [body.u64(0), body.u64(8), body.u32(24)];
     const to = from + body.u64(16);
     if (mode === 0) this.#files.extend(handle, to);
-    else if (mode === (PUNCH_HOLE | KEEP_SIZE)) this.#files.punch(handle, { from, to });
-    else if (mode !== KEEP_SIZE) throwErrno('EOPNOTSUPP');
+    else if (mode === (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE))
+      this.#files.punchHole(handle, { from, to });
+    else if (mode !== FALLOC_FL_KEEP_SIZE) throwErrno('EOPNOTSUPP');
   }
 
   #forgetAll({ body }: Request): void {

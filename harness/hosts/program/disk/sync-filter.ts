@@ -72,7 +72,7 @@ const WRAPPER_SCRIPT = String.raw`
   }`;
 
 /** Returns the arguments to put before a command whose disk is mounted at `folder`. */
-export function syncFilter(folder: string, perl: string | undefined): readonly string[] {
+export function syncFilterCommandPrefix(folder: string, perl: string | undefined): readonly string[] {
   const syscalls = SYSCALL_NUMBERS[process.arch];
   if (syscalls === undefined || perl === undefined) return [];
   return ['env', 'PERL_BADLANG=0', perl, '-e', WRAPPER_SCRIPT, '--', folder, ...syscalls.map(String)];

@@ -3,7 +3,7 @@ import { connect as connectTo, type Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { requireFromProject } from '../../wire/project-module.ts';
 import type { Connection, Dialect, Login, NoEffectOutcome, Row } from '../dialect.ts';
-import { catalogue } from './catalogue.ts';
+import { statementCatalogue } from './catalogue.ts';
 
 interface MysqlConnection {
   query(
@@ -19,7 +19,7 @@ interface Mysql {
   createConnection(options: { readonly [option: string]: unknown }): Promise<MysqlConnection>;
 }
 
-const mysql2 = (): Mysql =>
+const loadMysql2 = (): Mysql =>
   requireFromProject('mysql2', 'MySQL and MariaDB', (require) => require('mysql2/promise')) as Mysql;
 
 /**
@@ -34,7 +34,7 @@ const NO_EFFECT_ERRORS: { readonly [code: string]: NoEffectOutcome['kind'] } = {
   ER_UNKNOWN_COM_ERROR: 'refused', // a Galera node has no quorum, or is catching up
 };
 
-function codeOf(error: unknown): string | undefined {
+function serverErrorCode(error: unknown): string | undefined {
   const { code, errno, sqlState } = error as { code?: string; errno?: number; sqlState?: string };
   return sqlState === undefined ? undefined : (code ?? String(errno));
 }
@@ -44,26 +44,26 @@ export const mysql: Dialect = {
   login: { port: 3306, user: 'root', database: 'test' },
   levels: ['read uncommitted', 'read committed', 'repeatable read', 'serializable'],
   defaultLevel: 'repeatable read',
-  catalogue,
-  load: () => void mysql2(),
+  catalogue: statementCatalogue,
+  load: () => void loadMysql2(),
   connect,
   // Galera repeats a single statement after a deadlock error that may follow its commit, and reports only the last error.
   async forbidRetries(connection) {
     await connection.query('set session wsrep_retry_autocommit = 0').catch((error: unknown) => {
-      if (codeOf(error) === undefined) throw error; // other servers answer that they lack the variable
+      if (serverErrorCode(error) === undefined) throw error; // other servers answer that they lack the variable
     });
   },
   async isStandby(connection) {
     const { rows } = await connection.query('select @@global.read_only as standby');
     return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));
   },
-  codeOf,
+  codeOf: serverErrorCode,
   noEffect(error, wasCommitSent) {
-    const code = codeOf(error) ?? '';
+    const code = serverErrorCode(error) ?? '';
     if (code === 'ER_LOCK_DEADLOCK' && !wasCommitSent) return { kind: 'declined', error: code };
     return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
-  isDuplicate: (error) => codeOf(error) === 'ER_DUP_ENTRY',
+  isDuplicate: (error) => serverErrorCode(error) === 'ER_DUP_ENTRY',
   conflicts: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
 };
 
@@ -77,7 +77,7 @@ async function connect(
 ): Promise<Connection> {
   const { tls } = address;
   let socket: Socket | undefined;
-  const connection = await mysql2().createConnection({
+  const connection = await loadMysql2().createConnection({
     // The client library does not pass an IP address to TLS. Node.js then checks the certificate against the socket's `_host`.
     stream: () =>
       (socket = Object.assign(connectTo({ ...address, noDelay: true }), tls && { _host: address.host })),
@@ -93,7 +93,7 @@ async function connect(
   connection.on('error', () => undefined); // the current or the next statement rejects
   if (schema !== undefined) {
     await connection.query(`use ${schema}`).catch((error: unknown) => {
-      if (codeOf(error) === 'ER_BAD_DB_ERROR') return;
+      if (serverErrorCode(error) === 'ER_BAD_DB_ERROR') return;
       socket?.destroy();
       throw error;
     });

@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { requireFromProject } from '../../wire/project-module.ts';
 import type { Connection, Dialect, Login, NoEffectOutcome, Row } from '../dialect.ts';
-import { catalogue } from './catalogue.ts';
+import { statementCatalogue } from './catalogue.ts';
 
 interface PgResult {
   readonly command: string;
@@ -52,7 +52,7 @@ const NO_EFFECT_ERRORS: { readonly [state: string]: NoEffectOutcome['kind'] } = 
 const NOT_REPLICATED = '01000';
 
 /** After FATAL or PANIC the session is over, and the server may still recover a commit, whatever the SQLSTATE is. */
-function codeOf(error: unknown): string | undefined {
+function serverErrorCode(error: unknown): string | undefined {
   const { code, severity } = error as PgError;
   return severity === 'ERROR' ? code : undefined;
 }
@@ -62,7 +62,7 @@ export const postgres: Dialect = {
   login: { port: 5432, user: 'postgres', database: 'postgres' },
   levels: ['read committed', 'repeatable read', 'serializable'],
   defaultLevel: 'read committed',
-  catalogue,
+  catalogue: statementCatalogue,
   load: () => void loadPg(),
   connect,
   async isStandby(connection) {
@@ -71,16 +71,16 @@ export const postgres: Dialect = {
       return rows?.[0]?.['standby'] === true;
     } catch (error) {
       // A standby rejects every query in a serializable session.
-      if (codeOf(error) === '0A000') return true;
+      if (serverErrorCode(error) === '0A000') return true;
       throw error;
     }
   },
-  codeOf,
+  codeOf: serverErrorCode,
   noEffect(error) {
-    const code = codeOf(error) ?? '';
+    const code = serverErrorCode(error) ?? '';
     return Object.hasOwn(NO_EFFECT_ERRORS, code) ? { kind: NO_EFFECT_ERRORS[code]!, error: code } : undefined;
   },
-  isDuplicate: (error) => codeOf(error) === '23505',
+  isDuplicate: (error) => serverErrorCode(error) === '23505',
   conflicts: ['40001', '40P01', '55P03'],
 };
 
@@ -92,7 +92,7 @@ async function connect(
 ): Promise<Connection> {
   // The client library takes every setting that is left out from a PG* variable or from ~/.pgpass.
   const client = new (loadPg().Client)({
-    stream: () => socketTo(address),
+    stream: () => createBoundSocket(address),
     // The client library uses the host only as the name that the server's certificate must have.
     host: address.tls?.servername ?? address.host,
     port: address.port,
@@ -151,7 +151,7 @@ function normalizeErrorSeverity(connection: EventEmitter): (error: PgError) => P
 }
 
 /** The client library has no option for the local address, so the socket is bound to the whole address. */
-function socketTo(address: Address): Socket {
+function createBoundSocket(address: Address): Socket {
   const socket = new Socket();
   const connectTo = socket.connect.bind(socket);
   return Object.assign(socket, { connect: () => connectTo(address) });

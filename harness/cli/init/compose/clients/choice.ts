@@ -1,6 +1,11 @@
 /** The client that `init` chooses for a system, and the steps that the choices for all products share. */
 import type { Service } from '../../../../compose/project.ts';
-import { mountedText, findSetting, textOf, commandWordsOf } from '../../../../compose/settings.ts';
+import {
+  mountedText,
+  findSetting,
+  collectServiceConfigText,
+  commandWordsOf,
+} from '../../../../compose/settings.ts';
 import { commandsOf, dockerfileOf } from '../commands.ts';
 import { portsOf, usesService } from '../roles.ts';
 
@@ -41,16 +46,16 @@ export interface Login {
 /** `members` are the services that run the product, and `services` those of the whole project. */
 export type ClientChooser = (members: readonly Service[], services: readonly Service[]) => ClientChoice;
 
-const REPLICA_NAME = /replica(?!tion)|slave|standby|secondary|follower|read(er|only)?($|[^a-z])/i;
-const PRIMARY_NAME = /master|primary|source|leader|main|writer?($|[^a-z])/i;
+const REPLICA_NAME_PATTERN = /replica(?!tion)|slave|standby|secondary|follower|read(er|only)?($|[^a-z])/i;
+const PRIMARY_NAME_PATTERN = /master|primary|source|leader|main|writer?($|[^a-z])/i;
 
 /** Returns the value of the first of the settings that the service has. */
-export function firstSetting(service: Service, ...names: readonly string[]): string | undefined {
+export function findFirstDefinedSetting(service: Service, ...names: readonly string[]): string | undefined {
   return names.map((name) => findSetting(service, name)).find((value) => value !== undefined);
 }
 
 export function isEnabled(service: Service, ...names: readonly string[]): boolean {
-  return /^(|1|on|yes|true)$/i.test(firstSetting(service, ...names) ?? 'no');
+  return /^(|1|on|yes|true)$/i.test(findFirstDefinedSetting(service, ...names) ?? 'no');
 }
 
 /** Returns a reference to the first of the settings that has a value, for `login.password`. */
@@ -63,7 +68,11 @@ export function settingReference(service: Service, ...names: readonly string[]):
 export function anyServiceMentions(services: readonly Service[], pattern: RegExp): boolean {
   return services.some((service) =>
     pattern.test(
-      [textOf(service), service.model.healthcheck?.test?.join(' '), dockerfileOf(service)].join('\n'),
+      [
+        collectServiceConfigText(service),
+        service.model.healthcheck?.test?.join(' '),
+        dockerfileOf(service),
+      ].join('\n'),
     ),
   );
 }
@@ -79,7 +88,7 @@ export function hasHiddenConfiguration(service: Service): boolean {
   );
 }
 
-export function namesOf(services: readonly Service[]): string {
+export function joinServiceNames(services: readonly Service[]): string {
   return services.map(({ kind }) => kind).join(', ');
 }
 
@@ -115,7 +124,7 @@ export function portsFor(
     port: ports.length > 1 ? Object.fromEntries(entries) : ports[0] === defaultPort ? undefined : ports[0],
     guess:
       guessedServices.length > 0 &&
-      `check \`client.port\`: it is only the port that ${namesOf(guessedServices)} publishes`,
+      `check \`client.port\`: it is only the port that ${joinServiceNames(guessedServices)} publishes`,
   };
 }
 
@@ -129,8 +138,8 @@ export function primaryOf(
   const writable = narrowed(members, (service) => !isReplica(service));
   if (writable.length === 1) return { primary: writable[0]!, guess: undefined };
   const namedPrimaries = narrowed(
-    narrowed(writable, ({ name }) => !REPLICA_NAME.test(name)),
-    ({ name }) => PRIMARY_NAME.test(name),
+    narrowed(writable, ({ name }) => !REPLICA_NAME_PATTERN.test(name)),
+    ({ name }) => PRIMARY_NAME_PATTERN.test(name),
   );
   const first = narrowed(namedPrimaries, (service) => !writable.some((other) => usesService(service, other)));
   const primary = first[0]!;
@@ -139,11 +148,11 @@ export function primaryOf(
       ? `only the names suggest that ${primary.kind} takes writes`
       : first.length === 1
         ? `only the dependencies suggest that ${primary.kind} takes writes`
-        : `cannot tell which of ${namesOf(first)} takes writes`;
+        : `cannot tell which of ${joinServiceNames(first)} takes writes`;
   return { primary, guess: `check \`client.to\`: ${reason}` };
 }
 
-export function tlsEdit(isUsed: boolean): OptionalRemark {
+export function suggestTlsEdit(isUsed: boolean): OptionalRemark {
   return (
     isUsed &&
     'edit `system`: the service requires TLS, so add `tls: { ca: FILE }` and, if needed, `cert` and `key`'

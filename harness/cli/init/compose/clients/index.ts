@@ -3,16 +3,16 @@ import type { Service } from '../../../../compose/project.ts';
 import { commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf } from '../commands.ts';
 import type { ProductName } from '../products.ts';
-import { sizeOf, type ServiceGroup } from '../system-under-test.ts';
+import { countReplicas, type ServiceGroup } from '../system-under-test.ts';
 import {
-  firstSetting,
+  findFirstDefinedSetting,
   clusterFormationEdit,
   anyServiceMentions,
-  namesOf,
+  joinServiceNames,
   portsFor,
   primaryOf,
   settingReference,
-  tlsEdit,
+  suggestTlsEdit,
   type ClientChooser,
   type ClientChoice,
 } from './choice.ts';
@@ -37,9 +37,10 @@ const etcdClient: ClientChooser = (members) => {
     'ETCD_DISCOVERY_SRV',
   ];
   const tokens = new Set(
-    members.map((one) => firstSetting(one, 'initial-cluster-token', 'ETCD_INITIAL_CLUSTER_TOKEN')),
+    members.map((one) => findFirstDefinedSetting(one, 'initial-cluster-token', 'ETCD_INITIAL_CLUSTER_TOKEN')),
   );
-  const isOneCluster = tokens.size === 1 && members.every((one) => firstSetting(one, ...peers) !== undefined);
+  const isOneCluster =
+    tokens.size === 1 && members.every((one) => findFirstDefinedSetting(one, ...peers) !== undefined);
   return {
     name: 'etcd',
     to: members,
@@ -50,9 +51,9 @@ const etcdClient: ClientChooser = (members) => {
       guess,
       members.length > 1 &&
         !isOneCluster &&
-        `check \`client.to\`: the file does not show that ${namesOf(members)} form one cluster`,
+        `check \`client.to\`: the file does not show that ${joinServiceNames(members)} form one cluster`,
     ],
-    edits: [tlsEdit(firstSetting(members[0]!, ...urls)?.startsWith('https:') === true)],
+    edits: [suggestTlsEdit(findFirstDefinedSetting(members[0]!, ...urls)?.startsWith('https:') === true)],
   };
 };
 
@@ -60,14 +61,14 @@ const mongodbClient: ClientChooser = (members, all) => {
   const routers = members.filter(
     (one) =>
       commandsOf(one).some((command) => /^mongos\b/.test(command)) ||
-      firstSetting(one, 'MONGODB_SHARDING_MODE') === 'mongos',
+      findFirstDefinedSetting(one, 'MONGODB_SHARDING_MODE') === 'mongos',
   );
   const setOf = (one: Service) =>
-    firstSetting(one, 'replSet', 'replication.replSetName', 'MONGODB_REPLICA_SET_NAME') ??
-    (firstSetting(one, 'MONGODB_REPLICA_SET_MODE') && 'replicaset');
+    findFirstDefinedSetting(one, 'replSet', 'replication.replSetName', 'MONGODB_REPLICA_SET_NAME') ??
+    (findFirstDefinedSetting(one, 'MONGODB_REPLICA_SET_MODE') && 'replicaset');
   const set = members.map(setOf).find((name) => name !== undefined);
   const ofSet = members.filter(
-    (one) => setOf(one) === set && firstSetting(one, 'MONGODB_REPLICA_SET_MODE') !== 'arbiter',
+    (one) => setOf(one) === set && findFirstDefinedSetting(one, 'MONGODB_REPLICA_SET_MODE') !== 'arbiter',
   );
   const alone = primaryOf(members, () => false);
   const to = routers.length > 0 ? routers : set === undefined ? [alone.primary] : ofSet;
@@ -76,13 +77,18 @@ const mongodbClient: ClientChooser = (members, all) => {
   const owner = [...to, ...members].find((one) => settingReference(one, ...passwords));
   const user =
     owner &&
-    firstSetting(owner, 'MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER');
+    findFirstDefinedSetting(
+      owner,
+      'MONGO_INITDB_ROOT_USERNAME',
+      'MONGODB_INITDB_ROOT_USERNAME',
+      'MONGODB_ROOT_USER',
+    );
   const isSetUpByImage = members.some((one) =>
-    firstSetting(one, 'MONGODB_REPLICA_SET_MODE', 'MONGODB_SHARDING_MODE'),
+    findFirstDefinedSetting(one, 'MONGODB_REPLICA_SET_MODE', 'MONGODB_SHARDING_MODE'),
   );
   const isFormed =
     set === undefined || isSetUpByImage || anyServiceMentions(all, /rs\.initiate|replSetInitiate/);
-  const needsLogin = firstSetting(to[0]!, 'keyFile', 'auth', 'security.keyFile') !== undefined;
+  const needsLogin = findFirstDefinedSetting(to[0]!, 'keyFile', 'auth', 'security.keyFile') !== undefined;
   return {
     name: 'mongodb',
     to,
@@ -109,7 +115,9 @@ const mongodbClient: ClientChooser = (members, all) => {
         'initiates the replica set',
         routers.length > 0 ? 'rs.initiate() and sh.addShard()' : 'rs.initiate()',
       ),
-      tlsEdit(/^require/.test(firstSetting(to[0]!, 'tlsMode', 'sslMode', 'net.tls.mode') ?? '')),
+      suggestTlsEdit(
+        /^require/.test(findFirstDefinedSetting(to[0]!, 'tlsMode', 'sslMode', 'net.tls.mode') ?? ''),
+      ),
     ],
   };
 };
@@ -124,11 +132,12 @@ const rabbitmqClient: ClientChooser = (members, all) => {
     'RABBITMQ_NODE_PORT_NUMBER',
   );
   const password = settingReference(first, 'RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass');
-  const user = firstSetting(first, 'RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
+  const user =
+    findFirstDefinedSetting(first, 'RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
   const isCluster =
     anyServiceMentions(all, /join_cluster|cluster_formation|cluster_nodes/) ||
-    members.some((one) => firstSetting(one, 'RABBITMQ_CLUSTER_NODE_NAME', 'CLUSTER_WITH'));
-  const host = firstSetting(first, 'RABBITMQ_DEFAULT_VHOST', 'default_vhost') ?? '/';
+    members.some((one) => findFirstDefinedSetting(one, 'RABBITMQ_CLUSTER_NODE_NAME', 'CLUSTER_WITH'));
+  const host = findFirstDefinedSetting(first, 'RABBITMQ_DEFAULT_VHOST', 'default_vhost') ?? '/';
   return {
     name: 'rabbitmq',
     to: members,
@@ -138,9 +147,9 @@ const rabbitmqClient: ClientChooser = (members, all) => {
     library: 'amqplib',
     guesses: [
       guess,
-      sizeOf({ services: members }) > 1 &&
+      countReplicas({ services: members }) > 1 &&
         !isCluster &&
-        `check \`client.to\`: the file does not show that ${namesOf(members)} form one cluster`,
+        `check \`client.to\`: the file does not show that ${joinServiceNames(members)} form one cluster`,
     ],
     edits: [
       host !== '/' &&
@@ -181,6 +190,6 @@ const CLIENT_CHOOSERS: { readonly [product in ProductName]?: ClientChooser } = {
   yugabyte: yugabyteClient,
 };
 
-export function clientFor({ product, services }: ServiceGroup, all: readonly Service[]): ClientChoice {
+export function chooseClient({ product, services }: ServiceGroup, all: readonly Service[]): ClientChoice {
   return (product && CLIENT_CHOOSERS[product]?.(services, all)) ?? moduleClient(services, product);
 }

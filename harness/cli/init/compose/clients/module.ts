@@ -1,8 +1,8 @@
 /** The client module that `init` writes for a protocol without a built-in client. */
 import type { Service } from '../../../../compose/project.ts';
-import { productNamed, type ProductName } from '../products.ts';
+import { getProductByName, type ProductName } from '../products.ts';
 import { portsOf } from '../roles.ts';
-import { firstSetting, type ClientChoice } from './choice.ts';
+import { findFirstDefinedSetting, type ClientChoice } from './choice.ts';
 
 const OPERATIONS = {
   kv: [
@@ -16,10 +16,10 @@ const OPERATIONS = {
 } as const;
 
 export function moduleClient(members: readonly Service[], name: ProductName | undefined): ClientChoice {
-  const product = name && productNamed(name);
+  const product = name && getProductByName(name);
   const serving = members.filter((one) =>
     product
-      ? firstSetting(one, 'KAFKA_PROCESS_ROLES', 'KAFKA_CFG_PROCESS_ROLES') !== 'controller'
+      ? findFirstDefinedSetting(one, 'KAFKA_PROCESS_ROLES', 'KAFKA_CFG_PROCESS_ROLES') !== 'controller'
       : portOf(one) !== undefined,
   );
   // Often only one of several equal services publishes its port.

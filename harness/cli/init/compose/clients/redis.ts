@@ -1,10 +1,10 @@
 /** Chooses among the clients for one Redis server, for Sentinel and for Redis Cluster. */
 import type { Service } from '../../../../compose/project.ts';
-import { textOf } from '../../../../compose/settings.ts';
+import { collectServiceConfigText } from '../../../../compose/settings.ts';
 import { commandsOf, imageNamesOf } from '../commands.ts';
 import { portsOf } from '../roles.ts';
 import {
-  firstSetting,
+  findFirstDefinedSetting,
   clusterFormationEdit,
   hasHiddenConfiguration,
   isEnabled,
@@ -12,7 +12,7 @@ import {
   portsFor,
   primaryOf,
   settingReference,
-  tlsEdit,
+  suggestTlsEdit,
   type ClientChooser,
   type ClientChoice,
 } from './choice.ts';
@@ -32,7 +32,7 @@ export const redisClient: ClientChooser = (members, all) => {
     all.some((one) => isEnabled(one, ...bitnamiVariables('CLUSTER_CREATOR')));
   const clustered = isFormed && !servers.some(isClustered) ? servers : servers.filter(isClustered);
   if (clustered.length > 0) {
-    const base = connectionTo(clustered);
+    const base = inferConnectionSettings(clustered);
     return {
       ...base,
       name: 'redis-cluster',
@@ -46,16 +46,16 @@ export const redisClient: ClientChooser = (members, all) => {
   }
   if (sentinels.length > 0) return sentinelClient(servers, sentinels);
   const { primary, guess } = primaryOf(servers, isReplica);
-  const base = connectionTo([primary]);
+  const base = inferConnectionSettings([primary]);
   return { ...base, name: 'redis', usesSingleReplica: true, guesses: [guess, ...base.guesses] };
 };
 
 function sentinelClient(servers: readonly Service[], sentinels: readonly Service[]): ClientChoice {
-  const base = connectionTo(servers);
+  const base = inferConnectionSettings(servers);
   const { port, guess } = portsFor(sentinels, 26_379, 'port', ...bitnamiVariables('SENTINEL_PORT_NUMBER'));
   const group =
-    /sentinel\s+monitor\s+([\w.-]+)\s/i.exec(sentinels.map(textOf).join('\n'))?.[1] ??
-    firstSetting(sentinels[0]!, 'REDIS_MASTER_SET', 'VALKEY_PRIMARY_SET', 'MASTER_NAME');
+    /sentinel\s+monitor\s+([\w.-]+)\s/i.exec(sentinels.map(collectServiceConfigText).join('\n'))?.[1] ??
+    findFirstDefinedSetting(sentinels[0]!, 'REDIS_MASTER_SET', 'VALKEY_PRIMARY_SET', 'MASTER_NAME');
   return {
     ...base,
     name: 'redis-sentinel',
@@ -73,11 +73,12 @@ function sentinelClient(servers: readonly Service[], sentinels: readonly Service
   };
 }
 
-function connectionTo(servers: readonly Service[]) {
+function inferConnectionSettings(servers: readonly Service[]) {
   const first = servers[0]!;
   // The official image ignores REDIS_PASSWORD, and a server without a password refuses a login.
   const readsVariables = !/^((docker\.io\/)?(library|valkey)\/)?(redis|valkey)([:@]|$)/.test(first.image);
-  const isTls = firstSetting(first, 'port') === '0' || isEnabled(first, ...bitnamiVariables('TLS_ENABLED'));
+  const isTls =
+    findFirstDefinedSetting(first, 'port') === '0' || isEnabled(first, ...bitnamiVariables('TLS_ENABLED'));
   const { port, guess } = portsFor(
     servers,
     6379,
@@ -90,7 +91,8 @@ function connectionTo(servers: readonly Service[]) {
     ...(readsVariables ? bitnamiVariables('PASSWORD') : []),
   );
   const isHidden =
-    password === undefined && (firstSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
+    password === undefined &&
+    (findFirstDefinedSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
   return {
     to: servers,
     client: { port },
@@ -100,7 +102,7 @@ function connectionTo(servers: readonly Service[]) {
       isHidden &&
         `check \`client.port\` and \`login\`: the configuration of ${first.kind} is not visible in the compose file`,
     ],
-    edits: [tlsEdit(isTls)],
+    edits: [suggestTlsEdit(isTls)],
   };
 }
 
@@ -120,6 +122,6 @@ function isClustered(service: Service): boolean {
 }
 
 function isReplica(service: Service): boolean {
-  const mode = firstSetting(service, ...bitnamiVariables('REPLICATION_MODE')) ?? '';
-  return firstSetting(service, 'replicaof', 'slaveof') !== undefined || /slave|replica/.test(mode);
+  const mode = findFirstDefinedSetting(service, ...bitnamiVariables('REPLICATION_MODE')) ?? '';
+  return findFirstDefinedSetting(service, 'replicaof', 'slaveof') !== undefined || /slave|replica/.test(mode);
 }

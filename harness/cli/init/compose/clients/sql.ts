@@ -2,9 +2,9 @@
 import type { Service } from '../../../../compose/project.ts';
 import { commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf, imageNamesOf } from '../commands.ts';
-import { sizeOf } from '../system-under-test.ts';
+import { countReplicas } from '../system-under-test.ts';
 import {
-  firstSetting,
+  findFirstDefinedSetting,
   clusterFormationEdit,
   isEnabled,
   anyServiceMentions,
@@ -23,7 +23,7 @@ const MAX_SERVERS = 5;
 const FAILOVER_NOTE =
   'with asynchronous replication, a failover can lose acknowledged writes; the run reports that as a violation';
 
-const unknownPassword = (user: string): string =>
+const formatUnknownPasswordHint = (user: string): string =>
   `check \`login\`: the password of ${user} is not visible in the compose file; export it as DB_PASSWORD, or remove \`password\` if the service needs none`;
 
 export const postgresClient: ClientChooser = (members) => {
@@ -58,47 +58,52 @@ export const postgresClient: ClientChooser = (members) => {
     `${superuser}.password`,
     'POSTGRESQL_POSTGRES_PASSWORD',
   );
-  const admin = firstSetting(
+  const admin = findFirstDefinedSetting(
     primary,
     'PATRONI_SUPERUSER_USERNAME',
     'PGUSER_SUPERUSER',
     `${superuser}.username`,
   );
   const owner =
-    adminPassword === undefined ? firstSetting(primary, 'POSTGRES_USER', 'POSTGRESQL_USERNAME') : undefined;
+    adminPassword === undefined
+      ? findFirstDefinedSetting(primary, 'POSTGRES_USER', 'POSTGRESQL_USERNAME')
+      : undefined;
   const user = admin ?? owner ?? 'postgres';
   const password = adminPassword ?? settingReference(primary, 'POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD');
   const isOpen =
-    firstSetting(primary, 'POSTGRES_HOST_AUTH_METHOD') === 'trust' ||
+    findFirstDefinedSetting(primary, 'POSTGRES_HOST_AUTH_METHOD') === 'trust' ||
     isEnabled(primary, 'ALLOW_EMPTY_PASSWORD');
   const isUnknown = password === undefined && !isOpen;
   return {
-    ...primarySearchClient('postgres', to),
+    ...createPrimaryDiscoveryClient('postgres', to),
     ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER_NOTE] }),
     usesSingleReplica: manager === undefined,
     // In Bitnami's image, a user other than `postgres` may create tables only in its own database.
     client: {
-      ...primarySearchClient('postgres', to).client,
+      ...createPrimaryDiscoveryClient('postgres', to).client,
       port: ports.port,
-      database: owner && firstSetting(primary, 'POSTGRESQL_DATABASE', 'POSTGRES_DB'),
+      database: owner && findFirstDefinedSetting(primary, 'POSTGRESQL_DATABASE', 'POSTGRES_DB'),
     },
     login: { user, password: isUnknown ? '${DB_PASSWORD}' : password },
     library: 'pg',
-    guesses: [manager === undefined && guess, ports.guess, isUnknown && unknownPassword(user)],
+    guesses: [manager === undefined && guess, ports.guess, isUnknown && formatUnknownPasswordHint(user)],
   };
 };
 
 function isStandby(service: Service): boolean {
-  const mode = firstSetting(service, 'POSTGRESQL_REPLICATION_MODE', 'POSTGRES_REPLICATION_MODE') ?? '';
+  const mode =
+    findFirstDefinedSetting(service, 'POSTGRESQL_REPLICATION_MODE', 'POSTGRES_REPLICATION_MODE') ?? '';
   const copies = commandsOf(service).some((command) => command.startsWith('pg_basebackup'));
-  return copies || /slave|replica/.test(mode) || firstSetting(service, 'REPLICATE_FROM') !== undefined;
+  return (
+    copies || /slave|replica/.test(mode) || findFirstDefinedSetting(service, 'REPLICATE_FROM') !== undefined
+  );
 }
 
 export const mysqlClient: ClientChooser = (members, all) => {
   const isGalera = members.some(
     (one) =>
       isEnabled(one, 'wsrep-on') ||
-      firstSetting(one, 'wsrep-cluster-address') !== undefined ||
+      findFirstDefinedSetting(one, 'wsrep-cluster-address') !== undefined ||
       imageNamesOf(one).some((image) => /galera|xtradb/.test(image)),
   );
   const isGroup =
@@ -111,7 +116,7 @@ export const mysqlClient: ClientChooser = (members, all) => {
   const { login, guess: loginGuess } = mysqlLogin(primary);
   const base = isGalera
     ? { name: 'galera', title: 'Galera Cluster', to, options: { syncWait: true } }
-    : primarySearchClient('mysql', to);
+    : createPrimaryDiscoveryClient('mysql', to);
   return {
     ...base,
     ...(isGroup && { title: 'MySQL Group Replication' }),
@@ -119,7 +124,7 @@ export const mysqlClient: ClientChooser = (members, all) => {
     client: {
       ...('client' in base && base.client),
       port: ports.port,
-      database: firstSetting(primary, 'MYSQL_DATABASE', 'MARIADB_DATABASE'),
+      database: findFirstDefinedSetting(primary, 'MYSQL_DATABASE', 'MARIADB_DATABASE'),
     },
     login,
     library: 'mysql2',
@@ -134,14 +139,14 @@ function mysqlLogin(service: Service): { readonly login: Login; readonly guess?:
     'MYSQL_ALLOW_EMPTY_PASSWORD',
     'MARIADB_ALLOW_EMPTY_ROOT_PASSWORD',
     'ALLOW_EMPTY_PASSWORD',
-  ].some((name) => firstSetting(service, name));
+  ].some((name) => findFirstDefinedSetting(service, name));
   // Oracle's own image lets root log in only from localhost by default.
   const host =
-    firstSetting(service, 'MYSQL_ROOT_HOST', 'MARIADB_ROOT_HOST') ??
+    findFirstDefinedSetting(service, 'MYSQL_ROOT_HOST', 'MARIADB_ROOT_HOST') ??
     (imageNamesOf(service).includes('mysql-server') ? 'localhost' : '%');
   const hasRoot = root !== undefined || isOpen;
   if (hasRoot && host === '%') return { login: { user: 'root', password: root } };
-  const user = firstSetting(service, 'MYSQL_USER', 'MARIADB_USER');
+  const user = findFirstDefinedSetting(service, 'MYSQL_USER', 'MARIADB_USER');
   if (user !== undefined)
     return { login: { user, password: settingReference(service, 'MYSQL_PASSWORD', 'MARIADB_PASSWORD') } };
   return hasRoot
@@ -149,22 +154,22 @@ function mysqlLogin(service: Service): { readonly login: Login; readonly guess?:
         login: { user: 'root', password: root },
         guess: `check \`login\`: root may log in only from ${host}, unless the service sets MYSQL_ROOT_HOST to %`,
       }
-    : { login: { user: 'root', password: '${DB_PASSWORD}' }, guess: unknownPassword('root') };
+    : { login: { user: 'root', password: '${DB_PASSWORD}' }, guess: formatUnknownPasswordHint('root') };
 }
 
 function isMysqlReplica(service: Service): boolean {
-  const mode = firstSetting(service, 'MYSQL_REPLICATION_MODE', 'MARIADB_REPLICATION_MODE') ?? '';
+  const mode = findFirstDefinedSetting(service, 'MYSQL_REPLICATION_MODE', 'MARIADB_REPLICATION_MODE') ?? '';
   return (
     isEnabled(service, 'read-only', 'super-read-only') ||
     /slave|replica/.test(mode) ||
-    firstSetting(service, 'MARIADB_MASTER_HOST', 'MYSQL_MASTER_HOST') !== undefined ||
+    findFirstDefinedSetting(service, 'MARIADB_MASTER_HOST', 'MYSQL_MASTER_HOST') !== undefined ||
     anyServiceMentions([service], /change\s+(master|replication\s+source)\s+to/i)
   );
 }
 
 /** Returns a client that searches `to` for the primary. */
-function primarySearchClient(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
-  const size = sizeOf({ services: to });
+function createPrimaryDiscoveryClient(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
+  const size = countReplicas({ services: to });
   return size > MAX_SERVERS
     ? { to, client: { sql: dialect, readsOn: 'primary' } }
     : { to, name: dialect, hasLeader: size > 1 };
@@ -176,7 +181,7 @@ export const cockroachClient: ClientChooser = (members, all) => {
   const isSecure =
     !commandWordsOf(first).some((word) => /^--insecure(=true)?$/.test(word)) &&
     !isEnabled(first, 'COCKROACH_INSECURE');
-  const needsInit = members.every((one) => firstSetting(one, 'join') !== undefined);
+  const needsInit = members.every((one) => findFirstDefinedSetting(one, 'join') !== undefined);
   const isFormed =
     !needsInit ||
     all.some((one) => commandWordsOf(one).includes('init')) ||
@@ -205,7 +210,7 @@ export const yugabyteClient: ClientChooser = (members) => {
     to,
     client: { sql: 'postgres', port: port ?? 5433, database: 'yugabyte', isolation: 'serializable' },
     login: {
-      user: firstSetting(to[0]!, 'YSQL_USER') ?? 'yugabyte',
+      user: findFirstDefinedSetting(to[0]!, 'YSQL_USER') ?? 'yugabyte',
       password: settingReference(to[0]!, 'YSQL_PASSWORD'),
     },
     library: 'pg',

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { ElfFile } from '../elf.ts';
 import { listFunctions } from '../functions.ts';
 import { GoTable } from '../go-table.ts';
-import { instructionsOf } from '../instructions.ts';
+import { decodeFunctionInstructions } from '../instructions.ts';
 
 export interface Comparison {
   readonly functions: number;
@@ -29,7 +29,7 @@ export async function compareWithObjdump(path: string): Promise<Comparison> {
       differences: [] as string[],
     };
     for (const func of functions) {
-      const decodedStarts = new Set(instructionsOf(file, func)?.map(({ address }) => address));
+      const decodedStarts = new Set(decodeFunctionInstructions(file, func)?.map(({ address }) => address));
       const code = file.bytesAt(func.start);
       if (decodedStarts.size === 0) result.refusedFunctionCount++;
       result.instructions += decodedStarts.size;

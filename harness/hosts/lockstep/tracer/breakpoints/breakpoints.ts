@@ -14,7 +14,7 @@ const [PROT_EXEC, MAP_SHARED] = [4, 1];
 export class Breakpoints {
   readonly #probes: Probe[] = [];
   readonly #binaries: BinaryCache;
-  readonly #spaces = new WeakMap<Process, AddressSpace>();
+  readonly #addressSpaces = new WeakMap<Process, AddressSpace>();
   /** The threads that stand at a site which the probes have seen, and must not trap there again. */
   readonly #threadsAtSite = new WeakMap<Thread, BreakpointHit>();
 
@@ -30,14 +30,14 @@ export class Breakpoints {
   beforeTurn(thread: Thread): boolean {
     if (!this.#isProbed(thread)) return true;
     for (const probe of this.#probes)
-      if (thread.wait === undefined) probe.beforeTurn?.(thread, this.spaceOf(thread.process));
+      if (thread.wait === undefined) probe.beforeTurn?.(thread, this.getAddressSpace(thread.process));
     return thread.wait === undefined;
   }
 
   /** Call before a thread is resumed. */
   beforeRun(thread: Thread): void {
     if (!this.#isProbed(thread)) return;
-    const space = this.spaceOf(thread.process);
+    const space = this.getAddressSpace(thread.process);
     if (thread.position !== 'elsewhere' && (thread.syscall === MMAP || thread.syscall === SHMAT))
       completeMapping(thread, space);
     for (let index = 0; index < this.#probes.length; index++)
@@ -46,21 +46,21 @@ export class Breakpoints {
 
   /** Call when `parent` has created a process, which has either the same memory or a copy of it. */
   afterFork(parent: Process, child: Process): void {
-    const space = this.#spaces.get(parent);
+    const space = this.#addressSpaces.get(parent);
     if (space === undefined || child === parent) return;
     const isShared = child.memoryId === parent.memoryId;
     // After `vfork` the parent waits, so the two cannot race.
     if (isShared && child.vforkParent === undefined) space.addProcess(child);
-    this.#spaces.set(child, isShared ? space : new AddressSpace(child, this.#binaries, space));
+    this.#addressSpaces.set(child, isShared ? space : new AddressSpace(child, this.#binaries, space));
   }
 
   afterExec(process: Process): void {
-    this.#spaces.delete(process);
+    this.#addressSpaces.delete(process);
   }
 
   /** Call at each stop of a thread. Returns whether it has hit a breakpoint, in which case the probes have seen it. */
   onStop(thread: Thread, status: number): boolean {
-    const space = isTrap(status, 0) ? this.#spaces.get(thread.process) : undefined;
+    const space = isTrap(status, 0) ? this.#addressSpaces.get(thread.process) : undefined;
     if (space === undefined || !thread.hasTrapped()) return false;
     thread.loadRegisters();
     const address = thread.register(REGISTER.rip) - 1;
@@ -102,7 +102,7 @@ export class Breakpoints {
 
   /** Returns the program's own byte at an address, if a breakpoint may have replaced it. */
   originalByte(process: Process, address: number): number | undefined {
-    const found = this.#spaces.get(process)?.siteAt(address);
+    const found = this.#addressSpaces.get(process)?.siteAt(address);
     return found?.file.binary.sites.bytes[found.site];
   }
 
@@ -111,9 +111,10 @@ export class Breakpoints {
     return this.#probes.length > 0 && !thread.isDriver && thread.process.vforkParent === undefined;
   }
 
-  spaceOf(process: Process): AddressSpace {
-    let space = this.#spaces.get(process);
-    if (space === undefined) this.#spaces.set(process, (space = new AddressSpace(process, this.#binaries)));
+  getAddressSpace(process: Process): AddressSpace {
+    let space = this.#addressSpaces.get(process);
+    if (space === undefined)
+      this.#addressSpaces.set(process, (space = new AddressSpace(process, this.#binaries)));
     return space;
   }
 }
@@ -123,8 +124,9 @@ const isTrap = (status: number, event: number): boolean =>
 
 /** Completes `mmap` or `shmat`, so that probes see the new memory before the program uses it. */
 function completeMapping(thread: Thread, space: AddressSpace): void {
-  if (thread.position === 'before') thread.finish(thread.execute());
+  if (thread.position === 'before') thread.finishSyscall(thread.execute());
   const start = thread.register(REGISTER.rax);
-  if (thread.syscall === SHMAT || (thread.int(3) & MAP_SHARED) !== 0) space.onSharedMemoryMapped();
-  else if ((thread.int(2) & PROT_EXEC) !== 0 && start > 0) space.onCodeMapped(start, start + thread.arg(1));
+  if (thread.syscall === SHMAT || (thread.intArg(3) & MAP_SHARED) !== 0) space.onSharedMemoryMapped();
+  else if ((thread.intArg(2) & PROT_EXEC) !== 0 && start > 0)
+    space.onCodeMapped(start, start + thread.arg(1));
 }

@@ -10,34 +10,32 @@ const MASK_SIZE = 8;
 
 export const affinityCalls: HandlerTable = {
   sched_getaffinity: quietHandler((thread, world) => {
-    const size = thread.int(1) >>> 0;
+    const size = thread.intArg(1) >>> 0;
     if (size < MASK_SIZE || size % MASK_SIZE !== 0) return -errno.EINVAL;
     const target = targetThread(thread, world);
     if (target === undefined) return -errno.ESRCH;
     const mask = Buffer.alloc(MASK_SIZE);
-    mask.writeBigUInt64LE(cpuBits(world.processors.allowedFor(target)));
+    mask.writeBigUInt64LE(cpuBits(world.processors.getAllowedCpus(target)));
     thread.memory.store(thread.arg(2), mask);
     return MASK_SIZE;
   }),
   sched_setaffinity: quietHandler((thread, world) => {
-    const size = Math.min(thread.int(1) >>> 0, MASK_SIZE);
+    const size = Math.min(thread.intArg(1) >>> 0, MASK_SIZE);
     const mask = thread.memory.load(thread.arg(2), size);
     const target = targetThread(thread, world);
     if (target === undefined) return -errno.ESRCH;
-    const allowed = world.processors.numbers.filter(
-      (cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0,
-    );
+    const allowed = world.processors.cpuIds.filter((cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0);
     if (allowed.length === 0) return -errno.EINVAL;
     target.affinity = allowed;
     return 0;
   }),
   getcpu: quietHandler((thread, { processors }) => {
-    for (const [index, value] of [processors.currentOf(thread), 0].entries())
+    for (const [index, value] of [processors.getCurrentCpu(thread), 0].entries())
       if (thread.arg(index) !== 0) thread.memory.store(thread.arg(index), encodeInts(value));
     return 0;
   }),
 };
 
 function targetThread(thread: Thread, { threads }: World): Thread | undefined {
-  return thread.int(0) === 0 ? thread : threads.find(thread.int(0));
+  return thread.intArg(0) === 0 ? thread : threads.find(thread.intArg(0));
 }

@@ -58,7 +58,7 @@ const aioContextsOf = perOwnerState(() => new Map<number, Buffer[]>());
 
 export const aioCalls: HandlerTable = {
   io_setup: quietHandler((thread) => {
-    const [count, pointer] = [thread.int(0) >>> 0, thread.arg(1)];
+    const [count, pointer] = [thread.intArg(0) >>> 0, thread.arg(1)];
     if (readLong(thread.memory.load(pointer, 8)) !== 0 || count === 0) return -errno.EINVAL;
     if (count > MAX_EVENTS) return count > MAX_EVENTS * 128 ? -errno.EINVAL : -errno.EAGAIN;
     // An id is the address of the context's ring. Libraries look there first, and make the call if it holds only zeros.
@@ -139,7 +139,7 @@ function* submitRequest(thread: Thread, world: World, events: Buffer[], address:
 function* collectEvents(thread: Thread, { clock }: World, mask: number): Task {
   const { memory } = thread;
   const [minEvents, maxEvents, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
-  const deadline = timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout));
+  const deadline = timeout === 0 ? Infinity : clock.deadlineAfter(memory.readDuration(timeout));
   if (minEvents < 0 || minEvents > maxEvents) return -errno.EINVAL;
   while (completedEventsOf(thread).length < minEvents && clock.now < deadline) {
     const wakeup = yield {

@@ -4,7 +4,7 @@ import { readLong } from '../kernel/memory.ts';
 import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../world/file-status.ts';
 import { PASS_THROUGH, type Outcome, type Thread } from '../world/thread.ts';
 import { quietHandler, type HandlerTable, type Handler } from './handler.ts';
-import { resolvePath, statusAt, type PathArgument } from './paths.ts';
+import { resolvePath, statLocation, type PathArgument } from './paths.ts';
 
 const AT_SYMLINK_NOFOLLOW = 0x100;
 const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
@@ -14,12 +14,12 @@ const DIRFD_PATH_ARGUMENTS = { folder: 0, path: 1 } as const;
 /** Returns the inode of the file that a call has changed. */
 type ChangedInode = (thread: Thread) => string | undefined;
 
-const byDescriptor: ChangedInode = (thread) => thread.descriptor(0)?.inode;
+const inodeFromDescriptor: ChangedInode = (thread) => thread.descriptor(0)?.inode;
 /** `flags` returns the AT_ flags of the call. A missing or empty path names the folder argument itself. */
-const byPath =
+const createPathInodeResolver =
   (argument: PathArgument, flags: (thread: Thread) => number = () => 0): ChangedInode =>
   (thread) =>
-    statusAt(resolvePath(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
+    statLocation(resolvePath(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
 
 const attributeChangeHandler = (subject: ChangedInode): Handler =>
   quietHandler((thread, { fileStatus }) => {
@@ -65,24 +65,32 @@ export const attributeCalls: HandlerTable = {
   'statfs fstatfs': quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
-  chmod: attributeChangeHandler(byPath(PATH_ARGUMENT)),
-  fchmod: attributeChangeHandler(byDescriptor),
-  fchmodat: attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS)),
-  fchmodat2: attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(3))),
-  'setxattr removexattr': attributeChangeHandler(byPath(PATH_ARGUMENT)),
-  'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW)),
-  'fsetxattr fremovexattr': attributeChangeHandler(byDescriptor),
-  chown: denyOtherUsers(attributeChangeHandler(byPath(PATH_ARGUMENT))),
-  lchown: denyOtherUsers(attributeChangeHandler(byPath(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW))),
-  fchown: denyOtherUsers(attributeChangeHandler(byDescriptor)),
-  fchownat: denyOtherUsers(attributeChangeHandler(byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(4)))),
+  chmod: attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT)),
+  fchmod: attributeChangeHandler(inodeFromDescriptor),
+  fchmodat: attributeChangeHandler(createPathInodeResolver(DIRFD_PATH_ARGUMENTS)),
+  fchmodat2: attributeChangeHandler(
+    createPathInodeResolver(DIRFD_PATH_ARGUMENTS, (thread) => thread.intArg(3)),
+  ),
+  'setxattr removexattr': attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT)),
+  'lsetxattr lremovexattr': attributeChangeHandler(
+    createPathInodeResolver(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW),
+  ),
+  'fsetxattr fremovexattr': attributeChangeHandler(inodeFromDescriptor),
+  chown: denyOtherUsers(attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT))),
+  lchown: denyOtherUsers(
+    attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT, () => AT_SYMLINK_NOFOLLOW)),
+  ),
+  fchown: denyOtherUsers(attributeChangeHandler(inodeFromDescriptor)),
+  fchownat: denyOtherUsers(
+    attributeChangeHandler(createPathInodeResolver(DIRFD_PATH_ARGUMENTS, (thread) => thread.intArg(4))),
+  ),
   'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
     quietHandler((thread) => (process.getuid!() === 0 ? PASS_THROUGH : thread.execute())),
   ),
-  'utime utimes': setTimesHandler(byPath(PATH_ARGUMENT), 1),
-  futimesat: setTimesHandler(byPath(DIRFD_PATH_ARGUMENTS), 2),
+  'utime utimes': setTimesHandler(createPathInodeResolver(PATH_ARGUMENT), 1),
+  futimesat: setTimesHandler(createPathInodeResolver(DIRFD_PATH_ARGUMENTS), 2),
   utimensat: setTimesHandler(
-    byPath(DIRFD_PATH_ARGUMENTS, (thread) => thread.int(3)),
+    createPathInodeResolver(DIRFD_PATH_ARGUMENTS, (thread) => thread.intArg(3)),
     2,
     true,
   ),
@@ -93,7 +101,7 @@ function rewriteResult(thread: Thread, index: number, size: number, edit: (struc
   if (thread.isDriver) return PASS_THROUGH;
   const result = thread.execute();
   if (result < 0) return result;
-  const struct = thread.memory.struct(thread.arg(index), size);
+  const struct = thread.memory.readStruct(thread.arg(index), size);
   edit(struct);
   thread.memory.write(thread.arg(index), struct);
   return result;

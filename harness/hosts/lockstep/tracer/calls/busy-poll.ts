@@ -14,9 +14,9 @@ const POLLS_PER_SLEEP = 16;
 /** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
 export function pollingHandler(index: number, handle: HandlerFunction): Handler {
   return {
-    isQuiet: (thread) => thread.int(index) === 0 && consecutivePolls(thread, 0) < YIELDS_FROM,
+    isQuiet: (thread) => thread.intArg(index) === 0 && consecutivePolls(thread, 0) < YIELDS_FROM,
     handle(thread, world) {
-      if (thread.int(index) !== 0) return handle(thread, world);
+      if (thread.intArg(index) !== 0) return handle(thread, world);
       if (thread.isDriver) return PASS_THROUGH;
       const length = consecutivePolls(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
       thread.polls = { length, turn: thread.turnCount };

@@ -30,22 +30,22 @@ const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
 const descriptorsInTransit = perOwnerState((): Descriptor[] => []);
 
 const waitsForLock = (thread: Thread): boolean =>
-  thread.int(1) === FCNTL.waitForLock || thread.int(1) === FCNTL.waitForFileLock;
+  thread.intArg(1) === FCNTL.waitForLock || thread.intArg(1) === FCNTL.waitForFileLock;
 
 export const descriptorCalls: HandlerTable = {
-  close: quietHandler((thread, world) => close(thread.process, world, thread.int(0))),
+  close: quietHandler((thread, world) => close(thread.process, world, thread.intArg(0))),
   dup: quietHandler(duplicateDescriptor),
   'dup2 dup3': quietHandler((thread, world) => {
-    const hasBadFlags = thread.syscall === DUP3 && (thread.int(2) & ~O_CLOEXEC) !== 0;
-    if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined)
+    const hasBadFlags = thread.syscall === DUP3 && (thread.intArg(2) & ~O_CLOEXEC) !== 0;
+    if (thread.intArg(0) === thread.intArg(1) || hasBadFlags || thread.descriptor(0) === undefined)
       return PASS_THROUGH;
-    close(thread.process, world, thread.int(1));
+    close(thread.process, world, thread.intArg(1));
     return duplicateDescriptor(thread, world);
   }),
   close_range: quietHandler((thread, world) => {
-    if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS_THROUGH;
+    if ((thread.intArg(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS_THROUGH;
     for (const fd of [...thread.process.descriptors.copiesByFd.keys()])
-      if (fd >= thread.int(0) >>> 0 && fd <= thread.int(1) >>> 0) close(thread.process, world, fd);
+      if (fd >= thread.intArg(0) >>> 0 && fd <= thread.intArg(1) >>> 0) close(thread.process, world, fd);
     return PASS_THROUGH;
   }),
   // The seccomp filter stops these two calls only for a few commands (`STOPPED_FOR`).
@@ -53,15 +53,18 @@ export const descriptorCalls: HandlerTable = {
     isQuiet: (thread) => !waitsForLock(thread),
     handle(thread, world) {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
-      const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
+      const duplicates =
+        thread.intArg(1) === FCNTL.duplicate || thread.intArg(1) === FCNTL.duplicateCloseOnExec;
       if (duplicates) return duplicateDescriptor(thread, world);
-      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;
+      return SIGNAL_REQUEST_COMMANDS.includes(thread.intArg(1))
+        ? requestIoSignals(thread, world)
+        : PASS_THROUGH;
     },
   },
   ioctl: quietHandler((thread, world) => {
-    const unit = TIMESTAMP_UNITS_BY_IOCTL[thread.int(1)];
+    const unit = TIMESTAMP_UNITS_BY_IOCTL[thread.intArg(1)];
     if (unit === undefined)
-      return SET_OWNER_IOCTLS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;
+      return SET_OWNER_IOCTLS.includes(thread.intArg(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;
     const result = thread.execute();
     const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
     if (result === 0) thread.memory.store(thread.arg(2), encodeLongs(seconds, Math.floor(ns / unit)));
@@ -70,15 +73,16 @@ export const descriptorCalls: HandlerTable = {
 };
 
 function requestIoSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
-  const owner = thread.int(1) === FCNTL.setOwner ? threads.processes.get(Math.abs(thread.int(2))) : undefined;
+  const owner =
+    thread.intArg(1) === FCNTL.setOwner ? threads.processes.get(Math.abs(thread.intArg(2))) : undefined;
   kernelSignals.ioSignalOwners.add(owner ?? thread.process);
   return PASS_THROUGH;
 }
 
 function duplicateDescriptor(thread: Thread, world: World): Outcome {
   const { descriptors, tracedReads } = thread.process;
-  const substitute = descriptors.copiesByFd.get(thread.int(0))?.substitute;
-  const checksReads = tracedReads.has(thread.int(0)) && thread.descriptor(0)?.kind === 'random';
+  const substitute = descriptors.copiesByFd.get(thread.intArg(0))?.substitute;
+  const checksReads = tracedReads.has(thread.intArg(0)) && thread.descriptor(0)?.kind === 'random';
   if (substitute === undefined && !checksReads) return PASS_THROUGH;
   const fd = thread.execute();
   if (fd >= 0) descriptors.attach(fd, substitute);
@@ -102,7 +106,7 @@ export function traceReads(thread: Thread, { clock }: World, fd: number): void {
 }
 
 /** Call before a process sends descriptors through a socket. */
-export function sendSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
+export function trackSentDescriptors({ descriptors }: Process, world: World, fds: readonly number[]): void {
   for (const fd of fds) {
     const descriptor = descriptors.copiesByFd.get(fd);
     if (descriptor?.substitute === undefined) continue;
@@ -112,7 +116,11 @@ export function sendSubstitutes({ descriptors }: Process, world: World, fds: rea
 }
 
 /** Call after a process has received descriptors. */
-export function receiveSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
+export function trackReceivedDescriptors(
+  { descriptors }: Process,
+  world: World,
+  fds: readonly number[],
+): void {
   const inTransit = descriptorsInTransit(world);
   for (const fd of inTransit.length === 0 ? [] : fds) {
     const id = descriptors.get(fd)?.info('eventfd-id');

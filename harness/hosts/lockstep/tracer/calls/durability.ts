@@ -19,7 +19,7 @@ import {
   type HandlerFunction,
   type Handler,
 } from './handler.ts';
-import { resolvePath, diskPathOf, statusAt } from './paths.ts';
+import { resolvePath, diskPathOf, statLocation } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC_DURATION_NS = 2 * MILLISECOND;
@@ -42,7 +42,7 @@ const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: 
     return result;
   });
 const inodeOfPathArgument = (thread: Thread): string | undefined =>
-  statusAt(resolvePath(thread, { path: 0 }))?.inode;
+  statLocation(resolvePath(thread, { path: 0 }))?.inode;
 const inodeOfDescriptorArgument = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
 
 export const durabilityCalls: HandlerTable = {
@@ -63,12 +63,12 @@ export const durabilityCalls: HandlerTable = {
     );
   }),
   // Starts writeback, but makes nothing durable.
-  sync_file_range: stepHandler((thread) => thread.execute({ 3: thread.int(3) & ~WRITEBACK_FLAGS })),
+  sync_file_range: stepHandler((thread) => thread.execute({ 3: thread.intArg(3) & ~WRITEBACK_FLAGS })),
   msync: stepHandler(syncMappings),
   // The seccomp filter stops `mmap` only for shared mappings and for code.
   mmap: quietHandler((thread, { disks }) => {
     const descriptor =
-      (thread.int(2) & PROT_WRITE) === 0 || (thread.int(3) & MAP_SHARED) === 0 || thread.isDriver
+      (thread.intArg(2) & PROT_WRITE) === 0 || (thread.intArg(3) & MAP_SHARED) === 0 || thread.isDriver
         ? undefined
         : thread.descriptor(4);
     const file = descriptor && disks.openFileOf(descriptor);
@@ -132,7 +132,7 @@ function resizeOpenFile(file: OpenFile, size: number, execute: () => number): Ta
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
 function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | Task {
   const descriptor = thread.descriptor(0);
-  const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
+  const [mode, from, to] = [thread.intArg(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
   if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver)
     return PASS_THROUGH;
@@ -141,7 +141,7 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
   const file = disks.openFileOf(descriptor);
   const perform = (): number => {
     if ((mode & FALLOCATE.punchHole) !== 0)
-      return file?.disk.punch(file, { from, to }, () => thread.execute()) ?? thread.execute();
+      return file?.disk.punchHole(file, { from, to }, () => thread.execute()) ?? thread.execute();
     file?.disk.diskHealth.checkSpace();
     if ((mode & FALLOCATE.keepSize) !== 0 || fstatSync(descriptor.fd).size >= to) return 0;
     const grow = (): number => sys.ftruncate(descriptor.fd, to);
@@ -152,7 +152,7 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
 
 /** Syncs the mapped range of each file, whichever names the file has now. */
 function* syncMappings(thread: Thread, world: World): Task {
-  const [from, flags] = [thread.arg(0), thread.int(2)];
+  const [from, flags] = [thread.arg(0), thread.intArg(2)];
   if ((flags & MS_SYNC) === 0 || (flags & MS_ASYNC) !== 0) return PASS_THROUGH;
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });

@@ -8,7 +8,7 @@ import type { ArgumentChanges } from '../kernel/tracee.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { interruptedResult } from './handler.ts';
-import { statusAt, type Location } from './paths.ts';
+import { statLocation, type Location } from './paths.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_NONBLOCK } = constants;
 const ACCESS_MODE = 3;
@@ -57,7 +57,7 @@ export function* openFifo(
     // The partner may have closed its end again, so the tracer stands in for it. It may also have removed the name.
     const readWriteFd = sys.openat(0, Buffer.from(`/proc/self/fd/${end}\0`), O_RDWR);
     const fd = thread.execute(
-      statusAt(location)?.inode === inode ? undefined : redirect(`/proc/${process.pid}/fd/${end}`),
+      statLocation(location)?.inode === inode ? undefined : redirect(`/proc/${process.pid}/fd/${end}`),
     );
     sys.close(readWriteFd);
     return fd;

@@ -36,11 +36,11 @@ export const futexCalls: HandlerTable = { futex: stepHandler(futex) };
 function futex(thread: Thread, world: World): Outcome | Task {
   const { futexes, clock } = world;
   const { process, memory } = thread;
-  const [flags, value, timeout] = [thread.int(1), thread.int(2), thread.arg(3)];
+  const [flags, value, timeout] = [thread.intArg(1), thread.intArg(2), thread.arg(3)];
   const operation = flags & ~(PRIVATE | CLOCK_REALTIME);
   if ((flags & CLOCK_REALTIME) !== 0 && !OPERATIONS_WITH_CLOCK.includes(operation)) return -errno.ENOSYS;
   const at = (index: number): Futex => {
-    if (thread.int(index) % 4 !== 0) throw new CallError(errno.EINVAL);
+    if (thread.intArg(index) % 4 !== 0) throw new CallError(errno.EINVAL);
     return { process, address: thread.arg(index), isPrivate: (flags & PRIVATE) !== 0 };
   };
   const deadline = (): number => {
@@ -54,22 +54,24 @@ function futex(thread: Thread, world: World): Outcome | Task {
         world,
         at(0),
         ANY_BITS,
-        timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout)),
+        timeout === 0 ? Infinity : clock.deadlineAfter(memory.readDuration(timeout)),
       );
     case FUTEX_OPERATION.waitBits:
-      return thread.int(5) === 0
+      return thread.intArg(5) === 0
         ? -errno.EINVAL
-        : waitOnFutex(thread, world, at(0), thread.int(5), deadline());
+        : waitOnFutex(thread, world, at(0), thread.intArg(5), deadline());
     case FUTEX_OPERATION.wake:
       return futexes.wake(at(0), Math.max(1, value));
     case FUTEX_OPERATION.wakeBits:
-      return thread.int(5) === 0 ? -errno.EINVAL : futexes.wake(at(0), Math.max(1, value), thread.int(5));
+      return thread.intArg(5) === 0
+        ? -errno.EINVAL
+        : futexes.wake(at(0), Math.max(1, value), thread.intArg(5));
     case FUTEX_OPERATION.compareRequeue:
     case FUTEX_OPERATION.requeue:
-      if (value < 0 || thread.int(3) < 0) return -errno.EINVAL;
-      if (operation === FUTEX_OPERATION.compareRequeue && readFutexWord(thread, at(0)) !== thread.int(5))
+      if (value < 0 || thread.intArg(3) < 0) return -errno.EINVAL;
+      if (operation === FUTEX_OPERATION.compareRequeue && readFutexWord(thread, at(0)) !== thread.intArg(5))
         return -errno.EAGAIN;
-      return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.int(3));
+      return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.intArg(3));
     case FUTEX_OPERATION.wakeOp:
       return wakeAndUpdate(thread, world, at(0), at(4));
     case FUTEX_OPERATION.lock:
@@ -92,7 +94,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
 
 /** Serves FUTEX_WAKE_OP. The kernel updates the second word, but has no waiters to wake. */
 function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second: Futex): number {
-  const [old, encoded] = [readFutexWord(thread, second), thread.int(5)];
+  const [old, encoded] = [readFutexWord(thread, second), thread.intArg(5)];
   const result = thread.execute();
   if (result < 0) return result;
   const operand = (encoded << 20) >> 20;
@@ -104,9 +106,9 @@ function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second:
     old > operand,
     old >= operand,
   ];
-  const woken = futexes.wake(first, Math.max(1, thread.int(2)));
+  const woken = futexes.wake(first, Math.max(1, thread.intArg(2)));
   return (
-    woken + (holds[(encoded >> 24) & 15] === true ? futexes.wake(second, Math.max(1, thread.int(3))) : 0)
+    woken + (holds[(encoded >> 24) & 15] === true ? futexes.wake(second, Math.max(1, thread.intArg(3))) : 0)
   );
 }
 
@@ -148,7 +150,7 @@ function* waitOnFutex(
   bits: number,
   deadline: number,
 ): Task {
-  const expected = thread.int(2);
+  const expected = thread.intArg(2);
   if (readFutexWord(thread, futex) !== expected) return -errno.EAGAIN;
   const waiter: Waiter = { thread, futex, expected, bits };
   futexes.add(waiter);

@@ -11,7 +11,7 @@ import { quietHandler, type Handler } from './handler.ts';
 import { POLLING_CALLS } from './lists.ts';
 import { lockCalls } from './locks.ts';
 import { machineCalls } from './machine.ts';
-import { nameCalls } from './names.ts';
+import { directoryEntryCalls } from './names.ts';
 import { openCalls } from './open.ts';
 import { pollCalls } from './poll.ts';
 import { priorityCalls } from './priorities.ts';
@@ -28,7 +28,7 @@ import { timeCalls } from './time.ts';
 import { timerCalls } from './timers.ts';
 import { writeCalls } from './write.ts';
 
-const FAMILIES = [
+const HANDLER_TABLES = [
   affinityCalls,
   aioCalls,
   attributeCalls,
@@ -37,7 +37,7 @@ const FAMILIES = [
   futexCalls,
   lockCalls,
   machineCalls,
-  nameCalls,
+  directoryEntryCalls,
   openCalls,
   pollCalls,
   priorityCalls,
@@ -57,7 +57,7 @@ const FAMILIES = [
 ];
 
 const HANDLERS = new Map(
-  FAMILIES.flatMap((family) => Object.entries(family)).flatMap(([names, handler]) =>
+  HANDLER_TABLES.flatMap((family) => Object.entries(family)).flatMap(([names, handler]) =>
     splitWords(names).map((name) => [syscallNumber(name), handler] as const),
   ),
 );

@@ -39,18 +39,20 @@ const lockWaitsOf = perOwnerState(() => new Map<number, LockWait>());
 
 export const lockCalls: HandlerTable = {
   flock: stepHandler((thread, world) => {
-    if ((thread.int(1) & LOCK_NB) !== 0) return PASS_THROUGH;
-    const result = thread.execute({ 1: thread.int(1) | LOCK_NB });
+    if ((thread.intArg(1) & LOCK_NB) !== 0) return PASS_THROUGH;
+    const result = thread.execute({ 1: thread.intArg(1) | LOCK_NB });
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
   'semop semtimedop': stepHandler(operateSemaphores),
   // The seccomp filter stops these two calls only for IPC_STAT.
-  semctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(3), [48, 64])),
-  shmctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(2), [56, 64, 72])),
+  semctl: quietHandler((thread, world) => executeWithVirtualTimes(thread, world, thread.arg(3), [48, 64])),
+  shmctl: quietHandler((thread, world) =>
+    executeWithVirtualTimes(thread, world, thread.arg(2), [56, 64, 72]),
+  ),
 };
 
 /** Runs the call, and sets the times at `offsets` in its result to the present, unless they are zero. */
-export function withVirtualTimes(
+export function executeWithVirtualTimes(
   thread: Thread,
   { clock }: World,
   address: number,
@@ -68,7 +70,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
   const { clock } = world;
   const { memory, process } = thread;
   const [belongsToProcess, waits, since] = [
-    thread.int(1) === FCNTL.waitForLock,
+    thread.intArg(1) === FCNTL.waitForLock,
     lockWaitsOf(world),
     clock.now,
   ];
@@ -111,15 +113,15 @@ function wouldDeadlock(waits: ReadonlyMap<number, LockWait>, pid: number): boole
 }
 
 function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
-  if (thread.int(2) >>> 0 > MAX_OPERATIONS) return -errno.E2BIG;
-  const operations = thread.memory.load(thread.arg(1), thread.int(2) * SEMBUF.size);
+  if (thread.intArg(2) >>> 0 > MAX_OPERATIONS) return -errno.E2BIG;
+  const operations = thread.memory.load(thread.arg(1), thread.intArg(2) * SEMBUF.size);
   let mayWait = false;
   for (let at = SEMBUF.flags; at < operations.length; at += SEMBUF.size) {
     mayWait ||= (operations.readUInt16LE(at) & IPC_NOWAIT) === 0;
     operations.writeUInt16LE(operations.readUInt16LE(at) | IPC_NOWAIT, at);
   }
   const hasTimeout = thread.syscall !== SEMOP && thread.arg(3) !== 0;
-  const until = hasTimeout ? clock.deadlineAfter(thread.memory.duration(thread.arg(3))) : Infinity;
+  const until = hasTimeout ? clock.deadlineAfter(thread.memory.readDuration(thread.arg(3))) : Infinity;
   for (let hasWaited = false; ; hasWaited = true) {
     const result = thread.execute({ 1: clock.placeInSharedPage(operations) }, SEMOP);
     if (result === 0) threads.notify(SEMAPHORE_CHANGED);

@@ -13,24 +13,28 @@ const RESIDENT_KIB = 65_536;
 
 export const machineCalls: HandlerTable = {
   sched_rr_get_interval: quietHandler((thread, { threads }) => {
-    if (thread.int(0) < 0) return -errno.EINVAL;
-    if (thread.int(0) > 0 && threads.find(thread.int(0)) === undefined) return -errno.ESRCH;
-    return write(thread, 1, encodeTimespec(0));
+    if (thread.intArg(0) < 0) return -errno.EINVAL;
+    if (thread.intArg(0) > 0 && threads.find(thread.intArg(0)) === undefined) return -errno.ESRCH;
+    return storeOutputArgument(thread, 1, encodeTimespec(0));
   }),
   getrusage: quietHandler((thread, { cpu }) => {
-    const [who, { process }] = [thread.int(0), thread];
+    const [who, { process }] = [thread.intArg(0), thread];
     if (who < RUSAGE.children || who > RUSAGE.thread) return -errno.EINVAL;
     const time =
       who === RUSAGE.children
         ? process.childrenTime
         : cpu.timeOf(who === RUSAGE.self ? process.cpu : thread.cpu);
-    return write(thread, 1, encodeRusage(time));
+    return storeOutputArgument(thread, 1, encodeRusage(time));
   }),
   times: quietHandler((thread, { clock, cpu }) => {
     const ticks = (ns: number): number => Math.floor((ns / SECOND) * TICKS_PER_SECOND);
     const { process } = thread;
     if (thread.arg(0) !== 0)
-      write(thread, 0, encodeLongs(ticks(cpu.timeOf(process.cpu)), 0, ticks(process.childrenTime), 0));
+      storeOutputArgument(
+        thread,
+        0,
+        encodeLongs(ticks(cpu.timeOf(process.cpu)), 0, ticks(process.childrenTime), 0),
+      );
     return Math.floor(clock.uptimeOf(process.group) * TICKS_PER_SECOND);
   }),
   sysinfo: quietHandler((thread, { clock }) => {
@@ -40,7 +44,7 @@ export const machineCalls: HandlerTable = {
       100,
       1,
     ];
-    return write(
+    return storeOutputArgument(
       thread,
       0,
       encodeLongs(uptime, 0, 0, 0, MEMORY_BYTES, free, 0, 0, 0, 0, processes, 0, 0, unit),
@@ -53,7 +57,7 @@ export function encodeRusage(time: number): Buffer {
   return Buffer.concat([encodeTimespec(time, 1000), encodeLongs(0, 0, RESIDENT_KIB)], RUSAGE_SIZE);
 }
 
-function write(thread: Thread, index: number, bytes: Buffer): 0 {
+function storeOutputArgument(thread: Thread, index: number, bytes: Buffer): 0 {
   thread.memory.store(thread.arg(index), bytes);
   return 0;
 }

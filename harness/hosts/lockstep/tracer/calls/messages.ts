@@ -53,7 +53,7 @@ export function singleBuffer(thread: Thread): Vectors {
 
 /** The buffers in the second and third argument, as of `readv`. */
 export function vectoredBuffers(thread: Thread): Vectors {
-  return thread.memory.vectors(thread.arg(1), thread.int(2));
+  return thread.memory.readIoVectors(thread.arg(1), thread.intArg(2));
 }
 
 export function readMessageHeader({ memory }: Thread, address: number): Required<MessageHeader> {
@@ -61,7 +61,7 @@ export function readMessageHeader({ memory }: Thread, address: number): Required
   const count = readLong(header, MSGHDR_LAYOUT.count);
   if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EMSGSIZE);
   return {
-    vectors: memory.vectors(readLong(header, MSGHDR_LAYOUT.vectors), count),
+    vectors: memory.readIoVectors(readLong(header, MSGHDR_LAYOUT.vectors), count),
     name: readLong(header),
     nameLength: header.readInt32LE(MSGHDR_LAYOUT.nameLength),
     control: readLong(header, MSGHDR_LAYOUT.control),
@@ -73,7 +73,7 @@ export function readMessageHeader({ memory }: Thread, address: number): Required
  * Lets the thread send or receive, without blocking, the part of a message that follows its first `transferredBytes` bytes. Returns
  * the result, and the address of the `msghdr` that was used.
  */
-export function transferPart(
+export function transferMessageRemainder(
   thread: Thread,
   { clock }: World,
   syscall: number,

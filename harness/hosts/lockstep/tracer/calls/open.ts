@@ -5,10 +5,10 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { trapCpuid } from '../instructions.ts';
 import { errno } from '../kernel/libc.ts';
 import type { ArgumentChanges } from '../kernel/tracee.ts';
-import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
+import { SDK_OUTPUT_PATH, setSdkOutputAside } from '../sdk-output.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
-import { NO_SUCH_FILE, USE_REAL_FILE, systemFile } from '../world/system-files.ts';
+import { NO_SUCH_FILE, USE_REAL_FILE, emulateSystemFile } from '../world/system-files.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { traceReads } from './descriptors.ts';
@@ -16,7 +16,7 @@ import { directFlag } from './direct.ts';
 import { resizeFile } from './durability.ts';
 import { openFifo } from './fifo.ts';
 import { serveNestedCall, type HandlerTable, type Handler } from './handler.ts';
-import { resolvePath, normalizePath, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
+import { resolvePath, normalizePath, parentOf, pathOf, statLocation, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
 const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
@@ -24,17 +24,17 @@ const AT_SYMLINK_NOFOLLOW = 0x100;
 
 function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
   const flagsOf = (thread: Thread): number =>
-    flagsAt === undefined ? O_CREAT | O_TRUNC | O_WRONLY : thread.int(flagsAt);
+    flagsAt === undefined ? O_CREAT | O_TRUNC | O_WRONLY : thread.intArg(flagsAt);
   return {
     isQuiet: (thread) => (flagsOf(thread) & (O_CREAT | O_TRUNC)) === 0,
     handle(thread, world) {
       if (thread.process.awaitsCpuidTrap) return trapCpuidFirst(thread);
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
-      if (path === SDK_OUTPUT && (flags & O_CREAT) !== 0) setSdkOutputAside();
+      if (path === SDK_OUTPUT_PATH && (flags & O_CREAT) !== 0) setSdkOutputAside();
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0
-          ? systemFile(normalizePath(path, thread), thread, world)
+          ? emulateSystemFile(normalizePath(path, thread), thread, world)
           : USE_REAL_FILE;
       if (contents !== USE_REAL_FILE)
         return contents === NO_SUCH_FILE ? -errno.ENOENT : openSubstitute(thread, world, argument, contents);
@@ -70,7 +70,7 @@ interface OpenRequest {
 function open(thread: Thread, world: World, { argument, path, flags, changes }: OpenRequest): Outcome | Task {
   const { fileStatus, kernelSignals, clock } = world;
   const location = resolvePath(thread, argument);
-  const status = statusAt(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);
+  const status = statLocation(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);
   if (status?.type === constants.S_IFIFO && (flags & O_EXCL) === 0) {
     const redirect = (other: string): ArgumentChanges => ({
       [argument.path]: clock.placeInSharedPage(Buffer.from(`${other}\0`)),
@@ -93,7 +93,7 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
     if (checksReads) traceReads(thread, world, fd);
     if (truncates) fileStatus.onWrite(status.inode);
     if (creates) fileStatus.onCreate(thread.process.descriptors.get(fd)?.inode);
-    if (creates && status === undefined) fileStatus.onWrite(statusAt(parentOf(location))?.inode);
+    if (creates && status === undefined) fileStatus.onWrite(statLocation(parentOf(location))?.inode);
     return fd;
   })();
 }

@@ -22,9 +22,9 @@ export interface PathArgument {
 
 /** Returns a path through which the tracer reaches the same file. */
 export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
-  const rawPath = thread.memory.string(thread.arg(path));
+  const rawPath = thread.memory.readString(thread.arg(path));
   if (rawPath.startsWith('/')) return rawPath;
-  const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
+  const fd = folder === undefined ? AT_FDCWD : thread.intArg(folder);
   const start = fd === AT_FDCWD ? undefined : thread.process.descriptors.get(fd)?.path;
   return `${start ?? `/proc/${thread.tid}/cwd`}/${rawPath}`;
 }
@@ -50,7 +50,7 @@ export interface Location {
   readonly path: Buffer;
 }
 
-export interface Status {
+export interface FileStat {
   readonly inode: string;
   /** The S_IFMT bits of the mode. */
   readonly type: number;
@@ -59,8 +59,9 @@ export interface Status {
 }
 
 export function resolvePath(thread: Thread, { path, folder }: PathArgument): Location {
-  const rawPath = thread.arg(path) === 0 ? '' : thread.memory.path(thread.arg(path)).toString('latin1');
-  const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
+  const rawPath =
+    thread.arg(path) === 0 ? '' : thread.memory.readPathBytes(thread.arg(path)).toString('latin1');
+  const fd = folder === undefined ? AT_FDCWD : thread.intArg(folder);
   const procFolder = `/proc/${thread.tid}`;
   const at = (start: number, text: string): Location => ({
     folder: start,
@@ -87,7 +88,7 @@ export function parentOf({ folder, path }: Location): Location {
 }
 
 /** Returns undefined if there is no such file. `flags` are those of `fstatat`. */
-export function statusAt({ folder, path }: Location, flags = 0): Status | undefined {
+export function statLocation({ folder, path }: Location, flags = 0): FileStat | undefined {
   if (sys.fstatat(folder, path, statBuffer, flags | AT_EMPTY_PATH) < 0) return undefined;
   const type = statBuffer.readUInt32LE(STAT.mode) & constants.S_IFMT;
   return { inode: inodeOf(statBuffer), type, device: readLong(statBuffer, STAT.special) };

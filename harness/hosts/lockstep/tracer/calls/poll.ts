@@ -61,7 +61,7 @@ export function signalMaskAt({ memory }: Thread, address: number): bigint | unde
 }
 
 /** Returns the address of a signal mask. Throws `CallError` unless the mask has the kernel's size. */
-function checkedMask(address: number, size: number): number {
+function validateSignalMask(address: number, size: number): number {
   if (address !== 0 && size !== MASK_SIZE) throw new CallError(errno.EINVAL);
   return address;
 }
@@ -69,16 +69,16 @@ function checkedMask(address: number, size: number): number {
 /** For a pointer to the address and size of a signal mask. */
 export function indirectMaskAt({ memory }: Thread, pointer: number): number {
   const pair = pointer === 0 ? encodeLongs(0, 0) : memory.load(pointer, 16);
-  return checkedMask(readLong(pair), readLong(pair, 8));
+  return validateSignalMask(readLong(pair), readLong(pair, 8));
 }
 
 /** For a signal mask in argument `index` and its size in the next one. */
 export function signalMaskArgument(thread: Thread, index: number): number {
-  return checkedMask(thread.arg(index), thread.arg(index + 1));
+  return validateSignalMask(thread.arg(index), thread.arg(index + 1));
 }
 
 function deadlineFromMilliseconds(thread: Thread, { clock }: World, index: number): number {
-  const ms = thread.int(index);
+  const ms = thread.intArg(index);
   if (ms < 0) return Infinity;
   // The driver's timers count whole ms. Rounding keeps them independent of when it last woke up.
   const start = thread.isDriver && ms > 0 ? clock.now - (clock.now % MILLISECOND) : clock.now;
@@ -87,7 +87,7 @@ function deadlineFromMilliseconds(thread: Thread, { clock }: World, index: numbe
 
 function deadlineFromTimespec(thread: Thread, { clock }: World, index: number, unit = 1): number {
   if (thread.arg(index) === 0) return Infinity;
-  if (unit === 1) return clock.deadlineAfter(thread.memory.duration(thread.arg(index)));
+  if (unit === 1) return clock.deadlineAfter(thread.memory.readDuration(thread.arg(index)));
   // `select` accepts more than a second's worth of microseconds.
   const timeval = thread.memory.load(thread.arg(index), 16);
   if (readLong(timeval) < 0 || readLong(timeval, 8) < 0) throw new CallError(errno.EINVAL);
@@ -96,7 +96,7 @@ function deadlineFromTimespec(thread: Thread, { clock }: World, index: number, u
 
 function* epoll(thread: Thread, { clock }: World, deadline: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || deadline <= clock.now) return PASS_THROUGH;
+  if (descriptor?.isEpoll !== true || thread.intArg(2) <= 0 || deadline <= clock.now) return PASS_THROUGH;
   const blockedSignals = signalMaskAt(thread, mask);
   const wait = {
     descriptors: [[descriptor, POLLIN]],
@@ -111,7 +111,10 @@ function* epoll(thread: Thread, { clock }: World, deadline: number, mask: number
 
 function* select(thread: Thread, world: World, unit: number, mask: number): Task {
   const { memory } = thread;
-  const count = thread.int(0) > FD_SETSIZE ? Math.min(thread.int(0), tableSizeOf(thread)) : thread.int(0);
+  const count =
+    thread.intArg(0) > FD_SETSIZE
+      ? Math.min(thread.intArg(0), readDescriptorTableSize(thread))
+      : thread.intArg(0);
   if (count < 0) return PASS_THROUGH;
   const sets = [POLLIN, POLLOUT, POLLPRI].flatMap((events, index) => {
     const address = thread.arg(index + 1);
@@ -153,7 +156,7 @@ function pollWithoutWaiting(
 
 /** Returns undefined if a descriptor is invalid, which the kernel reports without waiting. */
 function polledDescriptors(thread: Thread): WatchedDescriptors | undefined {
-  const count = thread.int(1);
+  const count = thread.intArg(1);
   if (count < 0 || count > MAX_DESCRIPTORS) return undefined;
   const entries = thread.memory.load(thread.arg(0), count * 8);
   const requestedEvents: [number, number][] = [];
@@ -164,7 +167,7 @@ function polledDescriptors(thread: Thread): WatchedDescriptors | undefined {
 }
 
 /** Programs pass the limit of open files to `select`, which ignores the numbers beyond the table of descriptors. */
-function tableSizeOf({ tid }: Thread): number {
+function readDescriptorTableSize({ tid }: Thread): number {
   return Number(/^FDSize:\s*(\d+)/m.exec(readFileSync(`/proc/${tid}/status`, 'latin1'))?.[1]);
 }
 

@@ -24,27 +24,29 @@ export const priorityCalls: HandlerTable = {
     (thread, world) =>
       20 -
       Math.min(
-        ...selectedThreads(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice),
+        ...selectedThreads(thread, world, thread.intArg(0), thread.intArg(1)).map(
+          ({ priority }) => priority.nice,
+        ),
       ),
   ),
   setpriority: quietHandler((thread, world) => {
-    const nice = niceOf(thread.int(2));
-    const targets = selectedThreads(thread, world, thread.int(0), thread.int(1));
+    const nice = niceOf(thread.intArg(2));
+    const targets = selectedThreads(thread, world, thread.intArg(0), thread.intArg(1));
     if (!isRoot(thread) && !targets.every((target) => maySetNice(target, nice))) return -errno.EACCES;
     return changePriority(targets, { nice });
   }),
   ioprio_get: quietHandler(
-    (thread, world) => selectedThreads(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
+    (thread, world) => selectedThreads(thread, world, thread.intArg(0) - 1, thread.intArg(1))[0]!.priority.io,
   ),
   ioprio_set: quietHandler((thread, world) => {
-    const io = thread.int(2);
+    const io = thread.intArg(2);
     if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
     if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
-    return changePriority(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
+    return changePriority(selectedThreads(thread, world, thread.intArg(0) - 1, thread.intArg(1)), { io });
   }),
   sched_getscheduler: quietHandler((thread, world) => targetThread(thread, world).priority.policy),
   sched_setscheduler: quietHandler((thread, world) =>
-    setPolicy(thread, targetThread(thread, world), thread.int(1), readSchedParam(thread, 2)),
+    setPolicy(thread, targetThread(thread, world), thread.intArg(1), readSchedParam(thread, 2)),
   ),
   sched_getparam: quietHandler((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
@@ -56,7 +58,7 @@ export const priorityCalls: HandlerTable = {
     return setPolicy(thread, target, target.priority.policy, readSchedParam(thread, 1));
   }),
   sched_getattr: quietHandler((thread, world) => {
-    if (thread.arg(1) === 0 || thread.int(2) < SCHED_ATTR_LAYOUT.size || thread.int(3) !== 0)
+    if (thread.arg(1) === 0 || thread.intArg(2) < SCHED_ATTR_LAYOUT.size || thread.intArg(3) !== 0)
       return -errno.EINVAL;
     const { policy, nice, realTime } = targetThread(thread, world).priority;
     const attributes = encodeInts(SCHED_ATTR_LAYOUT.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
@@ -64,7 +66,7 @@ export const priorityCalls: HandlerTable = {
     return 0;
   }),
   sched_setattr: quietHandler((thread, world) => {
-    if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
+    if (thread.arg(1) === 0 || thread.intArg(2) !== 0) return -errno.EINVAL;
     const [target, attributes] = [
       targetThread(thread, world),
       thread.memory.load(thread.arg(1), SCHED_ATTR_LAYOUT.size),
@@ -108,8 +110,8 @@ function selectedThreads(
 
 /** Returns the thread that the first argument of a `sched_` call names. */
 function targetThread(thread: Thread, world: World): PriorityTarget {
-  if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
-  return selectedThreads(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
+  if (thread.intArg(0) < 0) throw new CallError(errno.EINVAL);
+  return selectedThreads(thread, world, PRIO_PROCESS, thread.intArg(0))[0]!;
 }
 
 function readSchedParam(thread: Thread, index: number): number {

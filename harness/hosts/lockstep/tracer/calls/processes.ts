@@ -24,7 +24,7 @@ export const processCalls: HandlerTable = {
   waitid: stepHandler(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.
   prctl: quietHandler((thread) => {
-    if (thread.int(0) === PRCTL.getDumpable) return thread.process.dumpable;
+    if (thread.intArg(0) === PRCTL.getDumpable) return thread.process.dumpable;
     if (thread.arg(1) !== 0 && thread.arg(1) !== 1) return -errno.EINVAL;
     thread.process.dumpable = thread.arg(1);
     return 0;
@@ -32,7 +32,7 @@ export const processCalls: HandlerTable = {
 };
 
 function waitForStatus(thread: Thread, world: World): number | Task {
-  const [pid, options] = [thread.int(0), thread.int(2)];
+  const [pid, options] = [thread.intArg(0), thread.intArg(2)];
   const result = thread.execute({ 2: options | WAIT_FLAGS.noHang });
   if (result !== 0) return replaceChildUsage(thread, result, thread.arg(3), result);
   const change = takeChildStateChange(thread, world, pid, options);
@@ -44,7 +44,7 @@ function waitForStatus(thread: Thread, world: World): number | Task {
 }
 
 function waitForInfo(thread: Thread, world: World): number | Task {
-  const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
+  const [{ memory }, type, id, options] = [thread, thread.intArg(0), thread.intArg(1), thread.intArg(3)];
   const info =
     thread.arg(2) === 0 ? world.clock.placeInSharedPage(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
   const result = thread.execute({ 2: info, 3: options | WAIT_FLAGS.noHang });

@@ -25,11 +25,11 @@ export const ptraceCalls: HandlerTable = {
     return PASS_THROUGH;
   }),
   ptrace: stepHandler((thread, { threads, refusals }) => {
-    const target = threads.find(thread.int(1));
+    const target = threads.find(thread.intArg(1));
     if (target?.process.pid !== thread.process.parentPid || !inspectedProcesses.has(target.process))
       return refusals.refuse(thread, errno.EPERM);
     const attached = attachedThreadsOf(thread.process);
-    switch (thread.int(0)) {
+    switch (thread.intArg(0)) {
       case PTRACE.attach:
         attached.add(target.tid);
         break;
@@ -49,9 +49,9 @@ export const ptraceCalls: HandlerTable = {
 
 /** Serves `wait4` for a thread that the caller has attached to. Returns undefined for any other. */
 export function waitForAttachedThread(thread: Thread): number | undefined {
-  if (!attachedThreadsOf(thread.process).has(thread.int(0))) return undefined;
+  if (!attachedThreadsOf(thread.process).has(thread.intArg(0))) return undefined;
   if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts((signals.SIGSTOP << 8) | 0x7f));
-  return thread.int(0);
+  return thread.intArg(0);
 }
 
 /** Only the general registers are available. LeakSanitizer then does not look for pointers in the others. */
@@ -59,9 +59,12 @@ function copyRegisters(thread: Thread, target: Thread): number {
   const { memory } = thread;
   const registers = Buffer.alloc(REGISTERS_SIZE);
   sys.ptraceData(PTRACE.getRegisters, target.tid, 0, registers);
-  if (thread.int(0) === PTRACE.getRegisters) memory.store(thread.arg(3), registers);
-  else if (thread.int(2) !== NT_PRSTATUS) return -errno.EINVAL;
+  if (thread.intArg(0) === PTRACE.getRegisters) memory.store(thread.arg(3), registers);
+  else if (thread.intArg(2) !== NT_PRSTATUS) return -errno.EINVAL;
   else
-    memory.store(thread.arg(3) + 8, encodeLongs(memory.scatter(memory.vectors(thread.arg(3), 1), registers)));
+    memory.store(
+      thread.arg(3) + 8,
+      encodeLongs(memory.scatter(memory.readIoVectors(thread.arg(3), 1), registers)),
+    );
   return 0;
 }

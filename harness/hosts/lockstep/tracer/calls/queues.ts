@@ -10,7 +10,7 @@ import {
   type HandlerTable,
   type Handler,
 } from './handler.ts';
-import { IPC_NOWAIT, withVirtualTimes } from './locks.ts';
+import { IPC_NOWAIT, executeWithVirtualTimes } from './locks.ts';
 
 const QUEUE_CHANGED = 'message queue changed';
 /** `msgctl` can also end a wait, without the tracer noticing. */
@@ -21,7 +21,7 @@ const TIME_OFFSETS = [48, 56, 64];
 /** `flagsAt` is the position of the call's flags, and `wouldBlock` its error with IPC_NOWAIT. */
 const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
   stepHandler(function* (thread, { clock, threads }): Task {
-    const flags = thread.int(flagsAt);
+    const flags = thread.intArg(flagsAt);
     for (let hasWaited = false; ; hasWaited = true) {
       const result = thread.execute({ [flagsAt]: flags | IPC_NOWAIT });
       if (result >= 0) threads.notify(QUEUE_CHANGED);
@@ -50,7 +50,9 @@ export const queueCalls: HandlerTable = {
   msgsnd: systemVQueueHandler(3, errno.EAGAIN),
   msgrcv: systemVQueueHandler(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
-  msgctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
+  msgctl: quietHandler((thread, world) =>
+    executeWithVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS),
+  ),
   mq_timedsend: posixQueueHandler(POLLOUT),
   mq_timedreceive: posixQueueHandler(POLLIN),
   mq_notify: quietHandler(({ process }, { kernelSignals }) => {

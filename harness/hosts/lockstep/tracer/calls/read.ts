@@ -47,7 +47,7 @@ export const readCalls: HandlerTable = {
   read: {
     ...plainRead,
     handle(thread, world) {
-      if (thread.int(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
+      if (thread.intArg(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
         return plainRead.handle(thread, world);
       const answer = world.control.answer();
       thread.memory.write(thread.arg(1), answer);
@@ -61,12 +61,12 @@ export const readCalls: HandlerTable = {
   preadv2: {
     ...readWithFlags,
     handle: (thread, world) =>
-      (thread.int(5) & RWF_NOWAIT) !== 0 && !readWithFlags.isQuiet(thread)
+      (thread.intArg(5) & RWF_NOWAIT) !== 0 && !readWithFlags.isQuiet(thread)
         ? PASS_THROUGH
         : readWithFlags.handle(thread, world),
   },
   getrandom: quietHandler((thread) => {
-    const flags = thread.int(2);
+    const flags = thread.intArg(2);
     const isContradictory = (flags & GRND.random) !== 0 && (flags & GRND.insecure) !== 0;
     if ((flags & ~GRND.all) !== 0 || isContradictory) return -errno.EINVAL;
     return fillWithRandomBytes(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ_BYTES : thread.arg(1)]]);

@@ -3,10 +3,10 @@ import { errno, POLLIN, sys } from '../kernel/libc.ts';
 import { encodeInts, totalLength, encodeLongs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { isListening, MSG_DONTWAIT, timeoutOf, socketTypeOf } from '../world/sockets.ts';
+import { isListening, MSG_DONTWAIT, readSocketTimeout, socketTypeOf } from '../world/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { receiveSubstitutes } from './descriptors.ts';
+import { trackReceivedDescriptors } from './descriptors.ts';
 import {
   keepOpenDuring,
   interruptedResult,
@@ -25,7 +25,7 @@ import {
   readOnBehalfOf,
   RECVMSG,
   singleBuffer,
-  transferPart,
+  transferMessageRemainder,
   type MessageHeader,
 } from './messages.ts';
 
@@ -39,14 +39,14 @@ const peekBuffer = Buffer.alloc(1);
 
 export const receiveCalls: HandlerTable = {
   recvfrom: stepHandler((thread, world) => {
-    const [socket, flags] = [thread.descriptor(0), thread.int(3)];
+    const [socket, flags] = [thread.descriptor(0), thread.intArg(3)];
     if (!mayWait(socket, flags)) return PASS_THROUGH;
     return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
   recvmsg: stepHandler(receiveMessage),
   recvmmsg: stepHandler(receiveBatch),
   accept: stepHandler((thread, world) => accept(thread, world, 0)),
-  accept4: stepHandler((thread, world) => accept(thread, world, thread.int(3))),
+  accept4: stepHandler((thread, world) => accept(thread, world, thread.intArg(3))),
 };
 
 function mayWait(socket: Descriptor | undefined, flags: number): socket is Descriptor {
@@ -63,7 +63,7 @@ export function* receive(
 ): Task {
   const wantsAll = (flags & MSG.waitAll) !== 0 && socketTypeOf(socket).isStream;
   if (socket.isReady() ? !wantsAll : receiveFailsImmediately(socket)) return PASS_THROUGH;
-  const deadline = world.clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
+  const deadline = world.clock.deadlineAfter(readSocketTimeout(socket, 'receiveTimeout'));
   const wakeup = yield* waitForDescriptor(socket, POLLIN, deadline);
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, deadline) : -errno.EAGAIN;
   if (socket.isDetached) return readOnBehalfOf(thread, socket, envelope.vectors);
@@ -109,7 +109,10 @@ function* receiveAll(
     passedDescriptors(controlMessages(thread, readMessageHeader(thread, header))).length > 0;
   while (transferredBytes > 0 && transferredBytes < totalLength(vectors) && !hasDescriptors()) {
     if ((yield* waitForDescriptor(socket, POLLIN, deadline)) !== 'ready' || socket.isDetached) break;
-    const [received, used] = transferPart(thread, world, RECVMSG, envelope, { transferredBytes, flags });
+    const [received, used] = transferMessageRemainder(thread, world, RECVMSG, envelope, {
+      transferredBytes,
+      flags,
+    });
     if (received <= 0) break;
     transferredBytes += received;
     if (header !== undefined)
@@ -119,7 +122,7 @@ function* receiveAll(
 }
 
 function receiveMessage(thread: Thread, world: World): Outcome | Task {
-  const [socket, header, flags] = [thread.descriptor(0), thread.arg(1), thread.int(2)];
+  const [socket, header, flags] = [thread.descriptor(0), thread.arg(1), thread.intArg(2)];
   if (socket?.kind !== 'socket') return PASS_THROUGH;
   const waits = mayWait(socket, flags);
   if (thread.isDriver && !waits) return PASS_THROUGH;
@@ -147,7 +150,7 @@ function rewriteControlMessages(thread: Thread, world: World, envelope: MessageH
     if (unit !== undefined && data.length >= 16 && readLong(data) !== 0)
       thread.memory.store(address, encodeLongs(seconds, Math.floor(ns / unit)));
   }
-  receiveSubstitutes(thread.process, world, passedDescriptors(messages));
+  trackReceivedDescriptors(thread.process, world, passedDescriptors(messages));
 }
 
 /** As on Linux, the timeout is checked only after each message. */
@@ -155,11 +158,11 @@ function* receiveBatch(thread: Thread, world: World): Task {
   const { memory } = thread;
   const [list, count, timeout] = [
     thread.arg(1),
-    Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount),
+    Math.min(thread.intArg(2) >>> 0, MMSGHDR_LAYOUT.maxCount),
     thread.arg(4),
   ];
-  const until = timeout === 0 ? Infinity : world.clock.deadlineAfter(memory.duration(timeout));
-  let flags = thread.int(3);
+  const until = timeout === 0 ? Infinity : world.clock.deadlineAfter(memory.readDuration(timeout));
+  let flags = thread.intArg(3);
   let done = 0;
   while (done < count && (done === 0 || world.clock.now < until)) {
     const header = list + done * MMSGHDR_LAYOUT.size;
@@ -192,7 +195,7 @@ function accept(thread: Thread, world: World, flags: number): Outcome | Task {
 function waitUntilAcceptReady(thread: Thread, { clock }: World, flags: number): Outcome | Task {
   const socket = thread.descriptor(0);
   if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS_THROUGH;
-  const until = clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
+  const until = clock.deadlineAfter(readSocketTimeout(socket, 'receiveTimeout'));
   return (function* (): Task {
     const wakeup = yield* waitForDescriptor(socket, POLLIN, until);
     if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;

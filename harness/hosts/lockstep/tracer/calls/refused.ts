@@ -32,7 +32,7 @@ export const refusedCalls: HandlerTable = {
   [PRIVILEGED_CALLS]: quietHandler(refusePrivilegedCall),
   adjtimex: quietHandler((thread, world) => adjustClock(thread, world, thread.arg(0))),
   clock_adjtime: quietHandler((thread, world) =>
-    thread.int(0) === REALTIME ? adjustClock(thread, world, thread.arg(1)) : -errno.EOPNOTSUPP,
+    thread.intArg(0) === REALTIME ? adjustClock(thread, world, thread.arg(1)) : -errno.EOPNOTSUPP,
   ),
 };
 

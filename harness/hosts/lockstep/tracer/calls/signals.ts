@@ -30,7 +30,7 @@ const [SI_SIGIO, SI_TIMER, SI_KERNEL] = [-5, -2, 0x80];
 
 export const signalCalls: HandlerTable = {
   kill: stepHandler((thread, world) => {
-    const [pid, signal] = [thread.int(0), thread.int(1)];
+    const [pid, signal] = [thread.intArg(0), thread.intArg(1)];
     // The tracer must not get the signal. It is the parent of the first process, and part of `kill(-1)`.
     if (signal !== 0 && (pid === ALL_PROCESSES_PID || pid === process.pid))
       return world.refusals.refuse(thread, errno.EPERM);
@@ -49,20 +49,20 @@ export const signalCalls: HandlerTable = {
   }),
   // The seccomp filter stops this call only if it sets an action.
   rt_sigaction: quietHandler((thread, { jobs }) => {
-    if (thread.int(0) !== signals.SIGCHLD) return PASS_THROUGH;
+    if (thread.intArg(0) !== signals.SIGCHLD) return PASS_THROUGH;
     const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
     if ((flags & SA_NOCLDSTOP) === 0) jobs.noChildStopProcesses.delete(thread.process);
     else jobs.noChildStopProcesses.add(thread.process);
     return PASS_THROUGH;
   }),
-  rt_sigqueueinfo: stepHandler((thread, world) => sendToProcess(thread, world, thread.int(0))),
+  rt_sigqueueinfo: stepHandler((thread, world) => sendToProcess(thread, world, thread.intArg(0))),
   pidfd_send_signal: stepHandler((thread, world) =>
     sendToProcess(thread, world, Number(thread.descriptor(0)?.info('Pid'))),
   ),
-  tkill: stepHandler((thread, world) => sendToThread(thread, world, thread.int(0), thread.int(1))),
+  tkill: stepHandler((thread, world) => sendToThread(thread, world, thread.intArg(0), thread.intArg(1))),
   'tgkill rt_tgsigqueueinfo': stepHandler((thread, world) =>
-    world.threads.find(thread.int(1))?.process.pid === thread.int(0)
-      ? sendToThread(thread, world, thread.int(1), thread.int(2))
+    world.threads.find(thread.intArg(1))?.process.pid === thread.intArg(0)
+      ? sendToThread(thread, world, thread.intArg(1), thread.intArg(2))
       : PASS_THROUGH,
   ),
   pause: stepHandler(function* (): Task {
@@ -76,7 +76,7 @@ export const signalCalls: HandlerTable = {
   rt_sigtimedwait: stepHandler(function* (thread, { clock, jobs }) {
     if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS_THROUGH;
     const deadline =
-      thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.duration(thread.arg(2)));
+      thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.readDuration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
     const wait = {
@@ -95,12 +95,12 @@ export const signalCalls: HandlerTable = {
     return result === -errno.EAGAIN ? -errno.EINTR : result;
   }),
   signalfd: quietHandler((thread) => openSignalDescriptor(thread, 0)),
-  signalfd4: quietHandler((thread) => openSignalDescriptor(thread, thread.int(3))),
+  signalfd4: quietHandler((thread) => openSignalDescriptor(thread, thread.intArg(3))),
 };
 
 function sendToProcess(thread: Thread, world: World, pid: number): Outcome | Task {
   const target = world.threads.processes.get(pid);
-  return send(thread, world, thread.int(1), target === undefined ? [] : [target]);
+  return send(thread, world, thread.intArg(1), target === undefined ? [] : [target]);
 }
 
 function sendToThread(thread: Thread, world: World, tid: number, signal: number): Outcome | Task {
@@ -152,7 +152,7 @@ function openSignalDescriptor(thread: Thread, flags: number): number {
   if (thread.arg(2) !== 8 || (flags & ~DESCRIPTOR_FLAGS) !== 0) return -errno.EINVAL;
   const mask = signalMaskAt(thread, thread.arg(1));
   if (mask === undefined) return -errno.EFAULT;
-  let fd = thread.int(0);
+  let fd = thread.intArg(0);
   if (fd === -1) {
     fd = thread.execute({ 0: 0, 1: flags }, EVENTFD);
     if (fd < 0) return fd;

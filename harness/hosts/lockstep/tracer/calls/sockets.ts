@@ -12,7 +12,7 @@ import {
   localAddressOf,
   portOf,
   sendAtOnce,
-  timeoutOf,
+  readSocketTimeout,
   socketTypeOf,
 } from '../world/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -63,7 +63,7 @@ export const socketCalls: HandlerTable = {
   }),
   connect: stepHandler(connect),
   shutdown: stepHandler((thread, { network }) => {
-    const [socket, how] = [thread.descriptor(0), thread.int(1)];
+    const [socket, how] = [thread.descriptor(0), thread.intArg(1)];
     if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS_THROUGH;
     // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
@@ -71,20 +71,20 @@ export const socketCalls: HandlerTable = {
   // The seccomp filter stops this call only for the numbers in `TCP_OPTION`.
   setsockopt: quietHandler((thread, world) => {
     const socket = tcpSocketOf(thread);
-    if (socket === undefined || thread.int(4) < 4) return PASS_THROUGH;
+    if (socket === undefined || thread.intArg(4) < 4) return PASS_THROUGH;
     const isSet = thread.memory.load(thread.arg(3), 4).readInt32LE() !== 0;
-    tcpOptionsOf(world).set(`${thread.int(2)} ${socket.inode}`, Number(isSet));
+    tcpOptionsOf(world).set(`${thread.intArg(2)} ${socket.inode}`, Number(isSet));
     return 0;
   }),
   getsockopt: quietHandler((thread, world) => {
-    const socket = Object.values<number>(TCP_OPTION).includes(thread.int(2))
+    const socket = Object.values<number>(TCP_OPTION).includes(thread.intArg(2))
       ? tcpSocketOf(thread)
       : undefined;
     if (socket !== undefined) return readTcpOption(thread, world, socket);
-    if (thread.int(1) !== IPPROTO_TCP || thread.int(2) !== TCP_INFO) return PASS_THROUGH;
+    if (thread.intArg(1) !== IPPROTO_TCP || thread.intArg(2) !== TCP_INFO) return PASS_THROUGH;
     const result = thread.execute();
     // Zero all of `tcp_info` except the connection state in its first byte, because the rest depends on real time.
-    const length = result < 0 ? 0 : thread.memory.struct(thread.arg(4), 4).readInt32LE();
+    const length = result < 0 ? 0 : thread.memory.readStruct(thread.arg(4), 4).readInt32LE();
     if (length > 1) thread.memory.write(thread.arg(3) + 1, Buffer.alloc(length - 1));
     return result;
   }),
@@ -92,7 +92,7 @@ export const socketCalls: HandlerTable = {
 
 /** Returns no bytes if the address is too long, which the kernel reports. */
 function addressOf(thread: Thread): Buffer {
-  return thread.memory.read(thread.arg(1), thread.int(2) > MAX_ADDRESS_LENGTH ? 0 : thread.int(2));
+  return thread.memory.read(thread.arg(1), thread.intArg(2) > MAX_ADDRESS_LENGTH ? 0 : thread.intArg(2));
 }
 
 /** Binds a local socket to an abstract name, which the kernel would choose at random. */
@@ -109,7 +109,7 @@ function autobindUnixSocket(thread: Thread, { clock }: World): number {
 
 /** Returns the socket of `setsockopt` or `getsockopt`, if the call concerns TCP. */
 function tcpSocketOf(thread: Thread): Descriptor | undefined {
-  const socket = thread.int(1) === IPPROTO_TCP ? thread.descriptor(0) : undefined;
+  const socket = thread.intArg(1) === IPPROTO_TCP ? thread.descriptor(0) : undefined;
   return socket?.kind === 'socket' && socketTypeOf(socket).isInternet && socketTypeOf(socket).isStream
     ? socket
     : undefined;
@@ -123,8 +123,8 @@ function readTcpOption(thread: Thread, world: World, socket: Descriptor): number
   const [result, options] = [thread.execute(), tcpOptionsOf(world)];
   if (result < 0) return result;
   const value =
-    options.get(`${thread.int(2)} ${socket.inode}`) ??
-    options.get(`${thread.int(2)} ${listenerOf(thread, socket)}`);
+    options.get(`${thread.intArg(2)} ${socket.inode}`) ??
+    options.get(`${thread.intArg(2)} ${listenerOf(thread, socket)}`);
   const length = thread.memory.load(thread.arg(4), 4).readInt32LE();
   thread.memory.store(thread.arg(3), encodeInts(value ?? 0).subarray(0, length));
   return 0;
@@ -168,7 +168,7 @@ function* connectWhenHealed(
   address: Buffer,
   link: LinkState,
 ): Task {
-  const timeout = timeoutOf(socket, 'sendTimeout');
+  const timeout = readSocketTimeout(socket, 'sendTimeout');
   const until = clock.deadlineAfter(Math.min(timeout, CONNECT_TIMEOUT_NS));
   while (network.cutModeEitherWay(link) === 'stall') {
     if (socket.isDetached) return -errno.EBADF;

@@ -51,12 +51,15 @@ export const spliceCalls: HandlerTable = {
   copy_file_range: stepHandler((thread, world) => {
     const move = parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread));
     if (typeof move !== 'object') return move;
-    return move.source.kind === 'file' && move.target.kind === 'file' && thread.int(5) === 0
+    return move.source.kind === 'file' && move.target.kind === 'file' && thread.intArg(5) === 0
       ? copyFile(thread, world, move)
       : PASS_THROUGH;
   }),
   splice: stepHandler((thread, world) => {
-    const [move, flags] = [parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread)), thread.int(5)];
+    const [move, flags] = [
+      parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread)),
+      thread.intArg(5),
+    ];
     if (typeof move !== 'object') return move;
     const { source, target, sourcePointer, targetPointer } = move;
     const isValid = (flags & ~SPLICE_F.all) === 0 && (source.kind !== 'pipe' || sourcePointer === 0);
@@ -74,11 +77,11 @@ export const spliceCalls: HandlerTable = {
       lengthArgument: 2,
     });
     return typeof move === 'object'
-      ? retryUntilTransferred(thread, move, thread.int(3), () => attemptTransfer(thread, move))
+      ? retryUntilTransferred(thread, move, thread.intArg(3), () => attemptTransfer(thread, move))
       : move;
   }),
   vmsplice: stepHandler(function* (thread, { externalInodes, refusals }) {
-    const [pipe, flags] = [thread.descriptor(0), thread.int(3)];
+    const [pipe, flags] = [thread.descriptor(0), thread.intArg(3)];
     if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS_THROUGH;
     if (externalInodes.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
     for (;;) {

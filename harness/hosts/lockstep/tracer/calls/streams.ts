@@ -6,11 +6,11 @@ import { errno, POLLOUT, sys } from '../kernel/libc.ts';
 import { totalLength } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { MSG_DONTWAIT, send, timeoutOf, socketTypeOf } from '../world/sockets.ts';
+import { MSG_DONTWAIT, send, readSocketTimeout, socketTypeOf } from '../world/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { keepOpenDuring, interruptedResult, waitForDescriptor } from './handler.ts';
-import { SENDMSG, transferPart, type MessageHeader } from './messages.ts';
+import { SENDMSG, transferMessageRemainder, type MessageHeader } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
 const PIPE_BUF = 4096;
@@ -106,7 +106,7 @@ export function sendInThread(
   return writeInParts(thread, world, socket, { length, flags }, (transferredBytes) => {
     if (socket.isDetached) return -errno.EBADF;
     if (transferredBytes === 0) return socket.withoutBlocking(() => thread.execute());
-    return transferPart(thread, world, SENDMSG, { vectors }, { transferredBytes, flags })[0];
+    return transferMessageRemainder(thread, world, SENDMSG, { vectors }, { transferredBytes, flags })[0];
   });
 }
 
@@ -127,7 +127,7 @@ function* writeInParts(
       if (written >= 0 && done >= length) return done;
       if (written > 0) continue;
       if (written !== -errno.EAGAIN || !isBlocking(target, flags)) return done > 0 ? done : written;
-      until ??= clock.deadlineAfter(timeoutOf(target, 'sendTimeout'));
+      until ??= clock.deadlineAfter(readSocketTimeout(target, 'sendTimeout'));
       // A datagram socket can be writable although the receiver's queue is full, and an eventfd for a smaller count.
       const wakeup = target.isReady(POLLOUT)
         ? yield { deadline: Math.min(until, clock.deadlineAfter(MILLISECOND)) }

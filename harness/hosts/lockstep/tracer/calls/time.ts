@@ -13,7 +13,7 @@ const READ_ONLY_CLOCKS = [4, 5, 6];
 
 export const timeCalls: HandlerTable = {
   clock_gettime: quietHandler((thread, world) => {
-    thread.memory.store(thread.arg(1), encodeLongs(...readClock(thread.int(0), thread, world)));
+    thread.memory.store(thread.arg(1), encodeLongs(...readClock(thread.intArg(0), thread, world)));
     return 0;
   }),
   gettimeofday: quietHandler((thread, world) => {
@@ -31,20 +31,25 @@ export const timeCalls: HandlerTable = {
     sleepUntil(
       thread,
       world,
-      world.clock.deadlineAfter(thread.memory.duration(thread.arg(0))),
+      world.clock.deadlineAfter(thread.memory.readDuration(thread.arg(0))),
       thread.arg(1),
     ),
   ),
   clock_nanosleep: stepHandler((thread, world) => {
     const { memory, process } = thread;
-    const [id, isAbsolute] = [thread.int(0), (thread.int(1) & TIMER_ABSTIME) !== 0];
+    const [id, isAbsolute] = [thread.intArg(0), (thread.intArg(1) & TIMER_ABSTIME) !== 0];
     if (id === THREAD_CPU) return -errno.EOPNOTSUPP;
     const base = timeBaseOf(id, thread, world, 'timer');
     if (!isSystemClock(id))
-      return sleepOnCpuClock(world, base, memory.duration(thread.arg(2)) + (isAbsolute ? 0 : base.now()));
+      return sleepOnCpuClock(world, base, memory.readDuration(thread.arg(2)) + (isAbsolute ? 0 : base.now()));
     return isAbsolute
       ? sleepUntil(thread, world, world.clock.deadlineAt(id, process.group, memory, thread.arg(2)), 0)
-      : sleepUntil(thread, world, world.clock.deadlineAfter(memory.duration(thread.arg(2))), thread.arg(3));
+      : sleepUntil(
+          thread,
+          world,
+          world.clock.deadlineAfter(memory.readDuration(thread.arg(2))),
+          thread.arg(3),
+        );
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: stepHandler(function* (thread, { clock, holds }) {
@@ -63,14 +68,14 @@ export function timeBaseOf(
   use?: 'timer',
 ): TimeBase {
   if (use === 'timer' && READ_ONLY_CLOCKS.includes(id)) throw new CallError(errno.EOPNOTSUPP);
-  return isSystemClock(id) ? { timers, now: () => clock.now } : cpu.clock(id, thread);
+  return isSystemClock(id) ? { timers, now: () => clock.now } : cpu.resolveCpuClock(id, thread);
 }
 
 function readClock(id: number, thread: Thread, { clock, cpu }: World): [seconds: number, ns: number] {
   const { group } = thread.process;
   clock.tick(group);
   if (isSystemClock(id)) return clock.read(id, group);
-  const ns = cpu.clock(id, thread).now();
+  const ns = cpu.resolveCpuClock(id, thread).now();
   return [Math.floor(ns / SECOND), ns % SECOND];
 }
 

@@ -50,37 +50,38 @@ class TimerDescriptor implements SubstituteDescriptor {
 export const timerCalls: HandlerTable = {
   alarm: quietHandler((thread, world) => {
     const timer = intervalTimerOf(thread, world, 0);
-    const [{ remaining }, seconds] = [timer, thread.int(0) >>> 0];
+    const [{ remaining }, seconds] = [timer, thread.intArg(0) >>> 0];
     if (seconds === 0) timer.disarm();
     else timer.arm(world.clock.now + seconds * SECOND);
     return remaining === 0 ? 0 : Math.max(1, Math.round(remaining / SECOND));
   }),
   setitimer: quietHandler((thread, world) =>
-    replaceTimerSetting(thread, world, intervalTimerOf(thread, world, thread.int(0)), {
+    replaceTimerSetting(thread, world, intervalTimerOf(thread, world, thread.intArg(0)), {
       at: 1,
       flags: 0,
       unit: MICROSECOND,
     }),
   ),
   getitimer: quietHandler((thread, world) =>
-    storeTimerSetting(thread, intervalTimerOf(thread, world, thread.int(0)), MICROSECOND),
+    storeTimerSetting(thread, intervalTimerOf(thread, world, thread.intArg(0)), MICROSECOND),
   ),
   timer_create: quietHandler(createTimer),
   timer_settime: quietHandler((thread, world) =>
     thread.arg(2) === 0
       ? -errno.EINVAL
-      : replaceTimerSetting(thread, world, posixTimerOf(thread), { at: 2, flags: thread.int(1), unit: 1 }),
+      : replaceTimerSetting(thread, world, posixTimerOf(thread), { at: 2, flags: thread.intArg(1), unit: 1 }),
   ),
   timer_gettime: quietHandler((thread) => storeTimerSetting(thread, posixTimerOf(thread), 1)),
   timer_getoverrun: quietHandler((thread) => posixTimerOf(thread).overruns),
   timer_delete: quietHandler((thread) => {
     posixTimerOf(thread).disarm();
-    thread.process.timers.delete(thread.int(0));
+    thread.process.timers.delete(thread.intArg(0));
     return 0;
   }),
   timerfd_create: quietHandler((thread, world) => {
-    const [{ descriptors }, clockId] = [thread.process, thread.int(0)];
-    if (!TIMERFD_CLOCKS.includes(clockId) || (thread.int(1) & ~DESCRIPTOR_FLAGS) !== 0) return -errno.EINVAL;
+    const [{ descriptors }, clockId] = [thread.process, thread.intArg(0)];
+    if (!TIMERFD_CLOCKS.includes(clockId) || (thread.intArg(1) & ~DESCRIPTOR_FLAGS) !== 0)
+      return -errno.EINVAL;
     const fd = thread.execute({ 0: 0 }, EVENTFD);
     if (fd >= 0)
       descriptors.attach(
@@ -91,9 +92,9 @@ export const timerCalls: HandlerTable = {
   }),
   timerfd_settime: quietHandler((thread, world) => {
     if (thread.arg(2) === 0) return -errno.EFAULT;
-    if ((thread.int(1) & ~TIMERFD_FLAGS) !== 0) return -errno.EINVAL;
+    if ((thread.intArg(1) & ~TIMERFD_FLAGS) !== 0) return -errno.EINVAL;
     const { timer, events } = timerDescriptorOf(thread);
-    replaceTimerSetting(thread, world, timer, { at: 2, flags: thread.int(1), unit: 1 });
+    replaceTimerSetting(thread, world, timer, { at: 2, flags: thread.intArg(1), unit: 1 });
     clearEvents(events);
     return 0;
   }),
@@ -107,7 +108,7 @@ function timerDescriptorOf(thread: Thread): TimerDescriptor {
 }
 
 function posixTimerOf(thread: Thread): IntervalTimer {
-  const timer = thread.int(0) < 0 ? undefined : thread.process.timers.get(thread.int(0));
+  const timer = thread.intArg(0) < 0 ? undefined : thread.process.timers.get(thread.intArg(0));
   if (timer === undefined) throw new CallError(errno.EINVAL);
   return timer;
 }
@@ -126,7 +127,7 @@ function intervalTimerOf(thread: Thread, world: World, which: number): IntervalT
 
 function createTimer(thread: Thread, world: World): number {
   const { process, memory } = thread;
-  const base = timeBaseOf(thread.int(0), thread, world, 'timer');
+  const base = timeBaseOf(thread.intArg(0), thread, world, 'timer');
   const id = Math.max(-1, ...process.timers.keys()) + 1;
   // Without a `sigevent`, the timer sends SIGALRM with its id.
   const event =
@@ -154,7 +155,7 @@ function createTimer(thread: Thread, world: World): number {
     hasSent = true;
     onSignalSent(process, target);
   };
-  const timer = new IntervalTimer(base, fire, thread.int(0));
+  const timer = new IntervalTimer(base, fire, thread.intArg(0));
   memory.store(thread.arg(2), encodeInts(id));
   process.timers.set(id, timer);
   return 0;
@@ -175,7 +176,7 @@ function replaceTimerSetting(
   const { memory, process } = thread;
   const [address, old] = [thread.arg(at), encodeTimerSetting(timer, unit)];
   const [interval, value] =
-    address === 0 ? [0, 0] : [memory.duration(address, unit), memory.duration(address + 16, unit)];
+    address === 0 ? [0, 0] : [memory.readDuration(address, unit), memory.readDuration(address + 16, unit)];
   const now = timer.base.now();
   if (value === 0) timer.disarm();
   else if ((flags & TIMER_ABSTIME) === 0) timer.arm(now + value, interval);

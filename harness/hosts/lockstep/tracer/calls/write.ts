@@ -8,7 +8,7 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { peerAddressOf, socketTypeOf } from '../world/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { sendSubstitutes } from './descriptors.ts';
+import { trackSentDescriptors } from './descriptors.ts';
 import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
 import { writeFile } from './durability.ts';
 import { stepHandler, serveNestedCall, type HandlerTable } from './handler.ts';
@@ -40,8 +40,8 @@ interface Message extends MessageHeader {
 
 export const writeCalls: HandlerTable = {
   write: stepHandler((thread, world) =>
-    thread.int(0) === CONTROL_FD && world.control !== undefined && thread.isDriver
-      ? world.control.request(bytesOf(thread, singleBuffer(thread)))
+    thread.intArg(0) === CONTROL_FD && world.control !== undefined && thread.isDriver
+      ? world.control.request(readVectoredBytes(thread, singleBuffer(thread)))
       : write(thread, world, { vectors: singleBuffer(thread) }),
   ),
   writev: stepHandler((thread, world) => write(thread, world, { vectors: vectoredBuffers(thread) })),
@@ -55,17 +55,17 @@ export const writeCalls: HandlerTable = {
   sendto: stepHandler((thread, world) =>
     send(thread, world, {
       vectors: singleBuffer(thread),
-      flags: thread.int(3),
+      flags: thread.intArg(3),
       name: thread.arg(4),
-      nameLength: thread.int(5),
+      nameLength: thread.intArg(5),
     }),
   ),
   sendmsg: stepHandler(sendMessage),
   sendmmsg: stepHandler(function* (thread, world) {
-    const count = Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
+    const count = Math.min(thread.intArg(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
     for (let done = 0; done < count; done++) {
       const header = thread.arg(1) + done * MMSGHDR_LAYOUT.size;
-      const sent = yield* serveNestedCall(thread, SENDMSG, { 1: header, 2: thread.int(3) }, () =>
+      const sent = yield* serveNestedCall(thread, SENDMSG, { 1: header, 2: thread.intArg(3) }, () =>
         sendMessage(thread, world),
       );
       if (sent < 0) return done > 0 ? done : sent;
@@ -77,7 +77,7 @@ export const writeCalls: HandlerTable = {
 
 /** Serves `pwritev2`. */
 export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
-  const [file, flags] = [thread.descriptor(0), thread.int(5)];
+  const [file, flags] = [thread.descriptor(0), thread.intArg(5)];
   const appends = (flags & RWF.append) !== 0 && file?.kind === 'file';
   return write(thread, world, {
     vectors: vectoredBuffers(thread),
@@ -91,15 +91,15 @@ function sendMessage(thread: Thread, world: World): Outcome | Task {
   if (thread.descriptor(0)?.kind !== 'socket') return PASS_THROUGH;
   const envelope = readMessageHeader(thread, thread.arg(1));
   if (envelope.controlLength !== 0)
-    sendSubstitutes(thread.process, world, passedDescriptors(controlMessages(thread, envelope)));
-  return send(thread, world, { ...envelope, flags: thread.int(2) });
+    trackSentDescriptors(thread.process, world, passedDescriptors(controlMessages(thread, envelope)));
+  return send(thread, world, { ...envelope, flags: thread.intArg(2) });
 }
 
 function send(thread: Thread, world: World, message: Message): Outcome | Task {
   return thread.descriptor(0)?.kind === 'socket' ? write(thread, world, message) : PASS_THROUGH;
 }
 
-function bytesOf({ memory }: Thread, vectors: Vectors): Buffer {
+function readVectoredBytes({ memory }: Thread, vectors: Vectors): Buffer {
   const parts = vectors.map(([address, length]) => memory.loadReadablePrefix(address, length));
   const end = parts.findIndex((part, index) => part.length < vectors[index]![1]);
   return parts.length === 1 ? parts[0]! : Buffer.concat(end < 0 ? parts : parts.slice(0, end + 1));
@@ -116,7 +116,7 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   const isInternet = kind === 'socket' && socketTypeOf(descriptor).isInternet;
   if (!isInternet && !isExternal && !thread.isDriver && isLikelyPartial(descriptor, message))
     return writePartially(thread, world, message.vectors);
-  const bytes = bytesOf(thread, message.vectors);
+  const bytes = readVectoredBytes(thread, message.vectors);
   // Other datagrams include netlink requests, which contain ids that the machine has chosen.
   const isHashed = kind !== 'socket' || socketTypeOf(descriptor).isStream;
   if (isInternet || (isHashed && !thread.isDriver)) world.log.hashWrittenBytes(bytes);

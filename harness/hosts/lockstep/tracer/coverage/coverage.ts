@@ -17,7 +17,7 @@ import { coversFile, coversProgram } from './scope.ts';
  */
 const MIN_REMOVAL_BATCH = 32;
 
-interface SpaceState {
+interface AddressSpaceState {
   readonly isIncluded: boolean;
   /** The path by which the program was started. */
   readonly path: string;
@@ -34,7 +34,7 @@ export class Coverage implements Probe {
   readonly #startTime: number;
   /** By binary id. */
   readonly #binaries = new Map<string, CoveredBinary>();
-  readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
+  readonly #stateByAddressSpace = new WeakMap<AddressSpace, AddressSpaceState>();
   /** How many of its binary's hits have been removed from each file. */
   readonly #removedCounts = new WeakMap<LoadedFile, number>();
   #hits = 0;
@@ -45,11 +45,11 @@ export class Coverage implements Probe {
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
-    let state = this.#spaces.get(space);
+    let state = this.#stateByAddressSpace.get(space);
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && coversProgram(space.executable);
       const path = (isIncluded && invokedPathOf(process.pid)) || space.executable;
-      this.#spaces.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
+      this.#stateByAddressSpace.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
     if (!state.isIncluded || this.#clock.now < this.#startTime) return;
     if (state.version === space.version && this.#hits - state.hits < MIN_REMOVAL_BATCH) return;
@@ -69,7 +69,7 @@ export class Coverage implements Probe {
     const node = this.#tracesNodes ? process.group.name : undefined;
     if (this.#binaries.get(file.binary.id)!.record(site, this.#clock.now / MILLISECOND, node)) {
       this.#hits++;
-      const state = this.#spaces.get(space);
+      const state = this.#stateByAddressSpace.get(space);
       if (state !== undefined) state.hits++;
     }
     return false;

@@ -1,6 +1,6 @@
 /** The blocks of one executable or library that a run waits for, and those that have run. */
 import type { Binary } from '../../binaries/binary.ts';
-import { indexAt } from '../../binaries/elf.ts';
+import { findRangeIndex } from '../../binaries/elf.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import { readNamedFunctions, type NamedFunction } from '../../coverage/named-functions.ts';
 import { readPackedMap } from '../../coverage/read-code-map.ts';
@@ -55,7 +55,7 @@ export class CoveredBinary {
     const { addresses, flags } = this.#binary.sites;
     if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
       const [functions, address] = [functionsByBinary.get(this.#binary)!, addresses[site]!];
-      const { name, origin } = functions[indexAt(functions, address)] ?? {};
+      const { name, origin } = functions[findRangeIndex(functions, address)] ?? {};
       this.#enteredFunctions.push({ name, address, time, node, isOwn: origin === 'own' });
     }
     return true;

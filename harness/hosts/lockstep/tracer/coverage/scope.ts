@@ -1,7 +1,7 @@
 /** Decides which programs and libraries count as the code under test. */
 import { basename } from 'node:path';
 import { isLauncher } from '../../launchers.ts';
-import { isRuntime, isTool } from '../holds/scope.ts';
+import { isRuntimeLibrary, isBuildTool } from '../holds/scope.ts';
 
 const regexAlternation = (names: string): string => `(?:${names.trim().split(/\s+/).join('|')})`;
 
@@ -24,7 +24,7 @@ const EXCLUDED_PROGRAM_PATTERN = new RegExp(`^(?:${INTERPRETERS}|${SHELL_UTILITI
 const EXCLUDED_LIBRARY_PATTERN = new RegExp(`^lib${GENERAL_LIBRARIES}\\.so`);
 
 export const coversProgram = (path: string): boolean =>
-  !isTool(path) && !isLauncher(path) && !EXCLUDED_PROGRAM_PATTERN.test(basename(path));
+  !isBuildTool(path) && !isLauncher(path) && !EXCLUDED_PROGRAM_PATTERN.test(basename(path));
 
 export const coversFile = (path: string): boolean =>
-  !isRuntime(path) && !EXCLUDED_LIBRARY_PATTERN.test(basename(path)) && !path.includes('/gconv/');
+  !isRuntimeLibrary(path) && !EXCLUDED_LIBRARY_PATTERN.test(basename(path)) && !path.includes('/gconv/');

@@ -10,7 +10,7 @@ import {
 } from '../../debug-protocol.ts';
 import type { TracerEnd } from '../../protocol.ts';
 import { PTRACE_EVENT, stopEvent } from '../kernel/stops.ts';
-import type { BusyThreadHandler, Tool } from '../schedule/tool.ts';
+import type { BusyThreadHandler, ThreadResumingTool } from '../schedule/tool.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { CRASH_SIGNALS } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
@@ -29,7 +29,7 @@ const TIME_ROUNDING_NS = 1000;
 
 type StopDetails = Pick<StopReport, 'signal' | 'watch' | 'end'>;
 
-export class Debuggee implements Tool {
+export class Debuggee implements ThreadResumingTool {
   readonly #world: World;
   readonly #channel: Channel;
   readonly #programs: Programs;
@@ -39,7 +39,7 @@ export class Debuggee implements Tool {
     wantedEvents: (thread) => this.#wantedEvents(thread),
     onEvent: (...args) => this.#onEvent(...args),
   });
-  readonly #stretches = new WeakMap<
+  readonly #recentStretchesByThread = new WeakMap<
     Thread,
     { readonly last: Stretch; readonly previous: Stretch | undefined }
   >();
@@ -74,10 +74,13 @@ export class Debuggee implements Tool {
     const [trail, order, journey] = [this.#positionTracker, this.#debugCommand, this.#navigator];
     trail.beginStretch(this.#world.log.steps + 1);
     this.#programs.recordPosition(thread, trail.position);
-    const hasReached = order.kind === 'seek' && this.#hasReached(order);
+    const hasReached = order.kind === 'seek' && this.#hasReachedSeekTarget(order);
     if (journey?.hasMissed === true || (hasReached && !this.#programs.chooseBusiest()))
       return this.#reportMissed();
-    this.#stretches.set(thread, { last: trail.stretch, previous: this.#stretches.get(thread)?.last });
+    this.#recentStretchesByThread.set(thread, {
+      last: trail.stretch,
+      previous: this.#recentStretchesByThread.get(thread)?.last,
+    });
     if (!this.#programs.isDebugged(thread)) return;
     this.#currentThread = this.#lastDebuggedThread = thread;
     const address = this.#stepper.begin(thread);
@@ -134,7 +137,7 @@ export class Debuggee implements Tool {
     this.#channel.send({ kind: 'ended', end, programs: this.#programs.seenPrograms } satisfies DebugReport);
   }
 
-  #hasReached({ moment }: DebugCommand & { readonly kind: 'seek' }): boolean {
+  #hasReachedSeekTarget({ moment }: DebugCommand & { readonly kind: 'seek' }): boolean {
     if ('step' in moment) return this.#positionTracker.stretch.step >= moment.step;
     return this.#world.clock.now > moment.time * MILLISECOND + TIME_ROUNDING_NS;
   }
@@ -176,7 +179,7 @@ export class Debuggee implements Tool {
   }
 
   #previousStretchOf(thread: Thread): Stretch | undefined {
-    const { last, previous } = this.#stretches.get(thread) ?? {};
+    const { last, previous } = this.#recentStretchesByThread.get(thread) ?? {};
     return thread === this.#currentThread ? previous : last;
   }
 
@@ -202,7 +205,8 @@ export class Debuggee implements Tool {
   }
 
   #reportMissed(): void {
-    const previous = this.#lastDebuggedThread && this.#stretches.get(this.#lastDebuggedThread)?.previous;
+    const previous =
+      this.#lastDebuggedThread && this.#recentStretchesByThread.get(this.#lastDebuggedThread)?.previous;
     this.#channel.send({
       kind: 'missed',
       instructions: this.#navigator?.instructions ?? 0,

@@ -8,7 +8,7 @@ import {
 } from '../../debug-protocol.ts';
 import type { Thread } from '../world/thread.ts';
 import type { ThreadEvent, WantedEvents } from './stepper.ts';
-import { compareStretches, keyOf, type MoveKind, type PositionTracker } from './trail.ts';
+import { compareStretches, moveKindKey, type MoveKind, type PositionTracker } from './trail.ts';
 
 /** A thread that hits a breakpoint this often in a row with the same registers waits in a loop. */
 const MAX_REPEATED_HITS = 200;
@@ -45,7 +45,7 @@ export class ReplayNavigator {
     const watches = [...(move?.kind === 'watch' ? [move.watch] : []), ...(traps?.watches ?? [])];
     return (this.#wantedEvents ??= {
       breakpoints: new Set([...this.#breakpoints, ...(move?.kind === 'address' ? [move.address] : [])]),
-      watches: [...new Map(watches.map((watch) => [keyOf({ kind: 'watch', watch }), watch])).values()],
+      watches: [...new Map(watches.map((watch) => [moveKindKey({ kind: 'watch', watch }), watch])).values()],
       isStepping: move?.kind === 'instruction' || (move !== undefined && counts && this.#moves.length === 1),
     });
   }
@@ -95,7 +95,7 @@ export class ReplayNavigator {
 
   /** The scheduler interrupts such a loop only if the thread runs without stops. */
   #leaveIfSpinning(thread: Thread, address: number): void {
-    const [registers, last] = [thread.snapshot(), this.#repeatedHits.get(address)];
+    const [registers, last] = [thread.snapshotRegisters(), this.#repeatedHits.get(address)];
     const count = registers === last?.registers ? last.count + 1 : 1;
     this.#repeatedHits.set(address, { registers, count });
     if (count < MAX_REPEATED_HITS) return;

@@ -33,14 +33,14 @@ export class Programs {
   }
 
   isDebugged({ process }: Thread): boolean {
-    return this.#isOfNode(process) && this.#executableOf(process) === this.executable;
+    return this.#belongsToTargetNode(process) && this.#executableOf(process) === this.executable;
   }
 
   /** Call at each stretch and crash signal. */
   recordPosition({ process }: Thread, last: Position): void {
-    if (!this.#isOfNode(process)) return;
+    if (!this.#belongsToTargetNode(process)) return;
     const executable = this.#executableOf(process);
-    this.#seenPrograms.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
+    this.#seenPrograms.set(executable, { executable, last, stretches: this.#countStretches(executable) + 1 });
     const { program } = this.#target;
     if (
       this.executable === undefined &&
@@ -54,10 +54,10 @@ export class Programs {
   chooseBusiest(): boolean {
     if (this.executable !== undefined || this.#target.program !== undefined) return true;
     [this.executable] = [...this.#threads.processes.values()]
-      .filter((process) => this.#isOfNode(process))
+      .filter((process) => this.#belongsToTargetNode(process))
       .map((process) => this.#executableOf(process))
       .filter((executable) => !isLauncher(executable))
-      .sort((one, other) => this.#stretchesOf(other) - this.#stretchesOf(one));
+      .sort((one, other) => this.#countStretches(other) - this.#countStretches(one));
     return this.executable !== undefined;
   }
 
@@ -65,11 +65,11 @@ export class Programs {
     this.#executables.delete(process);
   }
 
-  #stretchesOf(executable: string): number {
+  #countStretches(executable: string): number {
     return this.#seenPrograms.get(executable)?.stretches ?? 0;
   }
 
-  #isOfNode({ group }: Process): boolean {
+  #belongsToTargetNode({ group }: Process): boolean {
     return !group.isDriver && (this.#target.node ?? group.name) === group.name;
   }
 

@@ -39,7 +39,7 @@ export interface StepperOwner {
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
-const instructionOf = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
+const readInstructionPointer = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
 
 export class Stepper {
   readonly #owner: StepperOwner;
@@ -64,11 +64,11 @@ export class Stepper {
 
   /** Call when the thread has stopped for a reason of the owner's. Returns its address. */
   recordStopAddress(thread: Thread): number {
-    return (this.#reportedAddress = instructionOf(thread));
+    return (this.#reportedAddress = readInstructionPointer(thread));
   }
 
   beforeResume(thread: Thread): void {
-    if (this.#isAtProbe && instructionOf(thread) !== this.#reportedAddress)
+    if (this.#isAtProbe && readInstructionPointer(thread) !== this.#reportedAddress)
       this.#handleArrival(thread, false, []);
     this.#isAtProbe = false;
     this.#watchpoints.arm(thread, this.#owner.wantedEvents(thread).watches);
@@ -76,7 +76,7 @@ export class Stepper {
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
     // The tracer has emulated an instruction, or has run one for a probe.
-    if (instructionOf(thread) !== this.#reportedAddress) {
+    if (readInstructionPointer(thread) !== this.#reportedAddress) {
       const [{ isStepping }, hits] = [this.#owner.wantedEvents(thread), this.#watchpoints.takeHits(thread)];
       this.#reportedAddress = undefined;
       if (isStepping || hits.length > 0) this.#handleArrival(thread, isStepping, hits);
@@ -106,7 +106,7 @@ export class Stepper {
     if (hasEntered && isStepping)
       this.#owner.onEvent(thread, { address: undefined, isInstruction: true, watches: [] });
     if (hasEntered) return status;
-    const hasReturned = this.#isReturning && instructionOf(thread) === this.#reportedAddress;
+    const hasReturned = this.#isReturning && readInstructionPointer(thread) === this.#reportedAddress;
     this.#isReturning = false;
     if (!hasReturned) this.#handleArrival(thread, isStepping, this.#watchpoints.takeHits(thread), true);
     return undefined;
@@ -129,13 +129,13 @@ export class Stepper {
       restore(memory);
     }
     if (CLONE_EVENTS.includes(stopEvent(status))) {
-      const child = new Memory(thread.newThread());
+      const child = new Memory(thread.readNewThreadId());
       restore(child);
       child.close();
     }
     if (!isTrap(status)) return status;
     if (thread.hasTrapped()) {
-      const address = instructionOf(thread) - 1;
+      const address = readInstructionPointer(thread) - 1;
       if ((originals.get(address)?.[0] ?? INT3[0]) === INT3[0]) return status;
       pokeUser(thread.tid, REGISTER.rip, address);
       this.#handleArrival(thread, false, []);
@@ -154,7 +154,7 @@ export class Stepper {
     watches: readonly WatchedRange[],
     defers = false,
   ): void {
-    const address = instructionOf(thread);
+    const address = readInstructionPointer(thread);
     const isDeferred = defers && !isInstruction && thread.memory.read(address, 1)[0] === INT3[0];
     this.#reportedAddress = isDeferred ? undefined : address;
     this.#owner.onEvent(thread, { address: this.#reportedAddress, isInstruction, watches });

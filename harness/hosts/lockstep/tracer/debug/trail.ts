@@ -7,7 +7,7 @@ export type MoveKind =
   | { readonly kind: 'address'; readonly address: number }
   | { readonly kind: 'watch'; readonly watch: WatchedRange };
 
-export function keyOf(move: MoveKind): string {
+export function moveKindKey(move: MoveKind): string {
   if (move.kind === 'address') return String(move.address);
   return move.kind === 'watch' ? `watch ${Object.values(move.watch).join()}` : move.kind;
 }
@@ -33,17 +33,17 @@ export class PositionTracker {
   }
 
   count(event: MoveKind): void {
-    this.#counts.set(keyOf(event), this.countOf(event) + 1);
+    this.#counts.set(moveKindKey(event), this.countOf(event) + 1);
   }
 
   countOf(event: MoveKind): number {
-    return this.#counts.get(keyOf(event)) ?? 0;
+    return this.#counts.get(moveKindKey(event)) ?? 0;
   }
 
   /** Returns the position of an event that has just been counted. */
   positionOf(event: MoveKind): Position {
     const [last, count] = [this.#moves.at(-1), this.countOf(event)];
-    const isRepeated = last !== undefined && keyOf(last) === keyOf(event);
+    const isRepeated = last !== undefined && moveKindKey(last) === moveKindKey(event);
     const moves = isRepeated ? this.#moves.slice(0, -1) : this.#moves;
     return { ...this.stretch, moves: [...moves, { ...event, count: count + (isRepeated ? last.count : 0) }] };
   }

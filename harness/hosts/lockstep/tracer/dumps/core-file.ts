@@ -78,7 +78,7 @@ function copySegment(
 ): void {
   let masked: Buffer = Buffer.alloc(0);
   for (let at = 0; at < size; at += CHUNK_BYTES) {
-    const bytes = memory.struct(start + at, Math.min(CHUNK_BYTES + CHUNK_OVERLAP, size - at));
+    const bytes = memory.readStruct(start + at, Math.min(CHUNK_BYTES + CHUNK_OVERLAP, size - at));
     masked.copy(bytes);
     mask(bytes, start + at);
     writeFileSync(fd, bytes.subarray(0, CHUNK_BYTES));

@@ -33,11 +33,11 @@ export class Dumps implements Observer {
   readonly #folder: string;
   readonly #tracesNodes: boolean;
   readonly #dumps: Dump[] = [];
-  readonly #servers = new WeakSet<Process>();
+  readonly #serverProcesses = new WeakSet<Process>();
   readonly #reportedProcesses = new WeakSet<Process>();
   /** The thread that last handled a crash signal. A handler often sends the signal again, to the whole process. */
-  readonly #handlers = new WeakMap<Process, Thread>();
-  #crashes = 0;
+  readonly #crashHandlerThreads = new WeakMap<Process, Thread>();
+  #crashCount = 0;
 
   constructor(world: World, folder: string, isForNodes: boolean) {
     this.#world = world;
@@ -47,10 +47,10 @@ export class Dumps implements Observer {
 
   onCall(thread: Thread): void {
     const { syscall, process } = thread;
-    if (syscall === LISTEN && this.#tracesNodes) this.#servers.add(process);
-    else if (syscall === EXIT_GROUP && thread.int(0) !== 0 && this.#servers.has(process))
-      this.#reportedCrash(thread, `exited with code ${thread.int(0) & 0xff}`);
-    else if (syscall === WRITE && thread.int(0) === STDERR && !thread.isDriver) {
+    if (syscall === LISTEN && this.#tracesNodes) this.#serverProcesses.add(process);
+    else if (syscall === EXIT_GROUP && thread.intArg(0) !== 0 && this.#serverProcesses.has(process))
+      this.#reportedCrash(thread, `exited with code ${thread.intArg(0) & 0xff}`);
+    else if (syscall === WRITE && thread.intArg(0) === STDERR && !thread.isDriver) {
       const text = thread.memory
         .read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH))
         .toString('latin1');
@@ -64,8 +64,9 @@ export class Dumps implements Observer {
     if (!CRASH_SIGNALS.includes(signal)) return;
     const { process } = thread;
     const { caught, ignored } = readSignalMasks(thread);
-    if (((caught | ignored) & signalBit(signal)) !== 0n) return void this.#handlers.set(process, thread);
-    const handler = this.#handlers.get(process);
+    if (((caught | ignored) & signalBit(signal)) !== 0n)
+      return void this.#crashHandlerThreads.set(process, thread);
+    const handler = this.#crashHandlerThreads.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
     this.#dumpCrash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, { signal });
   }
@@ -95,7 +96,7 @@ export class Dumps implements Observer {
 
   #dumpCrash(thread: Thread, event: string, cause: CoreCause): void {
     const { process } = thread;
-    if (this.#isUnderTest(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
+    if (this.#isUnderTest(process) && (process === this.#world.root || this.#crashCount++ < MAX_CRASHES))
       this.#takeDump(process, { cause: 'crash', event, ...cause }, thread);
   }
 
@@ -118,14 +119,14 @@ export class Dumps implements Observer {
 
   #takeDump(process: Process, reason: DumpReason, culprit?: Thread): void {
     try {
-      this.#dumps.push(this.#dumpOf(process, reason, culprit));
+      this.#dumps.push(this.#createProcessDump(process, reason, culprit));
     } catch (error) {
       // A full disk, for example, must not change the result of the run.
       if (!(error instanceof Error && 'syscall' in error)) throw error;
     }
   }
 
-  #dumpOf(process: Process, reason: DumpReason, culprit: Thread | undefined): Dump {
+  #createProcessDump(process: Process, reason: DumpReason, culprit: Thread | undefined): Dump {
     const { pid, memory, group } = process;
     const threads = [...process.threads].sort(
       (one, other) => Number(other === culprit) - Number(one === culprit),

@@ -50,11 +50,11 @@ export class Failpoints implements Probe {
   }
 
   /** Returns why no thread of these processes can be stopped in the function, or undefined if one can. */
-  problemWith(name: string, processes: readonly Process[]): string | undefined {
+  whyCannotStopInFunction(name: string, processes: readonly Process[]): string | undefined {
     const names = new Set<string>();
     let isFound = false;
     for (const process of processes) {
-      const files = this.#breakpoints.spaceOf(process).scan((path) => {
+      const files = this.#breakpoints.getAddressSpace(process).scan((path) => {
         const functions = this.#functionsOf(process, path);
         for (const func of functions) names.add(func.name!);
         return functionsMatching(functions, name).length > 0;
@@ -110,7 +110,9 @@ export class Failpoints implements Probe {
     const key = `${binary.id} ${name}`;
     let entries = this.#entrySites.get(key);
     if (entries === undefined) {
-      entries = functionsMatching(readFunctions(source), name).flatMap((func) => binary.entryOf(func) ?? []);
+      entries = functionsMatching(readFunctions(source), name).flatMap(
+        (func) => binary.findFunctionEntrySite(func) ?? [],
+      );
       this.#entrySites.set(key, entries);
     }
     return entries;

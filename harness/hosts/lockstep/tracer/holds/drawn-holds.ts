@@ -8,7 +8,7 @@ import { FrequentSites } from './frequent-sites.ts';
 import {
   drawDuration,
   randomFraction,
-  logScale,
+  interpolateLogarithmically,
   policyText,
   armedSiteFraction,
   eligibleSites,
@@ -63,7 +63,11 @@ export class RandomHolds implements HoldSource {
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    const sites = eligibleSites(this.#policy, this.#scope.candidates(file, this.#policy), file.binary.isGo);
+    const sites = eligibleSites(
+      this.#policy,
+      this.#scope.candidateSites(file, this.#policy),
+      file.binary.isGo,
+    );
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
     return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes);
   }
@@ -162,7 +166,8 @@ class RandomSites implements ArmedSites {
     const gap = (): number =>
       share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
     for (let index = start + gap(); index < end; index += 1 + gap()) {
-      const drawLatePass = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, randomFraction(random)));
+      const drawLatePass = (): number =>
+        Math.floor(interpolateLogarithmically(1, MAX_SITE_PASSES, randomFraction(random)));
       const firstPass = firing === 'late' ? drawLatePass() : firing === 'early' ? 1 + random.int(3) : 1;
       this.sites.set(this.#candidates[index]!, { passCount: 0, firstPass, duration: undefined });
     }

@@ -12,7 +12,7 @@ import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { PTRACE_EVENT, StalledThreadError, stopEvent } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Thread } from '../world/thread.ts';
-import { isRuntime } from './scope.ts';
+import { isRuntimeLibrary } from './scope.ts';
 
 /** The iterations in one step before a loop is first preempted. The same code may end by itself in another seed. */
 const FIRST_SLICE_ITERATIONS = 1000;
@@ -30,7 +30,7 @@ export class LoopPreemption implements Probe {
   readonly #loops: readonly LoopState[];
   readonly #sleepEnd: (thread: Thread) => number;
   readonly #armedVersions = new WeakMap<AddressSpace, number>();
-  #slice: { readonly thread: Thread; readonly turn: number; iterations: number } | undefined;
+  #currentTimeSlice: { readonly thread: Thread; readonly turn: number; iterations: number } | undefined;
   #totalIterations = 0;
 
   /** `sleepEnd` returns when a preempted thread continues. */
@@ -60,10 +60,10 @@ export class LoopPreemption implements Probe {
     );
     if (loop === undefined) return false;
     if (++this.#totalIterations > MAX_ITERATIONS) throw new StalledThreadError(true);
-    if (this.#slice?.thread !== thread || this.#slice.turn !== thread.turnCount)
-      this.#slice = { thread, turn: thread.turnCount, iterations: 0 };
+    if (this.#currentTimeSlice?.thread !== thread || this.#currentTimeSlice.turn !== thread.turnCount)
+      this.#currentTimeSlice = { thread, turn: thread.turnCount, iterations: 0 };
     const limit = loop.isPreempted === true ? SLICE_ITERATIONS : FIRST_SLICE_ITERATIONS;
-    if (++this.#slice.iterations < limit || thread.wait !== undefined) return true;
+    if (++this.#currentTimeSlice.iterations < limit || thread.wait !== undefined) return true;
     loop.isPreempted = true;
     const deadline = this.#sleepEnd(thread);
     thread.park({ deadline, ignoresSignals: true }, deadline);
@@ -112,5 +112,5 @@ export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): Endle
 }
 
 function programFiles(space: AddressSpace): readonly LoadedFile[] {
-  return space.scan((path) => !isRuntime(path));
+  return space.scan((path) => !isRuntimeLibrary(path));
 }

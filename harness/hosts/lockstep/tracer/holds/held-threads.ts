@@ -79,7 +79,7 @@ export class HeldThreads {
     if (end - now < MIN_HOLD_NS) return undefined;
     if (used !== undefined) thread.heldSinceClockRead = used + end - now;
     const wait = { deadline: end, ignoresSignals: true };
-    const record = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };
+    const record = { ...identifyThread(thread), hold, file, start: now, end, meanwhile: [] };
     thread.park(wait, end);
     this.#activeHolds.push({ thread, wait, record, budget });
     for (const time of [this.#heldTime, budget?.time]) time?.setEnd(now, Math.max(time.lastHoldEnd, end));
@@ -97,7 +97,7 @@ export class HeldThreads {
     if (this.#activeHolds.length === 0) return;
     for (const { thread: other, wait, record } of this.#activeHolds) {
       if (other === thread || other.wait !== wait) continue;
-      const name = nameOf(thread);
+      const name = identifyThread(thread);
       const isListed = record.meanwhile.some(
         (otherThread) => otherThread.pid === name.pid && otherThread.thread === name.thread,
       );
@@ -125,6 +125,6 @@ export class HeldThreads {
   }
 }
 
-function nameOf({ process, number }: Thread): ThreadName {
+function identifyThread({ process, number }: Thread): ThreadName {
   return { pid: process.pid, thread: number };
 }

@@ -1,7 +1,7 @@
 /** Collects the holds of a run for its `HoldRecord`. */
 import { closeSync, openSync } from 'node:fs';
 import type { StackCopy } from '../../binaries/callers.ts';
-import { locate, type Location } from '../../binaries/locate.ts';
+import { resolveSourceLocations, type Location } from '../../binaries/locate.ts';
 import type { HeldThread } from '../../holds/hold.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
@@ -44,7 +44,7 @@ export class HoldLog {
       );
       const addresses = inFile.map(({ hold }) => Number(hold.at));
       const stacks = inFile.map((record) => this.#stacks.get(record));
-      const found = locate(`/proc/${process.pid}/fd/${fd}`, id, addresses, stacks);
+      const found = resolveSourceLocations(`/proc/${process.pid}/fd/${fd}`, id, addresses, stacks);
       inFile.forEach((record, index) => locations.set(record, found[index]));
       closeSync(fd);
     }

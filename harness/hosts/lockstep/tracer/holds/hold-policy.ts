@@ -68,7 +68,8 @@ const MICROSECOND = 1000;
 
 export const randomFraction = (random: Random): number => random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;
 /** Maps a number in [0, 1) to [least, most), so that each order of magnitude is equally likely. */
-export const logScale = (min: number, max: number, at: number): number => min * (max / min) ** at;
+export const interpolateLogarithmically = (min: number, max: number, at: number): number =>
+  min * (max / min) ** at;
 
 /** Returns undefined for a seed without holds. */
 export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | undefined {
@@ -148,7 +149,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
  */
 export function eligibleSites({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
   if (sites.length <= MIN_ELIGIBLE_SITES) return sites;
-  const count = Math.round(logScale(MIN_ELIGIBLE_SITES, sites.length, reach));
+  const count = Math.round(interpolateLogarithmically(MIN_ELIGIBLE_SITES, sites.length, reach));
   return isGo ? sites.subarray(-count) : sites.subarray(0, count);
 }
 
@@ -156,21 +157,29 @@ export function eligibleSites({ reach }: HoldPolicy, sites: Uint32Array, isGo: b
 export function armedSiteFraction({ name, sparseness }: HoldPolicy, count: number): number {
   switch (name) {
     case 'counted':
-      return Math.min(1, logScale(4096, 16, sparseness) / count);
+      return Math.min(1, interpolateLogarithmically(4096, 16, sparseness) / count);
     case 'dense':
-      return 1 / logScale(1, Math.max(8, count / 64), sparseness);
+      return 1 / interpolateLogarithmically(1, Math.max(8, count / 64), sparseness);
     case 'sparse':
-      return 1 / logScale(3, Math.max(12, count / 64), sparseness);
+      return 1 / interpolateLogarithmically(3, Math.max(12, count / 64), sparseness);
     case 'periodic':
     case 'frequent':
       return (
-        1 / logScale(Math.min(16, Math.max(1, count / 64)), Math.min(64, Math.max(4, count / 16)), sparseness)
+        1 /
+        interpolateLogarithmically(
+          Math.min(16, Math.max(1, count / 64)),
+          Math.min(64, Math.max(4, count / 16)),
+          sparseness,
+        )
       );
   }
 }
 
 export function drawDuration({ shortest, longest }: HoldPolicy, random: Random): number {
-  return Math.round(logScale(shortest, longest, randomFraction(random)) / MICROSECOND) * MICROSECOND;
+  return (
+    Math.round(interpolateLogarithmically(shortest, longest, randomFraction(random)) / MICROSECOND) *
+    MICROSECOND
+  );
 }
 
 export function policyText({ name, kind, longest }: HoldPolicy): string {

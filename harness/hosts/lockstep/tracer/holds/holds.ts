@@ -18,7 +18,7 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import type { Observer, ObservedStep } from '../schedule/observer.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
-import type { Streams } from '../world/streams.ts';
+import type { RandomStreams } from '../world/streams.ts';
 import type { Group, Thread } from '../world/thread.ts';
 import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
@@ -46,7 +46,7 @@ interface HoldsWorld {
   readonly breakpoints: Breakpoints;
   readonly threads: Threads;
   readonly timers: Timers;
-  readonly streams: Streams;
+  readonly streams: RandomStreams;
   readonly branching: Branching | undefined;
   readonly processors: { readonly count: number };
 }
@@ -62,7 +62,7 @@ interface GroupState {
   steps: number;
 }
 
-interface SpaceState {
+interface AddressSpaceState {
   readonly isIncluded: boolean;
   /** The breakpoints are up to date while the space has this version, and until this time. */
   version: number;
@@ -76,15 +76,15 @@ export class Holds implements Probe, Observer {
   readonly #tracesNodes: boolean;
   readonly #isDryRun: boolean;
   readonly #scope: Scope;
-  readonly #source: HoldSource | undefined;
+  readonly #holdSource: HoldSource | undefined;
   readonly #log: HoldLog;
   readonly #groups = new Map<Group, GroupState>();
-  readonly #addressSpaces = new WeakMap<AddressSpace, SpaceState>();
+  readonly #addressSpaces = new WeakMap<AddressSpace, AddressSpaceState>();
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
-  readonly #allowances = new WeakMap<object, HoldBudget>();
+  readonly #budgetsByProgram = new WeakMap<object, HoldBudget>();
   readonly #compilers = new Set<string>();
   readonly #exitingThreads = new WeakSet<Thread>();
-  #lastAllowance: HoldBudget | undefined;
+  #lastHoldBudget: HoldBudget | undefined;
   readonly #busyLoops: BusyLoops | undefined;
   readonly #loopOptions: HoldOptions['loops'];
   /** A second probe, which must see each hit after this one. */
@@ -110,20 +110,20 @@ export class Holds implements Probe, Observer {
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined)
-      this.#source = new RandomHolds(policy, scope, world.streams.holds, world.branching);
+      this.#holdSource = new RandomHolds(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
-      this.#source = new ListedHolds(list, (path) => scope.includes(path));
+      this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
     const { now } = this.#world.clock;
-    const [state, source] = [this.#stateOf(space, thread), this.#source];
+    const [state, source] = [this.#getAddressSpaceState(space, thread), this.#holdSource];
     if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
     const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.includesFile(path)));
     [state.version, state.validUntil] = [space.version, Infinity];
-    if (this.#allowanceOf(space)?.isSpent(now) === true) return;
+    if (this.#getHoldBudget(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
     const { group } = thread.process;
     const { armedSites, steps } = this.#groupOf(group);
@@ -150,11 +150,11 @@ export class Holds implements Probe, Observer {
   onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
     if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_RUN_PASSES;
-    if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
+    if (this.#getHoldBudget(space)?.isSpent(this.#world.clock.now) === true) return false;
     const armed = this.#groupOf(thread.process.group).armedSites.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
-      this.#stateOf(space, thread).validUntil = 0;
+      this.#getAddressSpaceState(space, thread).validUntil = 0;
       if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
@@ -168,7 +168,7 @@ export class Holds implements Probe, Observer {
     const isNew = thread.turnCount === 1 && thread.number > 1;
     const isExit =
       thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
-    if ((!isNew && !isExit) || this.#source === undefined || !this.#isConcurrent(thread, space)) return;
+    if ((!isNew && !isExit) || this.#holdSource === undefined || !this.#isConcurrent(thread, space)) return;
     if (isExit) this.#exitingThreads.add(thread);
     const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
     if (executable === undefined) return;
@@ -178,13 +178,13 @@ export class Holds implements Probe, Observer {
     const key = `${at} ${executable.binary.id}`;
     const pass = (events.get(key) ?? 0) + 1;
     events.set(key, pass);
-    const duration = this.#source.delay(at, executable, group, pass);
+    const duration = this.#holdSource.delay(at, executable, group, pass);
     if (duration !== undefined) this.#tryHold(thread, space, executable, at, { from: 0, pass, duration });
   }
 
   onStep({ thread }: ObservedStep): void {
     this.#busyLoops?.afterStep(thread);
-    if (this.#source === undefined) return;
+    if (this.#holdSource === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
     state.threads.afterStep(thread);
@@ -194,7 +194,7 @@ export class Holds implements Probe, Observer {
     const { breakpoints } = this.#world;
     if (!isSpinning || this.#loopOptions === undefined) return;
     if (this.#groupOf(thread.process.group).threads.nextEnd < Infinity) return;
-    if (this.#isConcurrent(thread, breakpoints.spaceOf(thread.process)))
+    if (this.#isConcurrent(thread, breakpoints.getAddressSpace(thread.process)))
       this.#stalledLoop = findEndlessLoop(thread, breakpoints);
   }
 
@@ -205,7 +205,7 @@ export class Holds implements Probe, Observer {
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
     if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread, POLLING_SLICE);
-    if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
+    if (isSpinning && this.#lastHoldBudget !== undefined) this.#lastHoldBudget.holds += HOLDS_PER_SPIN;
     return end;
   }
 
@@ -217,7 +217,7 @@ export class Holds implements Probe, Observer {
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
   close(folder: string): HoldSummary {
     const heldThreads = this.#log.close(this.#world.clock.now);
-    const record: HoldRecord = { policy: this.#source?.description ?? 'none', held: heldThreads };
+    const record: HoldRecord = { policy: this.#holdSource?.description ?? 'none', held: heldThreads };
     writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
     return {
       count: heldThreads.length,
@@ -226,7 +226,7 @@ export class Holds implements Probe, Observer {
       hasSlowedLoops: this.#busyLoops?.hasSlowed === true,
       hasPreemptedLoops: this.loopPreemption?.hasPreempted,
       stalledLoop: this.#stalledLoop,
-      unmatched: this.#source?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
+      unmatched: this.#holdSource?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
       compilers: [...this.#compilers],
     };
   }
@@ -240,11 +240,11 @@ export class Holds implements Probe, Observer {
     request: HoldRequest,
   ): boolean {
     const { now } = this.#world.clock;
-    const { isFixed, pause } = this.#source!;
+    const { isFixed, pause } = this.#holdSource!;
     const { group } = thread.process;
     const state = this.#groupOf(group);
     if (this.#isDryRun || thread.wait !== undefined || now < state.pausedUntil) return false;
-    if (typeof at === 'number' && this.#source!.exemptsThread?.(thread, file) === true) return false;
+    if (typeof at === 'number' && this.#holdSource!.exemptsThread?.(thread, file) === true) return false;
     if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
     const hold: Hold = {
       ...(this.#tracesNodes && { node: group.name }),
@@ -254,8 +254,8 @@ export class Holds implements Probe, Observer {
       pass: request.pass,
       for: request.duration / MILLISECOND,
     };
-    this.#lastAllowance = this.#allowanceOf(space);
-    const held = state.threads.holdThread(thread, hold, file, this.#lastAllowance);
+    this.#lastHoldBudget = this.#getHoldBudget(space);
+    const held = state.threads.holdThread(thread, hold, file, this.#lastHoldBudget);
     if (held === undefined) return false;
     this.#log.add(held, thread);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
@@ -275,10 +275,13 @@ export class Holds implements Probe, Observer {
 
   /** Without other threads or shared memory, a process is affected by others only at system calls. */
   #isConcurrent(thread: Thread, space: AddressSpace): boolean {
-    return this.#stateOf(space, thread).isIncluded && (thread.process.threads.size > 1 || space.sharesMemory);
+    return (
+      this.#getAddressSpaceState(space, thread).isIncluded &&
+      (thread.process.threads.size > 1 || space.sharesMemory)
+    );
   }
 
-  #stateOf(space: AddressSpace, { process }: Thread): SpaceState {
+  #getAddressSpaceState(space: AddressSpace, { process }: Thread): AddressSpaceState {
     let state = this.#addressSpaces.get(space);
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
@@ -288,9 +291,10 @@ export class Holds implements Probe, Observer {
     return state;
   }
 
-  #allowanceOf({ program }: AddressSpace): HoldBudget | undefined {
-    if (!this.#tracesNodes && !this.#allowances.has(program)) this.#allowances.set(program, new HoldBudget());
-    return this.#allowances.get(program);
+  #getHoldBudget({ program }: AddressSpace): HoldBudget | undefined {
+    if (!this.#tracesNodes && !this.#budgetsByProgram.has(program))
+      this.#budgetsByProgram.set(program, new HoldBudget());
+    return this.#budgetsByProgram.get(program);
   }
 
   #groupOf(group: Group): GroupState {

@@ -17,8 +17,8 @@ const RUNTIME_LIBRARIES = new RegExp(
 );
 
 export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
-export const isTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
-export const isRuntime = (path: string): boolean => RUNTIME_LIBRARIES.test(basename(path));
+export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
+export const isRuntimeLibrary = (path: string): boolean => RUNTIME_LIBRARIES.test(basename(path));
 
 export class Scope {
   readonly #matchedPatterns = new Set<string>();
@@ -39,21 +39,21 @@ export class Scope {
 
   /** Returns whether a process that runs the executable `path` gets holds. */
   includesProgram(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !isTool(path);
+    return this.#findMatchingPatterns(path).length > 0 || !isBuildTool(path);
   }
 
   /** Returns whether the executable or library `path` gets holds. */
   includes(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !isRuntime(path);
+    return this.#findMatchingPatterns(path).length > 0 || !isRuntimeLibrary(path);
   }
 
   /** Returns the sites of a file from which to draw. */
-  candidates({ binary, path, source }: LoadedFile, { kind, reach }: HoldPolicy): Uint32Array {
+  candidateSites({ binary, path, source }: LoadedFile, { kind, reach }: HoldPolicy): Uint32Array {
     const { flags } = binary.sites;
     const requiredFlags = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
     // Support code can have a hundred times as many sites as a test, so only the seeds with the full reach include it.
     const omitted = SITE_FLAGS.standard | (reach < 1 ? SITE_FLAGS.support : 0);
-    const names = this.#namesOf(path);
+    const names = this.#findMatchingPatterns(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
     for (const pattern of names) this.#matchedPatterns.add(pattern);
@@ -76,7 +76,7 @@ export class Scope {
   }
 
   /** Returns the patterns that name a file. `libsqlite3` and `libsqlite*` both name `libsqlite3.so.0.8.6`. */
-  #namesOf(path: string): string[] {
+  #findMatchingPatterns(path: string): string[] {
     return (this.#patterns ?? []).filter((pattern) => {
       const parts = pattern.replace(/^\.\//, '').split('*');
       const source = parts.map((text) => text.replaceAll(/[^\w]/g, '\\$&')).join('[^/]*');

@@ -31,7 +31,7 @@ export const DATA_OFFSETS = {
   scratch: 512,
 } as const;
 
-const FUNCTIONS = {
+const MACHINE_CODE_BY_FUNCTION = {
   // Returns the time of clock r8 as seconds in rax and ns in rdx.
   now: [
     '488b0c2518000070', // mov rcx, [reads]
@@ -109,13 +109,13 @@ const FUNCTIONS = {
   ],
 };
 
-export const MACHINE_CODE = Buffer.from(Object.values(FUNCTIONS).flat().join(''), 'hex');
+export const MACHINE_CODE = Buffer.from(Object.values(MACHINE_CODE_BY_FUNCTION).flat().join(''), 'hex');
 
 /** Returns the instructions that redirect each vDSO function, by symbol name. */
 export function vdsoJumps(): ReadonlyMap<string, Buffer> {
   let address = SHARED_ADDRESS + CODE_OFFSET;
   return new Map(
-    Object.entries(FUNCTIONS).map(([name, instructions]) => {
+    Object.entries(MACHINE_CODE_BY_FUNCTION).map(([name, instructions]) => {
       const jump = Buffer.from('b800000000ffe0', 'hex'); // mov eax, address; jmp rax
       jump.writeUInt32LE(address, 1);
       address += instructions.join('').length / 2;

@@ -15,13 +15,13 @@ type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, v
 const loadWord = (offset: number): BpfInstruction => [LOAD, 0, 0, offset];
 const returnAction = (action: number): BpfInstruction => [RETURN, 0, 0, action];
 /** Returns instructions that run `body` for the system call `name`. `body` must end with a return instruction. */
-const ifCall = (name: string, ...body: BpfInstruction[]): BpfInstruction[] => [
+const branchOnSyscall = (name: string, ...body: BpfInstruction[]): BpfInstruction[] => [
   [JUMP_IF_EQUAL, 0, body.length, syscallNumber(name)],
   ...body,
 ];
 
 /** Stops a call only if an argument has one of `values`. */
-const ifOneOf = (argument: number, values: readonly number[]): BpfInstruction[] => [
+const traceIfArgumentMatches = (argument: number, values: readonly number[]): BpfInstruction[] => [
   loadWord(ARGUMENTS + argument * 8),
   ...values.flatMap((value): BpfInstruction[] => [[JUMP_IF_EQUAL, 0, 1, value], returnAction(TRACE)]),
   returnAction(ALLOW),
@@ -51,22 +51,26 @@ export function seccompFilter(): Buffer {
     returnAction(FAIL | errno.ENOSYS),
     loadWord(NUMBER),
     ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
-      ifCall(name, returnAction(TRACE)),
+      branchOnSyscall(name, returnAction(TRACE)),
     ),
-    ...ifCall('mmap', ...MMAP_FILTER),
-    ...ifCall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
-    ...ifCall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
-    ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
-    ...splitWords(PASS_THROUGH_CALLS).flatMap((name) => ifCall(name, returnAction(ALLOW))),
+    ...branchOnSyscall('mmap', ...MMAP_FILTER),
+    ...branchOnSyscall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
+    ...branchOnSyscall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
+    ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) =>
+      branchOnSyscall(name, ...traceIfArgumentMatches(argument, values)),
+    ),
+    ...splitWords(PASS_THROUGH_CALLS).flatMap((name) => branchOnSyscall(name, returnAction(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.
-    ...ifCall('rseq', returnAction(FAIL | errno.ENOSYS)),
+    ...branchOnSyscall('rseq', returnAction(FAIL | errno.ENOSYS)),
     returnAction(TRACE),
   ]);
 }
 
 /** Returns a filter that also stops `pread` on descriptor `fd`. Of all filters, the strictest one applies. */
 export function readFilter(fd: number): Buffer {
-  const calls = splitWords('pread64 preadv').flatMap((name) => ifCall(name, ...ifOneOf(0, [fd])));
+  const calls = splitWords('pread64 preadv').flatMap((name) =>
+    branchOnSyscall(name, ...traceIfArgumentMatches(0, [fd])),
+  );
   return encode([loadWord(NUMBER), ...calls, returnAction(ALLOW)]);
 }
 

@@ -73,7 +73,7 @@ export class Memory {
   }
 
   /** Reads a structure. Unmapped bytes read as zeros. */
-  struct(address: number, length: number): Buffer {
+  readStruct(address: number, length: number): Buffer {
     const bytes = this.read(address, length);
     return bytes.length === length ? bytes : Buffer.concat([bytes], length);
   }
@@ -118,19 +118,19 @@ export class Memory {
   }
 
   /** Reads a NUL-terminated path. */
-  string(address: number): string {
-    return this.path(address).toString('utf8');
+  readString(address: number): string {
+    return this.readPathBytes(address).toString('utf8');
   }
 
-  /** Like `string`, but keeps bytes that are not UTF-8. */
-  path(address: number): Buffer {
+  /** Like `readString`, but keeps bytes that are not UTF-8. */
+  readPathBytes(address: number): Buffer {
     const first = this.read(address, Math.min(256, PAGE_BYTES - (address % PAGE_BYTES)));
     const bytes = first.includes(0) ? first : this.read(address, MAX_PATH);
     return bytes.subarray(0, Math.max(0, bytes.indexOf(0)));
   }
 
   /** Reads a `timespec` in ns, or a `timeval` if `unit` is 1000. `origin` is subtracted, in seconds. */
-  duration(address: number, unit = 1, origin = 0): number {
+  readDuration(address: number, unit = 1, origin = 0): number {
     const bytes = this.load(address, 16);
     const [seconds, ns] = [readLong(bytes), readLong(bytes, 8) * unit];
     if (seconds < 0 || ns < 0 || ns >= SECOND) throw new CallError(errno.EINVAL);
@@ -138,7 +138,7 @@ export class Memory {
   }
 
   /** Reads an array of `iovec`. */
-  vectors(address: number, count: number): Vectors {
+  readIoVectors(address: number, count: number): Vectors {
     if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EINVAL);
     const bytes = this.load(address, count * 16);
     return Array.from({ length: count }, (_, index) => {

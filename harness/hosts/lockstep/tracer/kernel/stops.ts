@@ -16,7 +16,7 @@ const EARLY_CHECKS = { intervalUs: 300, count: 8 } as const;
 const BUSY_THRESHOLD_NS = 40e6;
 
 /** What a check of the watchdog finds. It is `long` each time that the thread's CPU time without a system call has doubled. */
-type Activity = 'asleep' | 'running' | 'long';
+type ThreadActivity = 'asleep' | 'running' | 'long';
 
 export const isStop = (status: number): boolean => (status & 0xff) === 0x7f;
 export const stopSignal = (status: number): number => (status >> 8) & 0xff;
@@ -32,13 +32,13 @@ export class StalledThreadError extends Error {
   }
 }
 
-/** Call once, before the first `Stops`. The watchdog's signal only interrupts the wait for a thread. */
+/** Call once, before the first `ThreadStopWaiter`. The watchdog's signal only interrupts the wait for a thread. */
 export function installWatchdog(): void {
   process.on('SIGALRM', () => undefined);
   interruptCallsWith(signals.SIGALRM);
 }
 
-export class Stops {
+export class ThreadStopWaiter {
   /** Statuses of threads other than the awaited one: new threads and those that were killed. */
   readonly earlyStatuses = new Map<number, number>();
   readonly #status = new Int32Array(1);
@@ -70,7 +70,7 @@ export class Stops {
   nextStatus(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
     const earlyStatus = this.earlyStatuses.get(tid);
     if (earlyStatus !== undefined && this.earlyStatuses.delete(tid)) return earlyStatus;
-    let watchdog: (() => Activity) | undefined;
+    let watchdog: (() => ThreadActivity) | undefined;
     for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
       if (stopped === -errno.ECHILD && awaited !== ANY_CHILD) continue;
@@ -92,7 +92,7 @@ export class Stops {
   }
 
   /** Waits until a thread that is being killed has ended. Returns its status. */
-  end(tid: number): number {
+  waitForExit(tid: number): number {
     for (;;) {
       const status = this.nextStatus(tid, true);
       if (!isStop(status)) return status;
@@ -103,7 +103,7 @@ export class Stops {
    * Returns a periodic check that measures the thread's CPU time and sleep instead of wall time, so that a loaded
    * machine or a slow disk does not end a run.
    */
-  #createWatchdog(tid: number): () => Activity {
+  #createWatchdog(tid: number): () => ThreadActivity {
     const start = readThreadActivity(tid).cpu;
     let [asleep, busy] = [0, BUSY_THRESHOLD_NS];
     return () => {

@@ -2,7 +2,7 @@
 import { syscallNumber } from '../../syscall-names.ts';
 import { sys } from './libc.ts';
 import type { Memory } from './memory.ts';
-import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type ThreadStopWaiter } from './stops.ts';
 import { renewTraps } from './traps.ts';
 
 const PTRACE = {
@@ -28,7 +28,7 @@ export const REGISTER = {
   cs: 17,
   rsp: 19,
 } as const;
-const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
+const ARGUMENT_REGISTERS = [14, 13, 12, 7, 9, 8] as const;
 const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
 const CLONE_VM = 0x100;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
@@ -55,24 +55,24 @@ export class Tracee {
   syscall = -1;
   /** Whether the thread is stopped before the call in `syscall`, after that call, or elsewhere. */
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
-  readonly #stops: Stops;
+  readonly #stopWaiter: ThreadStopWaiter;
   readonly #registers = new Int32Array(54);
   /** Whether `replaceCall` is in effect. */
   #isCallReplaced = false;
 
-  constructor(tid: number, stops: Stops) {
+  constructor(tid: number, stops: ThreadStopWaiter) {
     this.tid = tid;
-    this.#stops = stops;
+    this.#stopWaiter = stops;
   }
 
   /** Returns an argument of the system call as a 64-bit integer. */
   arg(index: number): number {
-    return this.register(ARGUMENTS[index]!);
+    return this.register(ARGUMENT_REGISTERS[index]!);
   }
 
-  /** Returns an argument of type `int`. */
-  int(index: number): number {
-    return this.#registers[ARGUMENTS[index]! * 2]!;
+  /** Returns an argument of type `intArg`. */
+  intArg(index: number): number {
+    return this.#registers[ARGUMENT_REGISTERS[index]! * 2]!;
   }
 
   register(index: number): number {
@@ -97,7 +97,7 @@ export class Tracee {
     sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
   }
 
-  /** Runs the thread until its next stop, and returns the wait status. See `Stops.nextStatus` for the options. */
+  /** Runs the thread until its next stop, and returns the wait status. See `ThreadStopWaiter.nextStatus` for the options. */
   resume(
     signal = 0,
     mayEnd = false,
@@ -107,14 +107,18 @@ export class Tracee {
     this.position = 'elsewhere';
     renewTraps();
     sys.ptrace(PTRACE[request], this.tid, 0, signal);
-    const status = this.#stops.nextStatus(this.tid, mayEnd, onBusy && ((isLong) => onBusy(this, isLong)));
+    const status = this.#stopWaiter.nextStatus(
+      this.tid,
+      mayEnd,
+      onBusy && ((isLong) => onBusy(this, isLong)),
+    );
     if (stopEvent(status) === PTRACE_EVENT.seccomp) this.loadCall();
     return status;
   }
 
   /** Call before `resume`, so that `onBusy` is soon called. */
   checkSoon(): void {
-    this.#stops.checkSoon();
+    this.#stopWaiter.checkSoon();
   }
 
   /** Call when the thread is stopped before a system call. */
@@ -126,19 +130,19 @@ export class Tracee {
 
   /** Waits for a stop of a thread that is already running. */
   nextStop(): number {
-    return this.#stops.nextStatus(this.tid);
+    return this.#stopWaiter.nextStatus(this.tid);
   }
 
   /** Stops a running thread, and returns the wait status. */
   interrupt(): number {
     sys.ptrace(PTRACE.interrupt, this.tid, 0, 0);
-    return this.#stops.nextStatus(this.tid, true);
+    return this.#stopWaiter.nextStatus(this.tid, true);
   }
 
   /** Runs one instruction, and returns the wait status. */
   singleStep(): number {
     sys.ptrace(PTRACE.singleStep, this.tid, 0, 0);
-    return this.#stops.nextStatus(this.tid);
+    return this.#stopWaiter.nextStatus(this.tid);
   }
 
   /** Returns whether the SIGTRAP at which the thread has stopped comes from `singleStep`. */
@@ -153,7 +157,7 @@ export class Tracee {
   }
 
   /** Returns the current registers as a string. */
-  snapshot(): string {
+  snapshotRegisters(): string {
     this.loadRegisters();
     return this.#registers.join();
   }
@@ -164,7 +168,7 @@ export class Tracee {
   }
 
   /** Returns the id of the thread that this one has just created. */
-  newThread(): number {
+  readNewThreadId(): number {
     const message = new Int32Array(2);
     sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
     return message[0]!;
@@ -175,12 +179,12 @@ export class Tracee {
     this.loadRegisters();
     const call = this.register(REGISTER.call);
     if (call !== CLONE && call !== CLONE3) return call === VFORK;
-    const flags = call === CLONE ? this.int(0) : memory.struct(this.arg(0), 4).readInt32LE();
+    const flags = call === CLONE ? this.intArg(0) : memory.readStruct(this.arg(0), 4).readInt32LE();
     return (flags & CLONE_VM) !== 0;
   }
 
   /** Makes the system call return `result`. A call that has not run is skipped. */
-  finish(result: number): void {
+  finishSyscall(result: number): void {
     if (this.position === 'before') this.setRegister(REGISTER.call, -1);
     this.setRegister(REGISTER.rax, result);
     this.storeRegisters();
@@ -189,18 +193,18 @@ export class Tracee {
   /** Makes the thread issue the system call again. */
   restart(): void {
     this.setRegister(REGISTER.rip, this.register(REGISTER.rip) - SYSCALL_LENGTH);
-    this.finish(this.syscall);
+    this.finishSyscall(this.syscall);
   }
 
   /**
    * Runs the pending system call, or another one in its place, and returns the result. The call must not block.
-   * `finish` or `restart` must follow, and restores the original arguments. Calls after the first one at a stop cost
+   * `finishSyscall` or `restart` must follow, and restores the original arguments. Calls after the first one at a stop cost
    * more, and run with all signals blocked.
    */
   execute(changes?: ArgumentChanges, syscall = this.syscall): number {
     if (this.position === 'after') {
       const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
-      return this.withoutSignals(() => this.#runCallAt(instruction, syscall, changes ?? {}));
+      return this.runWithSignalsBlocked(() => this.#runCallAt(instruction, syscall, changes ?? {}));
     }
     const saved = this.#registers.slice();
     if (changes !== undefined || this.#isCallReplaced) {
@@ -208,7 +212,7 @@ export class Tracee {
       this.setRegister(REGISTER.call, syscall);
       this.storeRegisters();
     }
-    this.toSyscallStop();
+    this.runToSyscallStop();
     this.position = 'after';
     return this.#takeResult(saved);
   }
@@ -231,7 +235,7 @@ export class Tracee {
 
   /** Changes an argument of the call that the kernel is about to run. The register keeps the new value. */
   setArgument(index: number, value: number): void {
-    this.setRegister(ARGUMENTS[index]!, value);
+    this.setRegister(ARGUMENT_REGISTERS[index]!, value);
     this.storeRegisters();
   }
 
@@ -244,7 +248,7 @@ export class Tracee {
   }
 
   /** Runs `work` with all of the thread's signals blocked. */
-  withoutSignals<Result>(work: () => Result): Result {
+  runWithSignalsBlocked<Result>(work: () => Result): Result {
     const mask = Buffer.alloc(8);
     sys.ptraceData(SIGNAL_MASK.get, this.tid, 8, mask);
     sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, Buffer.alloc(8, 0xff));
@@ -254,10 +258,10 @@ export class Tracee {
   }
 
   /** Runs the thread to the next entry or exit of a system call. */
-  toSyscallStop(): void {
+  runToSyscallStop(): void {
     for (;;) {
       sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
-      const status = this.#stops.nextStatus(this.tid);
+      const status = this.#stopWaiter.nextStatus(this.tid);
       if (!isStop(status)) throw new ThreadEndedError(status);
       if (stopSignal(status) === SYSCALL_STOP) return;
     }
@@ -269,8 +273,8 @@ export class Tracee {
     this.setRegister(REGISTER.rip, instruction);
     this.setRegister(REGISTER.rax, syscall);
     this.storeRegisters();
-    this.toSyscallStop();
-    this.toSyscallStop();
+    this.runToSyscallStop();
+    this.runToSyscallStop();
     const result = this.#takeResult(saved);
     this.storeRegisters();
     return result;
@@ -283,7 +287,8 @@ export class Tracee {
   }
 
   #setArguments(changes: ArgumentChanges): void {
-    for (const [index, value] of Object.entries(changes)) this.setRegister(ARGUMENTS[Number(index)]!, value);
+    for (const [index, value] of Object.entries(changes))
+      this.setRegister(ARGUMENT_REGISTERS[Number(index)]!, value);
   }
 
   #takeResult(saved: Int32Array): number {

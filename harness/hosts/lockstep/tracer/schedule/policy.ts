@@ -6,7 +6,7 @@
  * to get well ahead of another, which a fresh choice at every step makes unlikely.
  */
 import { handlerOf } from '../calls/index.ts';
-import type { Streams } from '../world/streams.ts';
+import type { RandomStreams } from '../world/streams.ts';
 import type { Thread } from '../world/thread.ts';
 import type { GoMonitors } from './go-monitor.ts';
 
@@ -28,21 +28,21 @@ const SWITCH_ODDS = [2, 8, 8, 32];
 const TIMER_SLACK = { least: 50_000, spread: 200_000 } as const;
 
 export class RandomWalk implements Policy {
-  readonly #streams: Streams;
+  readonly #randomStreams: RandomStreams;
   readonly #switchOdds: number;
   readonly #monitors: GoMonitors | undefined;
   #lastThread: Thread | undefined;
 
   /** With `monitors`, Go programs take fewer steps. */
-  constructor(streams: Streams, monitors?: GoMonitors) {
+  constructor(streams: RandomStreams, monitors?: GoMonitors) {
     this.#monitors = monitors;
-    this.#streams = streams;
+    this.#randomStreams = streams;
     this.#switchOdds = SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!;
   }
 
   choose(readyThreads: readonly Thread[]): Thread {
     if (readyThreads.length === 1) return (this.#lastThread = readyThreads[0]!);
-    const [last, random] = [this.#lastThread, this.#streams.threads];
+    const [last, random] = [this.#lastThread, this.#randomStreams.threads];
     if (last !== undefined && readyThreads.includes(last) && random.int(this.#switchOdds) > 0) return last;
     return (this.#lastThread = readyThreads[random.int(readyThreads.length)]!);
   }
@@ -53,7 +53,9 @@ export class RandomWalk implements Policy {
 
   deadline(thread: Thread, until: number): number {
     const deadlineWithSlack =
-      until === Infinity ? until : until + TIMER_SLACK.least + this.#streams.slack.int(TIMER_SLACK.spread);
+      until === Infinity
+        ? until
+        : until + TIMER_SLACK.least + this.#randomStreams.slack.int(TIMER_SLACK.spread);
     return this.#monitors?.adjust(thread, deadlineWithSlack) ?? deadlineWithSlack;
   }
 }

@@ -88,7 +88,7 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
     status = thread.singleStep();
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
     if (!thread.hasStepped()) return status;
-    const state = thread.snapshot();
+    const state = thread.snapshotRegisters();
     addresses.add(thread.register(REGISTER.rip));
     if (length === undefined && state === cycle[0]) {
       length = steps;

@@ -9,7 +9,7 @@ export type BusyThreadHandler = ((thread: Thread, isLong: boolean) => number | u
  * Resumes threads in the scheduler's place. A tool may stop a thread as often as it likes, but must hide those stops.
  * A *stretch* is the execution of one thread up to its next system call, or to the end of its step.
  */
-export interface Tool extends Observer {
+export interface ThreadResumingTool extends Observer {
   /** Called after the thread's system call has been served. */
   beginStretch(thread: Thread): void;
   /** Called before `resume`, and before the thread passes a breakpoint of a probe. */

@@ -75,8 +75,8 @@ function handlePendingCall(thread: Thread, context: TurnContext): boolean {
   }
   if (outcome === undefined) return false;
   if (outcome === RESTART) thread.restart();
-  else if (outcome !== PASS_THROUGH) thread.finish(outcome);
-  else if (thread.position === 'after') thread.finish(thread.execute());
+  else if (outcome !== PASS_THROUGH) thread.finishSyscall(outcome);
+  else if (thread.position === 'after') thread.finishSyscall(thread.execute());
   return true;
 }
 
@@ -112,7 +112,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   world.tool?.beginStretch(thread);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
-    clock.publish(process.group, world.processors.currentOf(thread));
+    clock.publish(process.group, world.processors.getCurrentCpu(thread));
     const status = resumeUntilStop(thread, signal, isExiting, world);
     if (status === undefined) return false;
     if (!isStop(status)) {
@@ -183,7 +183,7 @@ function resumeUntilStop(
       breakpoints.stepOver(thread) ??
       tool?.resume(thread, pending, mayEnd, onBusy) ??
       thread.resume(pending, mayEnd, onBusy);
-    if (clock.collectReadings()) thread.heldSinceClockRead ??= 0;
+    if (clock.syncFromSharedPage()) thread.heldSinceClockRead ??= 0;
     if (!breakpoints.onStop(thread, status)) return status;
     if (thread.wait !== undefined) return undefined;
   }

@@ -22,7 +22,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** `raw` has the six registers. Returns a function that completes the arguments once the call has returned. */
-export function argumentsOf(
+export function captureSyscallArguments(
   thread: Thread,
   syscall: number,
   raw: Buffer,
@@ -60,19 +60,19 @@ function formatArgument(thread: Thread, letter: string, raw: Buffer, index: numb
     case 'w':
       return `FUTEX_${FUTEX_OPERATIONS[int & 0x7f] ?? int & 0x7f}`;
     case 'p':
-      return quoteBytes(memory.path(value));
+      return quoteBytes(memory.readPathBytes(value));
     case 't': {
-      const time = memory.struct(value, 16);
+      const time = memory.readStruct(value, 16);
       return `${readLong(time)}.${String(readLong(time, 8)).padStart(9, '0')} s`;
     }
     case 'a':
-      return addressText(memory.struct(value, 110));
+      return addressText(memory.readStruct(value, 110));
     case 'b':
       return dataText(thread, [[value, filled ?? next()]]);
     case 'v':
       return dataText(thread, vectorsAt(thread, value, next()), filled);
     case 'm': {
-      const header = memory.struct(value, 32);
+      const header = memory.readStruct(value, 32);
       return dataText(thread, vectorsAt(thread, readLong(header, 16), readLong(header, 24)), filled);
     }
     default:

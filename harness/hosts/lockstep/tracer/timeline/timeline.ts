@@ -10,12 +10,12 @@ import { readLong } from '../kernel/memory.ts';
 import { peekUser } from '../kernel/registers.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
-import type { BusyThreadHandler, Tool } from '../schedule/tool.ts';
+import type { BusyThreadHandler, ThreadResumingTool } from '../schedule/tool.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { signalName } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { argumentsOf } from './arguments.ts';
+import { captureSyscallArguments } from './arguments.ts';
 
 const GET_SYSCALL_INFO = 0x420e;
 /** Offsets in `ptrace_syscall_info`, its size, and the kind of stop at the exit of a call. */
@@ -40,7 +40,7 @@ interface PendingCall {
   readonly args: (result: number | null) => string[];
 }
 
-export class Timeline implements Tool {
+export class Timeline implements ThreadResumingTool {
   readonly #world: World;
   readonly #folder: string;
   readonly #options: TimelineOptions;
@@ -137,7 +137,11 @@ export class Timeline implements Tool {
     // A call stops the thread twice, and once more each time that the tracer restarts it.
     const call = this.#calls.get(thread);
     if (call?.instruction === instruction && call.syscall === number) return;
-    const args = argumentsOf(thread, number, Buffer.from(info.subarray(SYSCALL_INFO_LAYOUT.args)));
+    const args = captureSyscallArguments(
+      thread,
+      number,
+      Buffer.from(info.subarray(SYSCALL_INFO_LAYOUT.args)),
+    );
     this.#calls.set(thread, {
       caller: this.#currentCaller!,
       syscall: number,

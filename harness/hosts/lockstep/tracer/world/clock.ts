@@ -47,11 +47,11 @@ export class Clock {
   now = 0;
   /** The file that processes map. */
   readonly file: string;
-  readonly #page: Buffer;
+  readonly #sharedPage: Buffer;
   readonly #address: number;
   #publishedSkew = NaN;
   #publishedBootTime = NaN;
-  #scale = 1;
+  #readDurationScale = 1;
 
   constructor(file: string) {
     this.file = file;
@@ -59,37 +59,37 @@ export class Clock {
     chmodSync(file, 0o666); // nodes may run as other users
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
-    this.#page = Buffer.from(memoryView(address, SHARED_SIZE));
-    encodeInts(...CLOCK_READ_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
+    this.#sharedPage = Buffer.from(memoryView(address, SHARED_SIZE));
+    encodeInts(...CLOCK_READ_DURATIONS).copy(this.#sharedPage, DATA_OFFSETS.durations);
   }
 
   /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
   beginStep(processTime: number, threadTime: number, scale: number): void {
-    this.#scale = scale;
-    writeLong(this.#page, DATA_OFFSETS.reads, 0);
-    writeLong(this.#page, DATA_OFFSETS.offsets + PROCESS_CPU * 8, processTime - this.now);
-    writeLong(this.#page, DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
+    this.#readDurationScale = scale;
+    writeLong(this.#sharedPage, DATA_OFFSETS.reads, 0);
+    writeLong(this.#sharedPage, DATA_OFFSETS.offsets + PROCESS_CPU * 8, processTime - this.now);
+    writeLong(this.#sharedPage, DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
   }
 
   /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
   publish(owner: ClockOwner, cpu: number): void {
-    this.#page[DATA_OFFSETS.cpu] = cpu;
-    writeLong(this.#page, DATA_OFFSETS.now, this.now);
-    writeLong(this.#page, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#scale);
+    this.#sharedPage[DATA_OFFSETS.cpu] = cpu;
+    writeLong(this.#sharedPage, DATA_OFFSETS.now, this.now);
+    writeLong(this.#sharedPage, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#readDurationScale);
     writeLong(
-      this.#page,
+      this.#sharedPage,
       DATA_OFFSETS.budget,
       owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
     );
     const boot = bootTimeOf(owner);
     if (boot !== this.#publishedBootTime)
-      for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA_OFFSETS.offsets + id * 8, -boot);
+      for (const id of UPTIME_CLOCKS) writeLong(this.#sharedPage, DATA_OFFSETS.offsets + id * 8, -boot);
     this.#publishedBootTime = boot;
     const skew = this.skewOf(owner);
     if (skew === this.#publishedSkew) return;
     this.#publishedSkew = skew;
     const offset = BigInt(EPOCH) * BigInt(SECOND) + BigInt(skew);
-    for (const id of WALL_CLOCKS) this.#page.writeBigInt64LE(offset, DATA_OFFSETS.offsets + id * 8);
+    for (const id of WALL_CLOCKS) this.#sharedPage.writeBigInt64LE(offset, DATA_OFFSETS.offsets + id * 8);
   }
 
   /** Unmaps the shared pages from the tracer. */
@@ -98,23 +98,25 @@ export class Clock {
   }
 
   /** Call after a thread has stopped. Returns whether it has read the clock. */
-  collectReadings(): boolean {
+  syncFromSharedPage(): boolean {
     const before = this.now;
-    this.now = Math.max(before, readLong(this.#page, DATA_OFFSETS.now));
+    this.now = Math.max(before, readLong(this.#sharedPage, DATA_OFFSETS.now));
     return this.now > before;
   }
 
   /** Whether the thread that has just stopped has reached its limit of clock reads (`CLOCK_READ_BUDGET`). */
   get isBudgetSpent(): boolean {
-    return readLong(this.#page, DATA_OFFSETS.budget) <= 0;
+    return readLong(this.#sharedPage, DATA_OFFSETS.budget) <= 0;
   }
 
   /** Advances virtual time by the duration of one clock read. */
   tick(owner: ClockOwner): void {
     if (owner.isDriver) return;
-    const reads = readLong(this.#page, DATA_OFFSETS.reads);
-    writeLong(this.#page, DATA_OFFSETS.reads, reads + 1);
-    this.now += CLOCK_READ_DURATIONS[reads < CLOCK_READ_DURATIONS.length ? reads : reads & 7]! * this.#scale;
+    const reads = readLong(this.#sharedPage, DATA_OFFSETS.reads);
+    writeLong(this.#sharedPage, DATA_OFFSETS.reads, reads + 1);
+    this.now +=
+      CLOCK_READ_DURATIONS[reads < CLOCK_READ_DURATIONS.length ? reads : reads & 7]! *
+      this.#readDurationScale;
   }
 
   skewOf({ skew }: ClockOwner): number {
@@ -141,7 +143,7 @@ export class Clock {
 
   /** Like `deadlineAt`, but returns the ns from now, which may be negative. */
   durationUntil(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    return memory.duration(address, 1, clockOriginOf(id)) - this.#offsetOf(id, owner) - this.now;
+    return memory.readDuration(address, 1, clockOriginOf(id)) - this.#offsetOf(id, owner) - this.now;
   }
 
   /** In seconds, with a fraction. */
@@ -151,7 +153,7 @@ export class Clock {
 
   /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
   placeInSharedPage(bytes: Uint8Array, at = 0): number {
-    this.#page.set(bytes, DATA_OFFSETS.scratch + at);
+    this.#sharedPage.set(bytes, DATA_OFFSETS.scratch + at);
     return SHARED_ADDRESS + DATA_OFFSETS.scratch + at;
   }
 

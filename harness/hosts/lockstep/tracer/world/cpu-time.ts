@@ -52,7 +52,7 @@ export class CpuTime {
   }
 
   /** Returns the CPU clock that `id` names for `thread`. Throws `CallError` if there is none. */
-  clock(id: number, thread: Thread): TimeBase {
+  resolveCpuClock(id: number, thread: Thread): TimeBase {
     const usage = this.#usageOf(id, thread);
     if (usage === undefined) throw new CallError(errno.EINVAL);
     return { timers: usage.timers, now: () => this.timeOf(usage) };

@@ -153,7 +153,7 @@ export function readLinkTarget(link: string): string {
 
 export class Descriptors {
   #pidfd: number;
-  readonly #copies = new Map<number, Descriptor>();
+  readonly #copiesByFd = new Map<number, Descriptor>();
 
   constructor(pid: number, parent?: Descriptors) {
     this.#pidfd = sys.pidfdOpen(pid, 0);
@@ -162,17 +162,17 @@ export class Descriptors {
 
   /** The descriptors that the tracer has copied, by their number in the process. */
   get copiesByFd(): ReadonlyMap<number, Descriptor> {
-    return this.#copies;
+    return this.#copiesByFd;
   }
 
   /** Returns undefined if the process has no such descriptor. */
   get(number: number): Descriptor | undefined {
-    const cached = this.#copies.get(number);
+    const cached = this.#copiesByFd.get(number);
     if (cached !== undefined) return cached;
     const fd = sys.pidfdGetfd(this.#pidfd, number, 0);
     if (fd < 0) return undefined;
     const descriptor = new Descriptor(fd);
-    this.#copies.set(number, descriptor);
+    this.#copiesByFd.set(number, descriptor);
     return descriptor;
   }
 
@@ -184,11 +184,11 @@ export class Descriptors {
   }
 
   forget(number: number): void {
-    const descriptor = this.#copies.get(number);
+    const descriptor = this.#copiesByFd.get(number);
     if (descriptor === undefined) return;
     descriptor.isDetached = true;
     descriptor.close();
-    this.#copies.delete(number);
+    this.#copiesByFd.delete(number);
   }
 
   /** Copies descriptors from thread `tid` from now on. Has no effect before Linux 6.9. */
@@ -201,15 +201,15 @@ export class Descriptors {
 
   /** Drops the copies after `exec`, which may have closed the originals. Substitutes that stayed open are kept. */
   afterExec(): void {
-    for (const [number, descriptor] of [...this.#copies]) {
-      this.#copies.delete(number);
+    for (const [number, descriptor] of [...this.#copiesByFd]) {
+      this.#copiesByFd.delete(number);
       this.attach(number, descriptor.substitute);
       descriptor.close();
     }
   }
 
   close(): void {
-    for (const number of [...this.#copies.keys()]) this.forget(number);
+    for (const number of [...this.#copiesByFd.keys()]) this.forget(number);
     sys.close(this.#pidfd);
   }
 }

@@ -80,19 +80,19 @@ export class TracedDisk {
   open(file: string): OpenFile | undefined {
     const stat = this.stat(file);
     if (stat === undefined || !(stat.isFile() || stat.isDirectory())) return undefined;
-    const id = this.#idOf(file);
+    const id = this.#lookUpFileId(file);
     return { disk: this, id, handle: stat.isFile() ? this.files.open(id, true) : undefined };
   }
 
   /** Opens a regular file by its inode number. Returns undefined if no power loss can affect the file. */
   openInode(number: bigint): OpenFile | undefined {
-    const id = this.files.idOfBacking(number);
+    const id = this.files.findIdByBackingInode(number);
     return id === undefined ? undefined : { disk: this, id, handle: this.files.open(id, true) };
   }
 
   /** Opens the regular file behind one of the tracer's descriptors, without knowing a name of it. */
   openUnnamed(fd: number): OpenFile {
-    const { id, handle } = this.files.adopt(openSync(`/proc/self/fd/${fd}`, 'r+'));
+    const { id, handle } = this.files.adoptDescriptor(openSync(`/proc/self/fd/${fd}`, 'r+'));
     return { disk: this, id, handle };
   }
 
@@ -167,25 +167,27 @@ export class TracedDisk {
     );
   }
 
-  punch({ id, handle }: OpenFile, hole: Range, execute: () => number): number {
+  punchHole({ id, handle }: OpenFile, hole: Range, execute: () => number): number {
     if (handle === undefined) return execute();
-    return this.#eraseRange(id, hole, execute, (perform) => this.files.punch(handle, hole, perform));
+    return this.#eraseRange(id, hole, execute, (perform) => this.files.punchHole(handle, hole, perform));
   }
 
   create(file: string, execute: () => number): number {
     this.diskHealth.checkSpace();
     const result = execute();
-    if (result >= 0) this.files.folders.recordCreation(this.#idOf(dirname(file)), basename(file));
+    if (result >= 0) this.files.folders.recordCreation(this.#lookUpFileId(dirname(file)), basename(file));
     return result;
   }
 
   remove(file: string, execute: () => number): number {
-    this.files.folders.unlink(this.#idOf(dirname(file)), basename(file), () => requireSuccess(execute));
+    this.files.folders.unlink(this.#lookUpFileId(dirname(file)), basename(file), () =>
+      requireSuccess(execute),
+    );
     return 0;
   }
 
   rename(file: string, to: string, execute: () => number): number {
-    const [source, target] = [this.#idOf(dirname(file)), this.#idOf(dirname(to))];
+    const [source, target] = [this.#lookUpFileId(dirname(file)), this.#lookUpFileId(dirname(to))];
     this.files.folders.rename(source, basename(file), target, basename(to), true, () =>
       requireSuccess(execute),
     );
@@ -203,10 +205,10 @@ export class TracedDisk {
     return result;
   }
 
-  #idOf(file: string): number {
+  #lookUpFileId(file: string): number {
     return file === '.'
       ? ROOT_INODE
-      : this.files.folders.lookup(this.#idOf(dirname(file)), basename(file)).id;
+      : this.files.folders.lookup(this.#lookUpFileId(dirname(file)), basename(file)).id;
   }
 
   /** Parks the thread until `start` has called its callback, and returns the callback's argument. */

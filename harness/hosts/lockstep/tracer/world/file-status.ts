@@ -53,7 +53,7 @@ export class FileStatus {
   /** By inode. */
   readonly #timesByInode = new Map<string, FileTimes>();
   readonly #devices = new Map<number, number>();
-  readonly #endpoints = new Map<string, number>();
+  readonly #endpointIdByInode = new Map<string, number>();
   readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
 
   /** Files that changed before the real time `startedAt` keep their real times. */
@@ -105,7 +105,7 @@ export class FileStatus {
     if ((device & MAJOR_NUMBER_MASK) === 0)
       writeLong(stat, STAT.device, sequentialIdFor(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
-      writeLong(stat, STAT.inode, sequentialIdFor(this.#endpoints, inode));
+      writeLong(stat, STAT.inode, sequentialIdFor(this.#endpointIdByInode, inode));
     // Most files of others belong to root, and programs such as `ssh` check that.
     for (const [index, field] of [STAT.user, STAT.group].entries())
       if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownUidAndGid[index]!))

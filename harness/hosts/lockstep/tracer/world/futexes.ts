@@ -49,7 +49,7 @@ export class Futexes {
       if (thread.wait === undefined || (futex.isPrivate && futex.process.memoryId !== process.memoryId))
         continue;
       if (futex.process.group !== process.group) continue;
-      if (thread.memory.struct(futex.address, 4).readInt32LE() !== expected) thread.wake('ready');
+      if (thread.memory.readStruct(futex.address, 4).readInt32LE() !== expected) thread.wake('ready');
     }
   }
 

@@ -17,7 +17,7 @@ export interface JobChange {
   readonly signal: number;
 }
 
-export class Jobs {
+export class JobControl {
   /** The processes that have set SA_NOCLDSTOP. */
   readonly noChildStopProcesses = new WeakSet<Process>();
   readonly #threads: Threads;

@@ -19,8 +19,8 @@ import {
   portOf,
   send,
   socketTypeOf,
-  withHost,
-  withPort,
+  copyAddressWithHost,
+  copyAddressWithPort,
 } from './sockets.ts';
 import type { Timers } from './timers.ts';
 
@@ -95,7 +95,7 @@ export class Network {
     let result = -errno.EADDRINUSE;
     for (let tries = 0; tries < EPHEMERAL_PORTS.count && result === -errno.EADDRINUSE; tries++) {
       const port = EPHEMERAL_PORTS.first + (this.#ports++ % EPHEMERAL_PORTS.count);
-      result = sys.bind(socket.fd, withPort(address, port), address.length);
+      result = sys.bind(socket.fd, copyAddressWithPort(address, port), address.length);
     }
     return result;
   }
@@ -131,7 +131,11 @@ export class Network {
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
   connectLater(socket: Descriptor, address: Buffer, link: LinkState): number {
-    const result = sys.connect(socket.fd, withHost(address, this.#blackholeAddress), address.length);
+    const result = sys.connect(
+      socket.fd,
+      copyAddressWithHost(address, this.#blackholeAddress),
+      address.length,
+    );
     this.#pendingConnects = this.#pendingConnects.filter((attempt) => attempt.socket.fd >= 0);
     if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, address, link });
     return result;

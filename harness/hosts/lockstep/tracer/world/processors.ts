@@ -16,21 +16,21 @@ export const CPU_FOLDER = '/sys/devices/system/cpu';
 export class Processors {
   readonly count: number;
   /** The numbers of all processors. */
-  readonly numbers: readonly number[];
+  readonly cpuIds: readonly number[];
 
   constructor(random: Random, count = PROCESSOR_COUNTS[random.int(PROCESSOR_COUNTS.length)]!) {
     this.count = count;
-    this.numbers = Array.from({ length: count }, (_, cpu) => cpu);
+    this.cpuIds = Array.from({ length: count }, (_, cpu) => cpu);
   }
 
   /** The driver always has one processor, so that its threads do not depend on the seed. */
-  allowedFor(thread: Thread): readonly number[] {
-    return thread.isDriver ? FIRST_PROCESSOR : (thread.affinity ?? this.numbers);
+  getAllowedCpus(thread: Thread): readonly number[] {
+    return thread.isDriver ? FIRST_PROCESSOR : (thread.affinity ?? this.cpuIds);
   }
 
   /** Returns the processor that `thread` appears to run on. */
-  currentOf(thread: Thread): number {
-    const allowed = this.allowedFor(thread);
+  getCurrentCpu(thread: Thread): number {
+    const allowed = this.getAllowedCpus(thread);
     return allowed[thread.tid % allowed.length]!;
   }
 
@@ -38,20 +38,20 @@ export class Processors {
   mount(): void {
     if (!existsSync(CPU_FOLDER)) return;
     throwIfError(`mounting ${CPU_FOLDER}`, sys.mount('faultline', CPU_FOLDER, 'tmpfs', 0, 'mode=755'));
-    const all = cpuList(this.numbers);
+    const all = cpuList(this.cpuIds);
     const topology = (cpu: number): Record<string, string | number> => ({
       core_id: cpu,
       physical_package_id: 0,
       thread_siblings: cpuMask([cpu]),
       thread_siblings_list: cpu,
       core_cpus_list: cpu,
-      core_siblings: cpuMask(this.numbers),
+      core_siblings: cpuMask(this.cpuIds),
       core_siblings_list: all,
       package_cpus_list: all,
     });
     const entries = [
       ...Object.entries({ online: all, possible: all, present: all, offline: '', kernel_max: 63 }),
-      ...this.numbers.flatMap((cpu) => [
+      ...this.cpuIds.flatMap((cpu) => [
         [`cpu${cpu}/online`, 1] as const,
         ...Object.entries(topology(cpu)).map(
           ([name, value]) => [`cpu${cpu}/topology/${name}`, value] as const,
@@ -68,7 +68,7 @@ export class Processors {
   /** Returns `/proc/cpuinfo`: the machine's first processor, once for each of these. */
   describe(): string {
     const model = readFileSync('/proc/cpuinfo', 'latin1').split('\n\n')[0]!;
-    return this.numbers
+    return this.cpuIds
       .map((cpu) =>
         model
           .replace(/^(processor|core id|apicid|initial apicid)(\s*:).*$/gm, `$1$2 ${cpu}`)

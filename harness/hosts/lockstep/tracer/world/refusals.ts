@@ -72,7 +72,7 @@ export class Refusals {
     const { syscall } = thread;
     const isEnding =
       EXIT_CALLS.has(syscall) ||
-      (WRITE_CALLS.has(syscall) && [1, 2].includes(thread.int(0))) ||
+      (WRITE_CALLS.has(syscall) && [1, 2].includes(thread.intArg(0))) ||
       (refusal.isInherited &&
         OUTPUT_READING_CALLS.has(syscall) &&
         (thread.task === undefined || thread.wakeup !== 'timeout'));

@@ -46,7 +46,10 @@ export function socketTypeOf(socket: Descriptor): SocketType {
 }
 
 /** Returns the timeout of blocking calls in ns, or Infinity. */
-export function timeoutOf(descriptor: Descriptor, direction: 'receiveTimeout' | 'sendTimeout'): number {
+export function readSocketTimeout(
+  descriptor: Descriptor,
+  direction: 'receiveTimeout' | 'sendTimeout',
+): number {
   if (descriptor.kind !== 'socket') return Infinity;
   const value = readSocketOption(descriptor, SOCKET_OPTION[direction]);
   return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
@@ -81,13 +84,13 @@ export function hostOf(address: Buffer): string {
   return address.subarray(8, 24).every((byte) => byte === 0) ? '0.0.0.0' : '';
 }
 
-export function withHost(address: Buffer, host: string): Buffer {
+export function copyAddressWithHost(address: Buffer, host: string): Buffer {
   const copy = Buffer.from(address);
   copy.set(host.split('.').map(Number), address.readUInt16LE() === AF_INET ? 4 : 20);
   return copy;
 }
 
-export function withPort(address: Buffer, port: number): Buffer {
+export function copyAddressWithPort(address: Buffer, port: number): Buffer {
   const copy = Buffer.from(address);
   copy.writeUInt16BE(port, 2);
   return copy;

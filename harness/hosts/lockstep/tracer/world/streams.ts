@@ -18,10 +18,10 @@ const STREAM_NAMES = [
   'holds',
 ] as const;
 
-export type Streams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;
+export type RandomStreams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;
 
-export function createRandomStreams(seed: number, branching: Branching | undefined): Streams {
+export function createRandomStreams(seed: number, branching: Branching | undefined): RandomStreams {
   return Object.fromEntries(
     STREAM_NAMES.map((name) => [name, createRandom(subSeed(seed, name), branching)]),
-  ) as Streams;
+  ) as RandomStreams;
 }

@@ -17,7 +17,7 @@ export const USE_REAL_FILE = 0;
 export const NO_SUCH_FILE = 1;
 type FileContents = string | typeof USE_REAL_FILE | typeof NO_SUCH_FILE;
 
-interface Request {
+interface SystemFileRequest {
   /** The real file's path, as the tracer reaches it. */
   readonly path: string;
   readonly thread: Thread;
@@ -25,9 +25,9 @@ interface Request {
 }
 
 const PROCESS_FOLDER = String.raw`/proc/\d+(?:/task/\d+)?`;
-const readWithZeroedCounts = ({ path }: Request): string =>
+const readWithZeroedCounts = ({ path }: SystemFileRequest): string =>
   readRealFile(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
-const uptimeOf = ({ thread, world }: Request): number => world.clock.uptimeOf(thread.process.group);
+const uptimeOf = ({ thread, world }: SystemFileRequest): number => world.clock.uptimeOf(thread.process.group);
 const formatKilobyteFields = (fields: Record<string, number>): string =>
   Object.entries(fields)
     .map(([name, bytes]) => `${`${name}:`.padEnd(16)}${String(bytes / 1024).padStart(8)} kB\n`)
@@ -36,7 +36,7 @@ const formatKilobyteFields = (fields: Record<string, number>): string =>
 /** The first match applies. */
 const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   pattern: string,
-  contents: FileContents | ((request: Request) => FileContents),
+  contents: FileContents | ((request: SystemFileRequest) => FileContents),
 ])[] = [
   [`${PROCESS_FOLDER}/stat`, processStat],
   [`${PROCESS_FOLDER}/status`, processStatus],
@@ -80,7 +80,7 @@ const FILE_RULES = CONTENTS_BY_PATH_PATTERN.map(
 const HARNESS_RULES = FILE_RULES.slice(0, 1);
 
 /** Returns what `thread` gets when it opens the absolute path `rawPath`. */
-export function systemFile(rawPath: string, thread: Thread, world: World): FileContents {
+export function emulateSystemFile(rawPath: string, thread: Thread, world: World): FileContents {
   if (!/^\/(proc|sys|etc\/mtab)/.test(rawPath)) return USE_REAL_FILE;
   const { pid } = thread.process;
   const path = rawPath
@@ -100,7 +100,7 @@ function readRealFile(path: string): string {
 }
 
 /** Every traced thread is in state `t`, so the state letter comes from the tracer. */
-function stateLetterOf({ path, world }: Request, realState: string): string {
+function stateLetterOf({ path, world }: SystemFileRequest, realState: string): string {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   const thread = world.threads.find(Number(tid));
   if (thread === undefined || realState === 'Z') return realState === 'Z' ? 'Z' : 'S';
@@ -110,7 +110,7 @@ function stateLetterOf({ path, world }: Request, realState: string): string {
 }
 
 /** Replaces the counts of faults, the times, the memory sizes and the processor. */
-function processStat(request: Request): string {
+function processStat(request: SystemFileRequest): string {
   const stat = readRealFile(request.path);
   const end = stat.lastIndexOf(')') + 2;
   const fields = stat.slice(end).split(' ');
@@ -125,18 +125,18 @@ function processStat(request: Request): string {
     String(RESIDENT_PAGES),
   );
   fields.fill('0', 36, 42);
-  fields[36] = String(request.world.processors.currentOf(threadOfProcPath(request)));
+  fields[36] = String(request.world.processors.getCurrentCpu(threadOfProcPath(request)));
   return stat.slice(0, end) + fields.join(' ');
 }
 
 /** Returns the thread that a file in `/proc` describes, or the reader if that thread has ended. */
-function threadOfProcPath({ path, thread, world }: Request): Thread {
+function threadOfProcPath({ path, thread, world }: SystemFileRequest): Thread {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   return world.threads.find(Number(tid)) ?? thread;
 }
 
-function processStatus(request: Request): string {
-  const allowed = request.world.processors.allowedFor(threadOfProcPath(request));
+function processStatus(request: SystemFileRequest): string {
+  const allowed = request.world.processors.getAllowedCpus(threadOfProcPath(request));
   return readRealFile(request.path)
     .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateLetterOf(request, shown)} (traced)`)
     .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
@@ -146,13 +146,13 @@ function processStatus(request: Request): string {
     .replace(/^SigQ:.*$/m, 'SigQ:\t0/1024');
 }
 
-function machineStat(request: Request): string {
-  const { numbers, count } = request.world.processors;
+function machineStat(request: SystemFileRequest): string {
+  const { cpuIds, count } = request.world.processors;
   const idle = Math.floor(uptimeOf(request) * 100);
   const bootTime = EPOCH + Math.floor(bootTimeOf(request.thread.process.group) / SECOND);
   const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
   const rest = `intr 0\nctxt 0\nbtime ${bootTime}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
-  return `cpu  ${times(idle * count)}${numbers.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
+  return `cpu  ${times(idle * count)}${cpuIds.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
 }
 
 function memoryInfo(): string {

@@ -4,7 +4,7 @@ import type { Skew } from '../../../../../nemesis/host.ts';
 import type { Random } from '../../../../../nemesis/random.ts';
 import { Descriptors, type Descriptor } from './descriptors.ts';
 import { Memory } from '../kernel/memory.ts';
-import type { Stops } from '../kernel/stops.ts';
+import type { ThreadStopWaiter } from '../kernel/stops.ts';
 import { Timers, type IntervalTimer } from './timers.ts';
 import { Tracee } from '../kernel/tracee.ts';
 
@@ -187,7 +187,7 @@ export class Thread extends Tracee {
   readonly #queue: ThreadQueue;
   #isUrgent = false;
 
-  constructor(tid: number, process: Process, stops: Stops, queue: ThreadQueue, order: number) {
+  constructor(tid: number, process: Process, stops: ThreadStopWaiter, queue: ThreadQueue, order: number) {
     super(tid, stops);
     this.process = process;
     this.#queue = queue;
@@ -215,7 +215,7 @@ export class Thread extends Tracee {
 
   /** Returns the descriptor that an argument of the system call names. */
   descriptor(index: number): Descriptor | undefined {
-    return this.process.descriptors.get(this.int(index));
+    return this.process.descriptors.get(this.intArg(index));
   }
 
   park(wait: Wait, deadline: number): void {

@@ -1,7 +1,7 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
 import type { Random } from '../../../../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
-import { isStop, type Stops } from '../kernel/stops.ts';
+import { isStop, type ThreadStopWaiter } from '../kernel/stops.ts';
 import { inheritedPriority, Process, Thread, type Group, type ThreadQueue } from './thread.ts';
 
 /** The channel that is notified whenever a process ends, stops or continues. */
@@ -18,7 +18,7 @@ export class Threads {
   readonly allThreads: Thread[] = [];
   readonly processes = new Map<number, Process>();
   readonly groups = new Map<string, Group>();
-  readonly #stops: Stops;
+  readonly #stopWaiter: ThreadStopWaiter;
   readonly #queue: ThreadQueue;
   readonly #randomStreamOf: (process: number) => Random;
   readonly #listener: ThreadsListener;
@@ -27,12 +27,12 @@ export class Threads {
 
   /** `bytesOf` returns the stream of random bytes of the nth process. */
   constructor(
-    stops: Stops,
+    stops: ThreadStopWaiter,
     queue: ThreadQueue,
     bytesOf: (process: number) => Random,
     listener: ThreadsListener,
   ) {
-    this.#stops = stops;
+    this.#stopWaiter = stops;
     this.#queue = queue;
     this.#randomStreamOf = bytesOf;
     this.#listener = listener;
@@ -67,8 +67,8 @@ export class Threads {
 
   /** Registers the thread or process that `parent` has just created. */
   addChild(parent: Thread): Thread {
-    const tid = parent.newThread();
-    this.#stops.nextStatus(tid);
+    const tid = parent.readNewThreadId();
+    this.#stopWaiter.nextStatus(tid);
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
@@ -89,7 +89,7 @@ export class Threads {
     const { process } = thread;
     for (const other of [...process.threads]) {
       if (other === thread) continue;
-      if (other.tid !== process.pid) this.#stops.end(other.tid);
+      if (other.tid !== process.pid) this.#stopWaiter.waitForExit(other.tid);
       this.#remove(other);
     }
     thread.tid = process.pid;
@@ -133,22 +133,22 @@ export class Threads {
 
   /** Removes processes that the kernel killed, for example for lack of memory. */
   collectKilled(): void {
-    for (const [tid, status] of this.#stops.earlyStatuses) {
+    for (const [tid, status] of this.#stopWaiter.earlyStatuses) {
       if (isStop(status)) continue;
       const thread = this.find(tid);
       // An unknown id belongs to a zombie that the tracer has inherited from its parent.
-      if (thread === undefined) this.#stops.earlyStatuses.delete(tid);
+      if (thread === undefined) this.#stopWaiter.earlyStatuses.delete(tid);
       else this.#reap(thread.process, undefined);
     }
   }
 
   #reap(process: Process, leaderStatus: number | undefined): void {
     for (const thread of [...process.threads]) {
-      if (thread.tid !== process.pid) this.#stops.end(thread.tid);
+      if (thread.tid !== process.pid) this.#stopWaiter.waitForExit(thread.tid);
       this.#remove(thread);
     }
     // The kernel reports the main thread last.
-    const status = leaderStatus ?? this.#stops.end(process.pid);
+    const status = leaderStatus ?? this.#stopWaiter.waitForExit(process.pid);
     this.processes.delete(process.pid);
     this.#listener.onProcessEnd(process, status);
     for (const timer of process.timers.values()) timer.disarm();
@@ -159,7 +159,7 @@ export class Threads {
   }
 
   #add(tid: number, process: Process): Thread {
-    const thread = new Thread(tid, process, this.#stops, this.#queue, this.#threadCount++);
+    const thread = new Thread(tid, process, this.#stopWaiter, this.#queue, this.#threadCount++);
     process.threads.add(thread);
     this.allThreads.push(thread);
     thread.requeue();

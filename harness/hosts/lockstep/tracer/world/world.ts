@@ -1,27 +1,27 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
-import { branchingOf, type Branch, type Branching } from '../../../../../nemesis/branching.ts';
+import { createBranching, type Branch, type Branching } from '../../../../../nemesis/branching.ts';
 import { createRandom, subSeed, type Random } from '../../../../../nemesis/random.ts';
 import { BinaryCache } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { Observer } from '../schedule/observer.ts';
-import type { Tool } from '../schedule/tool.ts';
+import type { ThreadResumingTool } from '../schedule/tool.ts';
 import { Holds } from '../holds/holds.ts';
 import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './disks.ts';
 import { FileStatus } from './file-status.ts';
 import { Futexes } from './futexes.ts';
-import { Jobs } from './jobs.ts';
+import { JobControl } from './jobs.ts';
 import { KernelSignals } from './kernel-signals.ts';
 import { Network } from './network.ts';
 import { Processors } from './processors.ts';
 import { Refusals } from './refusals.ts';
 import { onSignalSent } from './signals.ts';
-import type { Stops } from '../kernel/stops.ts';
-import { createRandomStreams, type Streams } from './streams.ts';
+import type { ThreadStopWaiter } from '../kernel/stops.ts';
+import { createRandomStreams, type RandomStreams } from './streams.ts';
 import type { Process, Thread, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
@@ -41,7 +41,7 @@ export interface WorldOptions {
   readonly cpus: number | undefined;
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
-  readonly stops: Stops;
+  readonly stops: ThreadStopWaiter;
   readonly queue: ThreadQueue;
   readonly log: StepLog;
   /** A private folder that every process can read. */
@@ -59,13 +59,13 @@ export class World {
   readonly disks: Disks;
   readonly fileStatus: FileStatus;
   readonly cpu: CpuTime;
-  readonly jobs: Jobs;
+  readonly jobs: JobControl;
   readonly kernelSignals: KernelSignals;
   readonly refusals = new Refusals();
   readonly log: StepLog;
   readonly folder: string;
   readonly externalInodes: ReadonlySet<string>;
-  readonly streams: Streams;
+  readonly streams: RandomStreams;
   readonly branching: Branching | undefined;
   readonly processors: Processors;
   readonly breakpoints = new Breakpoints(binaryCache);
@@ -73,7 +73,7 @@ export class World {
   holds: Holds | undefined;
   /** Undefined if the run takes no dumps. */
   dumps: (Observer & { dumpStalledNodes(): void }) | undefined;
-  tool: Tool | undefined;
+  tool: ThreadResumingTool | undefined;
   /** The first process. The run ends with it. */
   root: Process | undefined;
   /** The root's wait status, once it has ended. */
@@ -88,7 +88,7 @@ export class World {
     this.folder = folder;
     this.externalInodes = externalInodes;
     this.clock = new Clock(join(folder, 'clock'));
-    this.branching = branchingOf(branches, () => this.clock.now / MILLISECOND);
+    this.branching = createBranching(branches, () => this.clock.now / MILLISECOND);
     this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
     this.processors.mount();
@@ -102,7 +102,7 @@ export class World {
     });
     this.disks = new Disks(this.clock, this.timers, this.threads);
     this.cpu = new CpuTime(this.clock, this.threads);
-    this.jobs = new Jobs(this.threads);
+    this.jobs = new JobControl(this.threads);
     this.kernelSignals = new KernelSignals(this.threads);
   }
 
