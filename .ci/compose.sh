@@ -50,8 +50,10 @@ case_lost_writes() {
     [ -d "$scratch/out/$name/latest/nodes/store/data/volumes" ] && ! find "$scratch/out/$name" -name redis.conf | grep .
 }
 # The first plan crashes the Redis that takes writes, on its own port and with the password from .env.
+# It runs without compare-and-set, which would report the same loss as a wrong mismatch if it came before a read.
 case_first_plan() {
-  node "$main" init "$scratch/first.yaml" --from cache && run "$scratch/first.yaml" --set expect=invalid &&
+  node "$main" init "$scratch/first.yaml" --from cache &&
+    run "$scratch/first.yaml" --set expect=invalid --set 'workload.ops={get: 2, put: 1}' &&
     violates linearizable 'lost write' && has_no_secret "$scratch/first.yaml" &&
     grep -q 'requirepass \*\*\*' "$scratch/out/$name/latest/nodes/store/output.log"
 }
