@@ -40,7 +40,8 @@ export class SpinLoopAwareRunner {
     let run = await this.#rerunUntilLoopsKnown(runSeed, holds, 0);
     if (hasPassed(run)) return run;
     let control: Promise<Run | undefined> | undefined;
-    const findControl = (): Promise<Run | undefined> => (control ??= this.#findPassingControlRun(runSeed));
+    const findControl = (): Promise<Run | undefined> =>
+      (control ??= this.#findPassingControlRun(runSeed, run.holds?.hasPreemptedLoops === true));
     if (isHangWithSlowedLoops(run)) {
       const passingMs = (await findControl())?.virtualMs;
       if (passingMs !== undefined) {
@@ -58,12 +59,14 @@ export class SpinLoopAwareRunner {
     return (await findControl()) ? run : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON } };
   }
 
+  /** With `needsPreemption`, a seed does not count if it skips the loop, as a test may on one processor. */
   async #findPassingControlRun<Run extends TracerSummary>(
     runSeed: SeedRunFunction<Run>,
+    needsPreemption: boolean,
   ): Promise<Run | undefined> {
     for (let offset = 0; offset < CONTROL_SEEDS; offset++) {
       const run = await this.#rerunUntilLoopsKnown((holds) => runSeed(holds, offset), { list: [] }, 0);
-      if (hasPassed(run)) return run;
+      if (hasPassed(run) && (!needsPreemption || run.holds?.hasPreemptedLoops === true)) return run;
       if (run.end.kind === 'unsupported') break;
     }
     return undefined;

@@ -32,7 +32,12 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
   });
 
   test('a test that fails only because its preempted loop is slow is unknown, not failed', async () => {
-    const { exitCode, stderr } = await execStress(await buildFixtures(STRESS_BUILD_COMMAND), 'throughput');
+    const { exitCode, stderr } = await execStress(
+      await buildFixtures(STRESS_BUILD_COMMAND),
+      'throughput',
+      '--seeds',
+      '4',
+    );
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining('because the loop is then slow')]);
   });
 
