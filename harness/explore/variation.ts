@@ -38,9 +38,9 @@ export interface Variation {
 type VariationPart = keyof Variation;
 
 /** Limit on the nemesis entries that repeated mutation can accumulate. */
-export const MAX_LANES = 10;
+export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
-const DENSE_AVAILABILITY = 0.25;
+const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
 /** Functions that give an empty key a value. */
 const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch'];
 
@@ -57,7 +57,7 @@ export function drawVariation(space: SearchSpace, seed: number): Variation {
     keys: drawInteger(space.keys, seed, 'keys'),
     opTimeout,
     time,
-    options: drawOptions(space, seed),
+    options: drawSystemOptions(space, seed),
     ops: ensureWriteOperations(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
     nemesis: drawNemesis(space, seed, scene),
@@ -77,13 +77,13 @@ export function mutate(space: SearchSpace, parent: Variation, seed: number): Var
     const part = pick(Object.keys(parent) as VariationPart[], random); // the cast is safe: a variation has no other keys
     // Replace only some options and faults, so that the child still resembles the parent.
     if (part === 'options')
-      child = { ...child, options: mixOptions(child.options, fresh.options, random.int) };
+      child = { ...child, options: mutateSystemOptions(child.options, fresh.options, random.int) };
     else if (part === 'nemesis')
-      child = { ...child, nemesis: mixLanes(child.nemesis, fresh.nemesis, random.int) };
+      child = { ...child, nemesis: mutateNemesisEntries(child.nemesis, fresh.nemesis, random.int) };
     else child = { ...child, [part]: fresh[part] };
   }
   if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
-  return { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_LANES) };
+  return { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_MUTATED_NEMESIS_ENTRIES) };
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
@@ -95,7 +95,7 @@ export function planForVariation(
   const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
   const asked = base.workload.rate * base.time;
-  const share = ((isDense ? DENSE_AVAILABILITY : 1) * variation.rate * time) / asked;
+  const share = ((isDense ? DENSE_FAULTS_SUCCESS_FRACTION : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
   const okOps =
     Number.isFinite(share) && share < 1
@@ -121,7 +121,7 @@ export function planForVariation(
   };
 }
 
-function drawOptions({ options, counts }: SearchSpace, seed: number): OptionValues {
+function drawSystemOptions({ options, counts }: SearchSpace, seed: number): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, choice]) => {
       const random = randomStream(seed, 'explore', 'option', name);
@@ -196,7 +196,7 @@ function refitNemesis(
   );
 }
 
-function mixOptions(
+function mutateSystemOptions(
   parent: OptionValues,
   freshValues: OptionValues,
   int: (bound: number) => number,
@@ -207,7 +207,7 @@ function mixOptions(
 }
 
 /** Replaces one of the parent's entries with a fresh one, adds a fresh one, or removes one. */
-function mixLanes(
+function mutateNemesisEntries(
   parent: readonly NemesisEntry[],
   freshEntries: readonly NemesisEntry[],
   int: (bound: number) => number,

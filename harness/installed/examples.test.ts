@@ -175,7 +175,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   );
 
   test.runIf(process.platform === 'linux').each(['machinesClient', 'composeClient'] as const)(
-    'the documented HTTP mapping %s reads and writes a correct server',
+    'the documented HTTP mapping %s gets the verdict valid on a correct server',
     async (name) => {
       const { system } = parse(exampleCodeOf(name)) as { system: { client: object } };
       expect(await runWithServer({ client: { ...system.client, to: undefined } }, '')).toMatch(/\bVALID/);

@@ -52,7 +52,7 @@ describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['
     expect(outputOf('n2')).toContain('received only 5000 bytes');
   });
 
-  test('a node that restarts while its datagrams are delayed can bind their port again', async () => {
+  test('a node that restarts while datagrams that it sent are delayed can bind its UDP port again', async () => {
     const delay = { fault: 'delay', links: 'nodes', delay: '300ms', always: true };
     const crash = { fault: 'crash', target: 'n1', after: '400ms', for: '0s', every: '1h' };
     await runWithField(

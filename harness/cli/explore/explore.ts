@@ -29,7 +29,7 @@ import type { ExploreCliOptions } from './options.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
-import { discoverFaultMoments, type SurveyResult } from './survey.ts';
+import { discoverFaultMoments, type MomentSurveyResult } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -240,7 +240,7 @@ export async function exploreFile(
 interface ExploreCallbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
-  readonly surveyResult: SurveyResult | undefined;
+  readonly surveyResult: MomentSurveyResult | undefined;
   readonly reportProgress: (explorationResult: ExplorationResult | undefined) => void;
 }
 

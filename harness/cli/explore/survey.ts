@@ -16,7 +16,7 @@ import { plural } from '../../words/text.ts';
 import type { Campaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
 
-export type SurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
+export type MomentSurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
 /**
  * Runs the plan once and lists the moments that it reached. Throws `UnexplorableError` if the plan cannot have faults at
@@ -27,7 +27,7 @@ export async function discoverFaultMoments(
   runner: SeedRunner,
   { loses = 'unsynced', seeds = Infinity }: ExploreCliOptions,
   { signal, write }: { readonly signal: AbortSignal; readonly write: (line: string) => void },
-): Promise<SurveyResult> {
+): Promise<MomentSurveyResult> {
   if (!space.isProgram)
     throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);

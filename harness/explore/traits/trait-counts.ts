@@ -7,7 +7,7 @@ import { sortedRecord, type TraitSample, type TraitReport } from './trait-report
 import type { TraitExtractor } from './traits-of.ts';
 
 /** Limits for a system that puts data into the names of its marks or findings. */
-const MAX_NAMES = 3000;
+const MAX_TRAIT_NAMES = 3000;
 const MAX_FINDINGS = 100;
 
 class SampleCounts {
@@ -80,7 +80,7 @@ export class TraitCounts {
   /** Returns false for a name beyond the limit, which is then not counted in any sample. */
   #registerTrait(name: string, position: number): boolean {
     const earlier = this.#firstSeen.get(name);
-    if (earlier === undefined && this.#firstSeen.size >= MAX_NAMES) return false;
+    if (earlier === undefined && this.#firstSeen.size >= MAX_TRAIT_NAMES) return false;
     this.#firstSeen.set(name, Math.min(earlier ?? position, position));
     return true;
   }

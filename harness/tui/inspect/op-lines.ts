@@ -8,7 +8,7 @@ import { groupWindowsByLane, type FaultWindow } from './windows.ts';
 /** Values are truncated to this length, which is more than any screen can show. */
 const MAX_VALUE_LENGTH = 400;
 /** The maximum number of fault columns in the gutter. */
-const MAX_LANES = 4;
+const MAX_FAULT_COLUMNS = 4;
 
 const TYPE_STYLE: { readonly [type in OpType]: Style } = {
   invoke: 'dim',
@@ -29,7 +29,7 @@ export class OpTable {
 
   constructor(windows: readonly FaultWindow[], marks: OpMarks) {
     this.#marks = marks;
-    this.#lanes = [...groupWindowsByLane(windows)].slice(0, MAX_LANES);
+    this.#lanes = [...groupWindowsByLane(windows)].slice(0, MAX_FAULT_COLUMNS);
   }
 
   header(indexWidth: number): Line {

@@ -3,7 +3,7 @@ import { chance, pick, pickWeighted } from '../../../faults/draw.ts';
 import { drawLane, isRestart } from '../../draw-faults.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import { validCandidate, type Candidate } from '../../strategy.ts';
-import { MAX_LANES, mutate } from '../../variation.ts';
+import { MAX_MUTATED_NEMESIS_ENTRIES, mutate } from '../../variation.ts';
 import type { ParentSeed } from '../corpus.ts';
 import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
@@ -32,7 +32,7 @@ export class MarkTriggerMutator implements Mutator {
       const child = mutate(space, variation, salted === seed ? source : salted);
       const others = child.nemesis.filter(({ timing }) => timing.kind !== 'mark' || timing.mark !== mark);
       const lane = drawLane(families, faults, child, random, mark);
-      return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
+      return { ...child, nemesis: [...others.slice(0, MAX_MUTATED_NEMESIS_ENTRIES - 1), ...lane] };
     });
     const printed = this.#printedMarks.get(mark);
     return { candidate: withTracing(candidate), parent, onChosen: () => printed && printed.attemptCount++ };

@@ -4,7 +4,7 @@ import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { SearchSpace } from '../../space.ts';
 import { repeatPlanAsSeed, type Candidate } from '../../strategy.ts';
-import { MAX_LANES } from '../../variation.ts';
+import { MAX_MUTATED_NEMESIS_ENTRIES } from '../../variation.ts';
 import type { Corpus, ParentSeed } from '../corpus.ts';
 
 export interface Mutator {
@@ -40,7 +40,7 @@ export interface Proposal {
 
 /** Returns whether `count` faults can be added to a parent. */
 export function canAddFaults({ plan, variation }: Candidate, count: number): boolean {
-  return plan.schedule === undefined && variation.nemesis.length + count <= MAX_LANES;
+  return plan.schedule === undefined && variation.nemesis.length + count <= MAX_MUTATED_NEMESIS_ENTRIES;
 }
 
 /**

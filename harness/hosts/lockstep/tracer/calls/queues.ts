@@ -16,7 +16,7 @@ const QUEUE_CHANGED = 'message queue changed';
 /** `msgctl` can also end a wait, without the tracer noticing. */
 const RETRY_INTERVAL_NS = 10 * MILLISECOND;
 /** The offsets of the times in `msqid_ds`. */
-const TIME_OFFSETS = [48, 56, 64];
+const MSQID_TIME_FIELD_OFFSETS = [48, 56, 64];
 
 /** `flagsAt` is the position of the call's flags, and `wouldBlock` its error with IPC_NOWAIT. */
 const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
@@ -51,7 +51,7 @@ export const queueCalls: HandlerTable = {
   msgrcv: systemVQueueHandler(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
   msgctl: quietHandler((thread, world) =>
-    executeWithVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS),
+    executeWithVirtualTimes(thread, world, thread.arg(2), MSQID_TIME_FIELD_OFFSETS),
   ),
   mq_timedsend: posixQueueHandler(POLLOUT),
   mq_timedreceive: posixQueueHandler(POLLIN),
