@@ -19,6 +19,8 @@ meets() {
 
 # hold NAME FAULTS   Starts NAME.yaml as the process $harness, and waits until that many faults are active.
 hold() {
+  # The background job may truncate the log only after the faults of an earlier run have been counted in it.
+  : >"$1.log"
   node "$cli" run "$1.yaml" --out "$1" --verbose >"$1.log" 2>&1 &
   harness=$!
   has_faults() { [ "$(grep -c '▼' "$1.log")" -ge "$2" ] || ! kill -0 "$harness" 2>/dev/null; }
