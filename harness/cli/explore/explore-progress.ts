@@ -28,10 +28,9 @@ export function createExploreProgress(
   return {
     update: (explored, extraText) =>
       status.show((elapsed) => {
-        const progressSummary =
-          explored === undefined
-            ? `0 seeds · waiting for the first result (${Math.round(elapsed / 1000)} s)`
-            : progressText(explored, earlierElapsedMs + elapsed);
+        if (explored === undefined)
+          return `0 seeds · ${extraText ?? `waiting for the first result (${Math.round(elapsed / 1000)} s)`}`;
+        const progressSummary = progressText(explored, earlierElapsedMs + elapsed);
         return extraText === undefined ? progressSummary : `${progressSummary} · ${extraText}`;
       }),
     clear: status.clear,
