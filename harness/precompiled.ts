@@ -12,7 +12,7 @@ const { basename, dirname, join, sep } = process.getBuiltinModule('node:path');
 
 /** The file `precompiled.json`, which `build/precompiled.js` writes. */
 interface Manifest {
-  /** Identifies the code of the chunks. */
+  /** A hash of the chunks' code, which invalidates the cache of another build. */
   readonly digest: string;
   /** The chunks that run as scripts. Node.js imports all others. */
   readonly chunks: readonly string[];

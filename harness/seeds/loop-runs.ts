@@ -72,7 +72,7 @@ export class SpinLoopAwareRunner {
     return undefined;
   }
 
-  /** Repeats a run for as long as it ends in a loop that it did not know. */
+  /** Runs the seed again whenever it stalls in a new endless loop, which the next run then preempts. */
   async #rerunUntilLoopsKnown<Run extends TracerSummary>(
     runSeed: SeedRunFunction<Run>,
     holds: HoldOptions,

@@ -27,7 +27,7 @@ import { isBlocking, sendInThread, writeDevice, writeToExternalReader, writeStre
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
 const MAX_ADDRESS_LENGTH = 128;
-/** More than a pipe or a local socket takes at once by default. */
+/** A larger non-blocking write exceeds the default buffer of a pipe or a local socket, so it is usually partial. */
 const LARGE_WRITE_BYTES = 256 * 1024;
 
 interface Message extends MessageHeader {

@@ -6,7 +6,7 @@ import { isMonitorSleep, runsGo } from '../schedule/go-monitor.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Process, Thread } from '../world/thread.ts';
 
-/** A loop runs at full speed for this long. */
+/** The virtual time that a busy loop may use before it is slowed, so that short waits keep their timing. */
 const FULL_SPEED_TIME = 10 * MILLISECOND;
 /** A sleep lasts this share of the time for which the loop has been slowed, so the cost grows with its logarithm. */
 const SLEEP_FRACTION = 1 / 3;
