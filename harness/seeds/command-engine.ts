@@ -7,10 +7,15 @@ import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
 import { dropCores } from '../hosts/lockstep/stacks/dump.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { CoreQuota } from './core-quota.ts';
-import type { Engine, RunSettings, SeedRun } from './engine.ts';
+import type { Engine, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
 import type { HoldDropReason } from './sound-run.ts';
-import { createTracedRuns, type TracedRunOptions, type TracedRuns } from './traced-runs.ts';
+import {
+  createTracedRuns,
+  type SeedSettings,
+  type TracedRunOptions,
+  type TracedRuns,
+} from './traced-runs.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
@@ -37,12 +42,8 @@ export function commandFolder(argv: readonly string[], resultsFolder: string): s
 
 export function commandEngine(
   argv: readonly string[],
-  settings: RunSettings,
-  {
-    parent,
-    onOutput,
-    failOnCrash,
-  }: Pick<TracedRunOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
+  settings: SeedSettings,
+  { parent, onOutput }: Pick<TracedRunOptions, 'parent' | 'onOutput'>,
 ): CommandEngine {
   const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
   const cores = new CoreQuota();
@@ -54,7 +55,7 @@ export function commandEngine(
         const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
         const keptFolder = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
         const comparisonWithEarlier = compareRuns(keptFolder, folder);
-        const outcome = determineCommandOutcome(traced, settings.timeout, failOnCrash);
+        const outcome = determineCommandOutcome(traced, settings.timeout, settings.failOnCrash === true);
         const run = {
           test,
           seed,

@@ -11,7 +11,12 @@ import type { SeedFinding } from './engine.ts';
 import { parseFailedTests, type FailedTest } from './failed-tests.ts';
 import { kindOfMessage } from './message-pattern.ts';
 import { parseTestCounts } from './test-counts.ts';
-import type { TracedRun } from './traced-runs.ts';
+
+interface EndedCommand {
+  readonly end: TracerEnd;
+  readonly folder: string;
+  readonly outputFile: string;
+}
 
 export interface CommandOutcome {
   readonly status: 'passed' | 'failed' | 'unknown' | 'skipped';
@@ -36,7 +41,7 @@ const MAX_CRASH_REPORT_LINES = 2000;
 
 /** With `failOnCrash`, a crash in the output is a finding even if the command exits with 0. */
 export function determineCommandOutcome(
-  { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
+  { end, folder, outputFile }: EndedCommand,
   timeout: number,
   failOnCrash: boolean,
 ): CommandOutcome {
@@ -60,6 +65,12 @@ export function determineCommandOutcome(
     ...(crashes[0] && { ignoredCrash: crashes[0].text }),
     ...(tests && { skippedTests: tests.skipped }),
   };
+}
+
+/** Whether the outcome is `passed` or `skipped`. Reads the output only if it can decide that. */
+export function hasCommandPassed({ end, folder, outputFile }: EndedCommand, failOnCrash: boolean): boolean {
+  if (end.kind !== 'exited' || end.code !== 0 || readAssertionFindings(folder).length > 0) return false;
+  return !failOnCrash || findCrashReports(readLogLines(folder, outputFile)).length === 0;
 }
 
 export function describeEnd(end: TracerEnd, timeout: number): string {

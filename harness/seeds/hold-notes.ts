@@ -1,9 +1,8 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
 import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 import { plural } from '../words/text.ts';
-import { hasPassed } from './loop-runs.ts';
+import type { JudgedRun } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 
 export class HoldNotes {
@@ -21,12 +20,12 @@ export class HoldNotes {
   }
 
   /** `key` names the test and the seed, which count once although shrinking runs them again. */
-  add(key: string, run: TracerSummary, holdDropReason: HoldDropReason | undefined): void {
+  add(key: string, run: JudgedRun, holdDropReason: HoldDropReason | undefined): void {
     if (this.#failedSeeds.has(key)) return;
-    if (!hasPassed(run)) this.#failedSeeds.add(key);
+    if (!run.hasPassed) this.#failedSeeds.add(key);
     const summary = run.holds;
     if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
-    if (summary?.hasSlowedLoops === true && !hasPassed(run)) this.#slowedFailureCount++;
+    if (summary?.hasSlowedLoops === true && !run.hasPassed) this.#slowedFailureCount++;
     if (holdDropReason !== undefined)
       this.#droppedCounts.set(holdDropReason, (this.#droppedCounts.get(holdDropReason) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);

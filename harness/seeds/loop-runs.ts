@@ -6,8 +6,18 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 import type { EndlessLoop, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 
-/** Runs the seed, or the one that is `seedOffset` after it. */
-export type SeedRunFunction<Run> = (holds: HoldOptions | undefined, seedOffset?: number) => Promise<Run>;
+export interface JudgedRun extends TracerSummary {
+  /** Whether the command exited with 0 and has no finding. */
+  readonly hasPassed: boolean;
+}
+
+/** The seed that is `seedOffset` after a failing one, on as many processors as that one had. */
+export interface ControlSeed {
+  readonly seedOffset: number;
+  readonly cpus: number | undefined;
+}
+
+export type SeedRunFunction<Run> = (holds: HoldOptions | undefined, control?: ControlSeed) => Promise<Run>;
 
 /** A failure after this many virtual ms may be a hang, which would take as long in CPU time at full speed. */
 const HANG_MS = 30_000;
@@ -20,7 +30,6 @@ const PREEMPTION_REASON =
   'a thread spins: its loop makes no system call, and the command fails even without holds when that loop is preempted, ' +
   'perhaps only because the loop is then slow';
 
-export const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
 export const endedInSpinLoop = ({ end }: TracerSummary): boolean =>
   end.kind === 'unsupported' && end.reason.includes(' spins: ');
 
@@ -36,44 +45,46 @@ export class SpinLoopAwareRunner {
   }
 
   /** Returns the run that counts as the seed's result. */
-  async run<Run extends TracerSummary>(holds: HoldOptions, runSeed: SeedRunFunction<Run>): Promise<Run> {
+  async run<Run extends JudgedRun>(holds: HoldOptions, runSeed: SeedRunFunction<Run>): Promise<Run> {
     let run = await this.#rerunUntilLoopsKnown(runSeed, holds, 0);
-    if (hasPassed(run)) return run;
+    if (run.hasPassed) return run;
     let control: Promise<Run | undefined> | undefined;
     const findControl = (): Promise<Run | undefined> =>
-      (control ??= this.#findPassingControlRun(runSeed, run.holds?.hasPreemptedLoops === true));
+      (control ??= this.#findPassingControlRun(runSeed, run));
     if (isHangWithSlowedLoops(run)) {
       const passingMs = (await findControl())?.virtualMs;
       if (passingMs !== undefined) {
         const slowFrom = Math.max(this.#minFullSpeedMs, FULL_SPEED_FACTOR * passingMs);
         const rerun = await this.#rerunUntilLoopsKnown(runSeed, holds, slowFrom);
-        if (hasPassed(rerun)) return rerun;
+        if (rerun.hasPassed) return rerun;
         // The first run is much cheaper to shrink and to debug.
         if (isHangWithSlowedLoops(rerun)) return isDeepStrictEqual(rerun.end, run.end) ? run : rerun;
         run = rerun;
       }
     }
     if (run.holds?.hasSlowedLoops === true) run = await this.#rerunUntilLoopsKnown(runSeed, holds, undefined);
-    if (hasPassed(run) || run.end.kind === 'unsupported' || run.holds?.hasPreemptedLoops !== true) return run;
+    if (run.hasPassed || run.end.kind === 'unsupported' || run.holds?.hasPreemptedLoops !== true) return run;
     // A preempted loop is never at full speed. That is not the cause if the command passes with even slower loops.
     return (await findControl()) ? run : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON } };
   }
 
-  /** With `needsPreemption`, a seed does not count if it skips the loop, as a test may on one processor. */
-  async #findPassingControlRun<Run extends TracerSummary>(
+  /** A control that skips the loop proves nothing, and tests often skip theirs on few processors. */
+  async #findPassingControlRun<Run extends JudgedRun>(
     runSeed: SeedRunFunction<Run>,
-    needsPreemption: boolean,
+    failure: Run,
   ): Promise<Run | undefined> {
-    for (let offset = 0; offset < CONTROL_SEEDS; offset++) {
-      const run = await this.#rerunUntilLoopsKnown((holds) => runSeed(holds, offset), { list: [] }, 0);
-      if (hasPassed(run) && (!needsPreemption || run.holds?.hasPreemptedLoops === true)) return run;
+    const needsPreemption = failure.holds?.hasPreemptedLoops === true;
+    for (let seedOffset = 0; seedOffset < CONTROL_SEEDS; seedOffset++) {
+      const control = { seedOffset, cpus: failure.cpus };
+      const run = await this.#rerunUntilLoopsKnown((holds) => runSeed(holds, control), { list: [] }, 0);
+      if (run.hasPassed && (!needsPreemption || run.holds?.hasPreemptedLoops === true)) return run;
       if (run.end.kind === 'unsupported') break;
     }
     return undefined;
   }
 
   /** Runs the seed again whenever it stalls in a new endless loop, which the next run then preempts. */
-  async #rerunUntilLoopsKnown<Run extends TracerSummary>(
+  async #rerunUntilLoopsKnown<Run extends JudgedRun>(
     runSeed: SeedRunFunction<Run>,
     holds: HoldOptions,
     slowFrom: number | undefined,

@@ -20,6 +20,7 @@ const savedCommandSchema = z.object({
     holds: z.boolean().exactOptional(),
     holdsIn: z.array(z.string()).readonly().exactOptional(),
     holdsFrom: z.string().exactOptional(),
+    failOnCrash: z.boolean().exactOptional(),
     branches: z
       .array(z.object({ at: z.number(), seed: z.int() }))
       .readonly()

@@ -4,27 +4,26 @@ import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { readSummary } from '../hosts/lockstep/comparison.ts';
-import {
-  enableTracerReuse,
-  OUTPUT_FILE,
-  runInLockstep,
-  type TracerSummary,
-} from '../hosts/lockstep/index.ts';
+import { enableTracerReuse, OUTPUT_FILE, runInLockstep } from '../hosts/lockstep/index.ts';
 import type { ReplaySettings } from '../runner/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
+import { hasCommandPassed } from './command-findings.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
-import { SpinLoopAwareRunner } from './loop-runs.ts';
+import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
-export type SeedSettings = RunSettings & Pick<CommandOptions, 'branches'>;
+export interface SeedSettings extends RunSettings, Pick<CommandOptions, 'branches'> {
+  /** Whether a crash in the output fails a command that exits with 0. */
+  readonly failOnCrash?: boolean;
+}
 
-export interface TracedRun extends TracerSummary {
+export interface TracedRun extends JudgedRun {
   /** Holds the output and the tracer's files. */
   readonly folder: string;
   readonly outputFile: string;
@@ -48,7 +47,11 @@ type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 
 type SingleRunFunction = (
   holds: HoldOptions | undefined,
-  options?: { readonly isShown: boolean; readonly dumps: boolean | undefined; readonly seedOffset: number },
+  options?: {
+    readonly isShown: boolean;
+    readonly dumps: boolean | undefined;
+    readonly control: ControlSeed | undefined;
+  },
 ) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
@@ -109,7 +112,7 @@ export function createTracedRuns(
     const folders: string[] = [];
     try {
       return await work(async (holds, once) => {
-        const { isShown, dumps, seedOffset = 0 } = once ?? {};
+        const { isShown, dumps, control } = once ?? {};
         makeFolder(parent);
         const folder = mkdtempSync(join(parent, '.running-'));
         folders.push(folder);
@@ -119,8 +122,8 @@ export function createTracedRuns(
           ...options,
           tools: { dumps },
           ...variation,
-          seed: (seed + seedOffset) >>> 0,
-          cpus: settings.cpus,
+          seed: (seed + (control?.seedOffset ?? 0)) >>> 0,
+          cpus: control?.cpus ?? settings.cpus,
           holds,
           folder,
           ...(signal && { signal }),
@@ -128,7 +131,8 @@ export function createTracedRuns(
         signal?.throwIfAborted();
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
-        return { ...summary, folder, outputFile };
+        const run = { ...summary, folder, outputFile };
+        return { ...run, hasPassed: hasCommandPassed(run, settings.failOnCrash === true) };
       });
     } finally {
       for (const folder of folders) rmSync(folder, { recursive: true, force: true });
@@ -142,15 +146,11 @@ export function createTracedRuns(
       withRuns(argv, seed, signal, async (runOnce) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
         let shownRun: Promise<TracedRun> | undefined;
-        const { run, holdDropReason } = await runWithHoldFallback(
-          first,
-          loopRuns,
-          (holds, seedOffset = 0) => {
-            const started = runOnce(holds, { isShown: shownRun === undefined, dumps, seedOffset });
-            shownRun ??= started;
-            return started;
-          },
-        );
+        const { run, holdDropReason } = await runWithHoldFallback(first, loopRuns, (holds, control) => {
+          const started = runOnce(holds, { isShown: shownRun === undefined, dumps, control });
+          shownRun ??= started;
+          return started;
+        });
         notes.add([seed, ...argv].join('\0'), run, holdDropReason);
         if (run.folder !== (await shownRun)?.folder && onOutput !== undefined) {
           onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);

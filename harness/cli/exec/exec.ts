@@ -58,11 +58,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
     if (needsBuildStep(argv)) output.line('building once, outside the seeds');
     const tracedCommand = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
     const onOutput = options.seeds === undefined ? output.printProgramOutput : undefined;
-    engine = commandEngine(tracedCommand, options, {
-      parent,
-      onOutput,
-      failOnCrash: options.failOnCrash === true,
-    });
+    engine = commandEngine(tracedCommand, options, { parent, onOutput });
     return await runAndReport(
       { engine, argv, tracedCommand, knownSignatures: prepared.knownSignatures, signal },
       options,

@@ -63,11 +63,48 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
     expect(timed.stdout).toMatch(/without slowing busy loops:\n+PASSED/);
   });
 
+  test('a finite loop that outlasts --limit is not a hang, although seeds with few processors skip it', async () => {
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
+    const options = ['--seeds', '4', '--limit', '300ms', '--timeout', '40s', '--no-shrink'];
+    const { stdout } = await faultlineIn(cwd, 'exec', ...options, '--', './correct', 'optional-loop');
+    expect(stdout).toMatch(/^PASSED/m);
+  });
+
   test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
     const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
     const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');
     const [first, second] = [await run(), await run()];
     expect(first.stderr).toMatch(/PASSED seed 1 .*, \d{1,3} steps/);
     expect(second.stdout).toContain(/"1": "\w+"/.exec(first.stdout)![0]);
+  });
+});
+
+describe.runIf(canRun)('faultline exec with a command that exits with 0', { tags: ['deep'] }, () => {
+  const assertion = JSON.stringify({
+    antithesis_assert: { hit: true, assert_type: 'always', message: 'correct', condition: false },
+  });
+
+  describe.each([
+    ['a failed assertion', `echo '${assertion}' >"$ANTITHESIS_SDK_LOCAL_OUTPUT"`, []],
+    ['a crash under --fail-on-crash', 'echo "panic: incorrect"', ['--fail-on-crash']],
+  ])('%s', (_, report, options) => {
+    test.each([
+      ['is not a finding if a slowed loop caused it', './correct timed-loop', 0],
+      ['is not a finding if breakpoints caused it', './correct own-code', 0],
+      ['is a finding if it also occurs at full speed', '! ./correct polling', 1],
+    ])('%s', async (_, command, expectedCode) => {
+      const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
+      const args = ['--seeds', '4', '--fail-fast', '--no-shrink', ...options];
+      const { exitCode } = await faultlineIn(
+        cwd,
+        'exec',
+        ...args,
+        '--',
+        'sh',
+        '-c',
+        `${command} || ${report}`,
+      );
+      expect(exitCode).toBe(expectedCode);
+    });
   });
 });
