@@ -24,6 +24,10 @@ export function precompiledManifest(output) {
     const { fileName, code, imports } = chunk;
     if (importers.includes(chunk)) throw new Error(`${fileName} is part of an import cycle`);
     if (scripts.has(fileName)) return;
+    if (chunk.moduleIds?.some((id) => /node_modules[\\/]zod[\\/]/.test(id)))
+      throw new Error(
+        `faultline check must not import zod, which is slow to load; see ${importers.at(-1).fileName}`,
+      );
     try {
       scripts.set(fileName, verifiedScript(code));
     } catch (cause) {

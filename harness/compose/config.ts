@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
-import { systemDisplayPath } from '../hosts/system.ts';
+import { systemDisplayPath } from '../hosts/system-path.ts';
 import { prepareEnvFile } from './env-file.ts';
 
 const COMPOSE_COMMANDS = [['docker', 'compose'], ['docker-compose']];

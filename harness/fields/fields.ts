@@ -21,7 +21,6 @@ import {
 export const MAX_CLIENTS = 10_000;
 export const MAX_KEYS = 1_000_000;
 export const MAX_LANES = 100;
-export const MAX_NODES = 1000;
 export const MAX_WEIGHT = 1_000_000;
 /** Maximum clock offset in ms. */
 export const MAX_OFFSET = 24 * 3_600_000;

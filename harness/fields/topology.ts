@@ -1,6 +1,8 @@
 /** The nodes of a run with their kinds and processes, and the names by which a plan refers to them. */
 import type { NodeId } from '../../systems/contract.ts';
 
+export const MAX_NODES = 1000;
+
 /** The name of a node, a kind or a process, or `NAME.PROCESS` for a process of a node or kind. */
 export const GROUP_NAME = /^[A-Za-z0-9][\w-]{0,99}(\.[\w-]{1,32})?$/;
 

@@ -39,3 +39,14 @@ export function fulfilsExpectation(findings: readonly Finding[], expectation: Ex
 export function explainsUnknown(findings: readonly Finding[]): boolean {
   return findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
 }
+
+/** Returns whether a run that should be valid has findings, all of which `--known` lists. */
+export function hasOnlyKnownFindings({
+  findings = [],
+  expect,
+}: {
+  readonly findings?: readonly { readonly known?: true | undefined }[] | undefined;
+  readonly expect?: Expectation['expect'];
+}): boolean {
+  return expect === 'valid' && findings.length > 0 && findings.every(({ known }) => known);
+}

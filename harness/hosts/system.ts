@@ -6,61 +6,18 @@
  * Loading a module executes it, so code that only reads plans must not load systems.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { System } from '../../systems/contract.ts';
 import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { SetupError } from './prepare.ts';
+import { isSystemPath, resolveSystemPath, systemDisplayPath } from './system-path.ts';
 
 /** Index files tried for a folder, in order. */
 const INDEX_FILES = ['index.js', 'index.mjs', 'index.ts'];
 const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts'];
-
-/** Matches a path (`./…`, `../…`, `/…`) or a `file:` URL. */
-export const SYSTEM_PATH_PATTERN = /^\.{0,2}[\\/]|^[A-Za-z]:[\\/]|^file:/;
-
-/** Whether a plan's `system.name` is a path rather than a name. */
-export function isSystemPath(name: string): boolean {
-  return SYSTEM_PATH_PATTERN.test(name);
-}
-
-/** Resolves a system path against `folder`. Returns the name of a built-in system unchanged. */
-export function resolveSystemPath(name: string, folder: string): string {
-  if (!isSystemPath(name)) return name;
-  try {
-    return name.startsWith('file:') ? fileURLToPath(name) : resolve(realFolder(folder), name);
-  } catch {
-    return name; // not a valid file URL; loading reports the error
-  }
-}
-
-/**
- * Returns the system path to write into a file in `folder`. The path is relative if both are below the working
- * directory, so that a project can be moved along with its results, and absolute otherwise.
- */
-export function systemPathFor(name: string, folder: string): string {
-  if (!isSystemPath(name)) return name;
-  const [cwdPrefix, from] = [realFolder('.') + sep, realFolder(folder)];
-  if (!`${name}${sep}`.startsWith(cwdPrefix) || !`${from}${sep}`.startsWith(cwdPrefix)) return name;
-  const path = relative(from, name).replaceAll(sep, '/');
-  return path.startsWith('../') ? path : `./${path}`;
-}
-
-/** Resolves symlinks such as `results/latest`, because relative paths are relative to the real folder. */
-function realFolder(folder: string): string {
-  try {
-    return realpathSync(folder);
-  } catch {
-    return resolve(folder);
-  }
-}
-
-/** Returns the system path for display, relative to the working directory if it is below it. */
-export function systemDisplayPath(name: string): string {
-  return systemPathFor(name, process.cwd());
-}
 
 /** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */
 const builtInCache = new Map<string, AnySystem>();

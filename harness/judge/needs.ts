@@ -7,7 +7,7 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { workloadOf } from '../../workloads/index.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import { formatWithCommas } from '../words/text.ts';
 

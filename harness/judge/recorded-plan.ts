@@ -3,7 +3,8 @@
  * and loading would execute arbitrary code. The run's recorded verdict is reported instead.
  */
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
-import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
+import { loadSystem } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { programInvariants } from './program-invariants.ts';

@@ -6,7 +6,6 @@ import {
   MAX_CLIENTS,
   MAX_KEYS,
   MAX_LANES,
-  MAX_NODES,
   MAX_WEIGHT,
   boundedIntegerSchema,
   duration,
@@ -16,6 +15,7 @@ import {
   fractionSchema,
   nonEmptyStringSchema,
 } from '../fields/fields.ts';
+import { MAX_NODES } from '../fields/topology.ts';
 import { swarmFields } from './swarm-fields.ts';
 import { durationRangeSchema, backgroundProbability } from './sim-fields.ts';
 

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import type { Invocation } from '../../systems/contract.ts';
 import type { Generator, Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { systemDisplayPath } from '../hosts/system.ts';
+import { systemDisplayPath } from '../hosts/system-path.ts';
 import { describeNonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';
 

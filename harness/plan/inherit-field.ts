@@ -1,6 +1,6 @@
 /** The plan's `inherit`: the environment variables that programs get from the shell, in lockstep. */
 import { z } from 'zod';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from './plan.ts';
 
 /** What the dynamic loader, the runtimes and the built-in servers read. */

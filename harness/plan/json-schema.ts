@@ -1,7 +1,7 @@
 /** The JSON Schema for plans, which editors use for completion and validation. */
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
-import { SYSTEM_PATH_PATTERN } from '../hosts/system.ts';
+import { SYSTEM_PATH_PATTERN } from '../hosts/system-path.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { planSchema } from './schema.ts';

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { resolveSystemPath, isSystemPath } from '../hosts/system.ts';
+import { resolveSystemPath, isSystemPath } from '../hosts/system-path.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import { readText } from './read-text.ts';

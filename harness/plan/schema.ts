@@ -18,7 +18,6 @@ import {
   MAX_CLIENTS,
   MAX_KEYS,
   MAX_LANES,
-  MAX_NODES,
   MAX_WEIGHT,
   boundedIntegerSchema,
   duration,
@@ -30,6 +29,7 @@ import {
   fractionSchema,
   nonEmptyStringSchema,
 } from '../fields/fields.ts';
+import { MAX_NODES } from '../fields/topology.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
 import { MAX_CPUS } from '../hosts/lockstep/protocol.ts';

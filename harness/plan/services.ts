@@ -2,7 +2,7 @@
 import { selectJobServices } from '../compose/prepare.ts';
 import { cachedProject, serviceToNodeKind, type Project, type Service } from '../compose/project.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
-import { MAX_NODES } from '../fields/fields.ts';
+import { MAX_NODES } from '../fields/topology.ts';
 import { ownProperty, inBackticks, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { composeFields } from '../programs/container-fields.ts';

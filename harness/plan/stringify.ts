@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import { systemPathFor } from '../hosts/system.ts';
+import { systemPathFor } from '../hosts/system-path.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { toWrittenExploration } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';

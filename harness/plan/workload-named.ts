@@ -5,7 +5,8 @@
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { resolveSystemPath, importUserExport, isSystemPath, systemDisplayPath } from '../hosts/system.ts';
+import { importUserExport } from '../hosts/system.ts';
+import { resolveSystemPath, isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import type { PlanWorkload } from './plan.ts';
 
 /** Returns the plan's workload. Rejects with `SetupError` if a custom module is invalid. */

@@ -4,12 +4,12 @@
  */
 import { z } from 'zod';
 import {
-  MAX_NODES,
   boundedIntegerSchema,
   strictObjectSchema,
   oneOrMore,
   nonEmptyStringSchema,
 } from '../fields/fields.ts';
+import { MAX_NODES } from '../fields/topology.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';

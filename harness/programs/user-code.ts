@@ -4,7 +4,7 @@ import { dirname, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { SetupError } from '../hosts/prepare.ts';
-import { isSystemPath, systemDisplayPath } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import type { ProgramFields } from './fields.ts';
 
 /** The folder that contains Faultline's compiled code. */

@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { systems } from '../../systems/index.ts';
 import { findHost } from '../hosts/registry.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import { isPlanName, type Plan } from '../plan/index.ts';
 import { digestOf } from './identity.ts';
 import { relocatePlan, type CampaignNotice } from './wire.ts';

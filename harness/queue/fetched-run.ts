@@ -1,7 +1,7 @@
 /** Saves a worker's run as if it had run locally. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system-path.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { packageVersion } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';

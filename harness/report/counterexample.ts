@@ -5,7 +5,7 @@
 import type { Model } from 'porcupine-ts';
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import { workloadOf } from '../../workloads/index.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { Counterexample } from './page/data.ts';

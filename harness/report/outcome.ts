@@ -2,7 +2,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
-import { hasOnlyKnownFindings, type RunVerdict } from '../store/verdict.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../findings/expectation.ts';
 import { repeatsProof } from './proofs.ts';
 import {
   isFailingStatus,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ProgramVersion } from '../../systems/program.ts';
 import { hashOfFile, INPUTS_FILE, type Input } from '../hosts/inputs.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { readSurroundings } from '../store/surroundings.ts';

@@ -9,7 +9,7 @@ import type { HostStart } from '../hosts/definition.ts';
 import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system-path.ts';
 import { loadPlanSystem } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, loadPlanWorkload, type Plan } from '../plan/index.ts';
 import { metadataText } from '../store/about-run.ts';

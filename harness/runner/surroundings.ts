@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { variablesMatching, tracedEnvironment } from '../hosts/lockstep/environment.ts';
 import type { FolderAlias } from '../hosts/lockstep/protocol.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import { inheritedVariablePatterns } from '../plan/inherit-field.ts';
 import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '../store/project.ts';

@@ -5,10 +5,10 @@ import { SetupError } from '../hosts/prepare.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, unsafeFileReason } from './run-files.ts';
-import { STATEMENTS_FILE } from './statements.ts';
 
 /** The name of the message log, which is next to the history. */
 export const MESSAGES_FILE = 'messages.jsonl';
+export const STATEMENTS_FILE = 'statements.jsonl';
 
 export class RunFolder {
   /** The absolute path of the run folder. */

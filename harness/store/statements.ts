@@ -4,8 +4,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { SentStatement } from '../../systems/contract.ts';
 import { isSafeFile } from './run-files.ts';
-
-export const STATEMENTS_FILE = 'statements.jsonl';
+import { STATEMENTS_FILE } from './run-folder.ts';
 
 const recordSchema = z.object({
   /** The indices of the invocation and the completion. */

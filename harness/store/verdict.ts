@@ -66,11 +66,3 @@ export const runVerdictSchema = z.strictObject({
 });
 
 export type RunVerdict = z.infer<typeof runVerdictSchema>;
-
-/** Returns whether a run that should be valid has findings, all of which `--known` lists. */
-export function hasOnlyKnownFindings({
-  findings = [],
-  expect,
-}: Partial<Pick<RunVerdict, 'findings' | 'expect'>>): boolean {
-  return expect === 'valid' && findings.length > 0 && findings.every(({ known }) => known);
-}

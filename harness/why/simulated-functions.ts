@@ -4,7 +4,7 @@ import { Session } from 'node:inspector/promises';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { codeFolder } from '../built.ts';
-import { isSystemPath } from '../hosts/system.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import { sourceFiles } from '../runner/inputs.ts';
 import type { EnteredFunction } from './subject.ts';
 

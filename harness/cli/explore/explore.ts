@@ -15,7 +15,7 @@ import { buildExplorationReport, type ExplorationReport } from '../../explore/re
 import { searchForMarks } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { hosts } from '../../hosts/registry.ts';
-import { systemDisplayPath } from '../../hosts/system.ts';
+import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import { loadCampaign, type Campaign } from './campaign.ts';
 import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';

@@ -1,7 +1,7 @@
 /** Identifies a campaign in its journal, so that `--resume` continues only the same one. */
 import { shardName, type Shard } from '../../explore/shard.ts';
 import { Journal, type JournalHeader } from '../../explore/journal.ts';
-import { isSystemPath } from '../../hosts/system.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { type Plan } from '../../plan/index.ts';
 import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
 

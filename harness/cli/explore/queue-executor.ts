@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
-import { isSystemPath, systemDisplayPath } from '../../hosts/system.ts';
+import { isSystemPath, systemDisplayPath } from '../../hosts/system-path.ts';
 import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
 import { QueueClient } from '../../queue/queue-client.ts';
 import { digestOf } from '../../queue/identity.ts';

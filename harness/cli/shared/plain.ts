@@ -4,7 +4,7 @@ import { basename, relative } from 'node:path';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
-import { systemDisplayPath } from '../../hosts/system.ts';
+import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';

@@ -1,7 +1,8 @@
 /** Maps a verdict to an exit code. */
 import type { CheckResult } from '../../../checkers/types.ts';
 import { firstCheckCrash } from '../../judge/failed-check.ts';
-import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../../findings/expectation.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { classifyError } from '../failure.ts';
 import { stderr } from '../output.ts';

@@ -5,7 +5,7 @@
 import { models } from 'porcupine-ts';
 import { needsExplicitValues, ownWorkload } from '../../../workloads/own.ts';
 import { findHost, runsPrograms } from '../../hosts/registry.ts';
-import { isSystemPath } from '../../hosts/system.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
 import { validateChecksField, checkLevels, checkOptionsOfChecks } from './checks.ts';

@@ -1,5 +1,6 @@
 /** The label and colour of a run's verdict. Red is reserved for a result that fails the command. */
-import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../../findings/expectation.ts';
 import type { Status } from './document.ts';
 
 export function runStatus(run: Pick<RunVerdict, 'verdict' | 'expect' | 'met' | 'findings'>): Status {
