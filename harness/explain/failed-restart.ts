@@ -24,7 +24,7 @@ export function explainFailedRestart(
   const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
   return {
     pattern: 'failed restart',
-    period: { from: faultTime, endTime: time },
+    period: { from: faultTime, endTime: time, node },
     sentences: [
       isSecond
         ? `${stop}, and exited during its restart. It was started once more at ${at(restartTime)}, after all faults were healed.`

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../checkers/types.ts';
+import { explainFailedRestart } from './failed-restart.ts';
 import { powerLossSentences } from './power-losses.ts';
 
 const losses = [1, 2, 3, 4, 5, 6, 7].map((second) => ({
@@ -31,5 +32,19 @@ test.each([
     );
     expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(expectedLosses);
     expect(/(\d) other power failure/.exec(text)?.[1]).toBe(others);
+  },
+);
+
+test.each([
+  ['n1', true],
+  ['n2', false],
+])(
+  "the explanation of a failed restart of %s mentions only that node's power losses",
+  (node, isMentioned) => {
+    const failedRestart = { fault: 'power-loss', faultTime: 1e9, restartTime: 2e9 };
+    const ended = [{ node, time: 3e9, reason: 'corrupt log', failedRestart }];
+    const checks: CheckResult[] = [{ ...nodesCheckResult, verdict: 'invalid', details: { losses, ended } }];
+    const text = powerLossSentences(checks, explainFailedRestart(checks)!.period).join(' ');
+    expect(text.includes('The power loss of n1')).toBe(isMentioned);
   },
 );

@@ -10,6 +10,8 @@ const MAX_LISTED_LOSSES = 3;
 export interface ProofPeriod {
   readonly from: number;
   readonly endTime: number;
+  /** Set if only the data of this node can have caused the violation. */
+  readonly node?: string;
 }
 
 /** For violations that only the end of a run reveals. */
@@ -29,13 +31,15 @@ export function periodOf(
 /** Describes the first power losses of the period or, if the period has none, the last ones before it. */
 export function powerLossSentences(
   checks: readonly CheckResult[],
-  { from, endTime }: ProofPeriod,
+  { from, endTime, node }: ProofPeriod,
 ): readonly string[] {
   const details = checks.find(({ checker }) => checker === 'nodes')?.details as
     | NodesDetails
     | null
     | undefined;
-  const losses = (details?.losses ?? []).filter((loss) => hasLostData(loss) && loss.time <= endTime);
+  const losses = (details?.losses ?? []).filter(
+    (loss) => hasLostData(loss) && loss.time <= endTime && (node === undefined || loss.node === node),
+  );
   const during = losses.filter(({ time }) => time >= from);
   const shownLosses =
     during.length > 0 ? during.slice(0, MAX_LISTED_LOSSES) : losses.slice(-MAX_LISTED_LOSSES);
