@@ -36,7 +36,7 @@ test("if no operation succeeds, warnings show the nodes' last statuses and the m
   ];
   expect(warningsOf('fail', statuses, lines)).toEqual([
     'last statuses: n1 and n2 follower in term 0; n3 without a status; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs',
-    'most frequent problem in the logs (2 times), from n1: unknown peer 10.0.0.2',
+    'most frequent problem in all logs (2 times), as n1 printed it: unknown peer 10.0.0.2',
   ]);
 });
 
@@ -46,6 +46,23 @@ test('if no operation succeeds although the leader commits entries, a warning su
     'last statuses: n1 leader in term 2; entries were committed, so check the client',
     'the nodes printed nothing',
   ]);
+});
+
+test('if only final reads succeed, no warning blames the client', () => {
+  const statuses = [1, 5].map((commit) => status('n1', { role: 'leader', leader: 'n1', term: 2, commit }));
+  const finalRead = [
+    { process: 'runner', type: 'info', f: 'final-reads' },
+    ...['invoke', 'ok'].map((type) => ({ process: 1, type, f: 'get' })),
+  ];
+  expect(warningsOf('info', [...statuses, ...finalRead], [])).toContain('last statuses: n1 leader in term 2');
+});
+
+test('if operations fail with different errors, a warning also lists the less common ones', () => {
+  const failures = ['not leader', 'not leader', 'not leader', 'disk full', 'disk full'].flatMap((error) => [
+    { process: 1, type: 'invoke', f: 'put' },
+    { process: 1, type: 'fail', f: 'put', error },
+  ]);
+  expect(warningsOf('fail', failures, [])?.[0]).toContain('not leader (3 times); disk full (2 times)');
 });
 
 test('a run with a successful operation gets no diagnosis', () => {

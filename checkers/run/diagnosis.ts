@@ -2,6 +2,7 @@
 import type { Op } from '../../history/op.ts';
 import { parseNodeSample } from '../invariants/samples.ts';
 import { joinWithAnd } from '../wording.ts';
+import type { ErrorCounts } from './function-outcomes.ts';
 import { NODE_LOG, formatLogLine, type LogLines } from './log-lines.ts';
 import { templateOf } from './log-template.ts';
 
@@ -9,6 +10,7 @@ const PROBLEM_PATTERN =
   /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out|exception|warn/i;
 const MAX_LINES = 50_000;
 const MAX_LINE_LENGTH = 200;
+const MAX_LISTED_ERRORS = 3;
 
 interface NodeStatuses {
   /** The role and term of the last status, or the state of a node that has never reported one. */
@@ -45,26 +47,36 @@ export class Diagnosis {
     this.#hasLeader ||= leader !== null;
   }
 
-  describeFindings(logs: Iterable<LogLines>): readonly string[] {
-    return [...this.#statusSentence(), ...quoteCommonLogLine(logs)];
+  describeFindings(logs: Iterable<LogLines>, errors: ErrorCounts, hasAnySuccess: boolean): readonly string[] {
+    return [...this.#statusSentence(hasAnySuccess), ...listClientErrors(errors), ...quoteCommonLogLine(logs)];
   }
 
-  #statusSentence(): readonly string[] {
+  #statusSentence(hasAnySuccess: boolean): readonly string[] {
     const nodes = [...this.#nodes].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
     if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
     const groups = [...new Set(nodes.map(([, { lastStatusText }]) => lastStatusText))].map((text) => {
       const names = nodes.filter(([, { lastStatusText }]) => lastStatusText === text).map(([node]) => node);
       return `${joinWithAnd(names)} ${formatLogLine(text)}`;
     });
-    return [`last statuses: ${groups.join('; ')}${this.#conclusionText()}`];
+    return [`last statuses: ${groups.join('; ')}${this.#conclusionText(hasAnySuccess)}`];
   }
 
-  #conclusionText(): string {
+  #conclusionText(hasAnySuccess: boolean): string {
     if (this.#terms.size === 0) return '';
     if (!this.#hasLeader)
       return '; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs';
-    return this.#commits.size > 1 ? '; entries were committed, so check the client' : '';
+    return this.#commits.size > 1 && !hasAnySuccess ? '; entries were committed, so check the client' : '';
   }
+}
+
+const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
+
+/** The summary has the most common error, but that is often a follower's refusal, which hides the leader's error. */
+function listClientErrors(errors: ErrorCounts): readonly string[] {
+  const listed = errors.byFrequency().slice(0, MAX_LISTED_ERRORS);
+  if (listed.length < 2) return [];
+  const texts = listed.map(({ error, count }) => `${formatLogLine(error)} (${formatOccurrences(count)})`);
+  return [`most frequent errors of clients: ${texts.join('; ')}`];
 }
 
 /** Quotes the most frequent kind of line that names a problem, or else of any line. */
@@ -91,6 +103,7 @@ function quoteCommonLogLine(logs: Iterable<LogLines>): readonly string[] {
   if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
   const { node, line, count } = quoted;
   const text = formatLogLine(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
-  const times = count === 1 ? 'once' : `${count} times`;
-  return [`most frequent ${problem ? 'problem' : 'line'} in the logs (${times}), from ${node}: ${text}`];
+  return [
+    `most frequent ${problem ? 'problem' : 'line'} in all logs (${formatOccurrences(count)}), as ${node} printed it: ${text}`,
+  ];
 }

@@ -39,7 +39,11 @@ export class ErrorCounts {
   }
 
   mostCommon(): CommonError | undefined {
-    return [...this.#groups.values()].sort((a, b) => b.count - a.count)[0];
+    return this.byFrequency()[0];
+  }
+
+  byFrequency(): readonly CommonError[] {
+    return [...this.#groups.values()].sort((a, b) => b.count - a.count);
   }
 
   #groupOf(text: string): { count: number } | undefined {

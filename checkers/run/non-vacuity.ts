@@ -151,18 +151,21 @@ export class NonVacuityChecker implements Checker {
     const needed = this.#neededNodes;
     const failed = this.#functionOutcomes.neverSucceeded();
     const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
+    const idleLanes = this.#idleLanes(on);
     const lacks = [
       ...(this.#controlLossReason === undefined ? [] : [this.#controlLossReason]),
       ...(this.#hasOverrun ? [OVERRUN_TEXT] : []),
       ...this.#trafficProblems(untested),
-      ...this.#idleLanes(on),
+      ...idleLanes,
       ...faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
     ];
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
       (this.#isInFinalReads && untested.some(({ error }) => error?.error !== CAS_MISMATCH_ERROR));
-    const diagnosis = hasFailedAlways ? this.#diagnosis.describeFindings(this.#readLogs()) : [];
+    const diagnosis = hasFailedAlways
+      ? this.#diagnosis.describeFindings(this.#readLogs(), this.#errors, this.#okOps > 0)
+      : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
       faults: {
@@ -187,7 +190,7 @@ export class NonVacuityChecker implements Checker {
         .filter((fault) => fault.name === 'shutdown' && this.#isIneffectiveFaultAllowed(fault))
         .flatMap(missingEffectProblems),
       ...(needed ? bystanderWarnings(on, needed) : []),
-      ...(lacks.length > 0 ? faults.flatMap(describeObservedTriggers) : []),
+      ...(idleLanes.length > 0 ? faults.flatMap(describeObservedTriggers) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
       ...(this.#isInFinalReads && this.#okOps > 0
         ? this.#unobservedNodeTracker.warnings(this.#requirements.workload?.nodes ?? [])
@@ -246,7 +249,7 @@ export class NonVacuityChecker implements Checker {
       .filter(({ error }) => !isStopped || error !== undefined)
       .map(neverSucceededText);
     const hint =
-      workload?.nodes === undefined ? '' : '; see clients.log and nodes/*/output.log in the run folder';
+      workload?.nodes === undefined ? '' : '; see nodes/*/output.log and any clients.log in the run folder';
     const traffic = {
       ok,
       finalReads: this.#okFinalReads,

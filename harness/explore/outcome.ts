@@ -54,12 +54,16 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
-  const rank = ({ checker }: Finding): number =>
-    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY_CHECKS.includes(checker));
   const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
     | NonVacuityDetails
     | null
     | undefined;
+  const rank = ({ checker }: Finding): number => {
+    if (checker === 'nodes' || checker === 'lockstep') return -2;
+    // The diagnosis says why the other checks had no operations.
+    if (checker === 'non-vacuity' && load?.diagnosis !== undefined) return -1;
+    return Number(SECONDARY_CHECKS.includes(checker));
+  };
   const undecided = checks
     .filter((check) => check.verdict === 'unknown')
     .map(({ checker, summary }) => ({
