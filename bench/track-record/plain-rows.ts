@@ -51,7 +51,7 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
       etcdRow(
         10_219,
         'a member does not restart',
-        /could not restart.*(snap|state\.commit \d+ is out of range)/,
+        /could not restart.*snap|state\.commit \d+ is out of range/,
       ),
     ],
   },

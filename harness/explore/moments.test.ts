@@ -19,7 +19,6 @@ test('explore --moments tries a crash at each kind of file operation, and again 
     ...findOperationSequences({ n1: tracer.trace }),
     writes: ['write log'],
     features: [],
-    wasMomentHit: false,
   };
   expect(candidateMoments(observed).map(momentText)).toEqual([
     'after reply',

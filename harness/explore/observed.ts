@@ -23,8 +23,8 @@ export interface RunObservations {
   readonly sequences: readonly (readonly string[])[];
   /** The kinds of write, which `operations` and `sequences` omit. */
   readonly writes?: readonly string[];
-  /** Whether a fault started at a file operation. */
-  readonly wasMomentHit: boolean;
+  /** The indexes of the nemesis entries whose fault started at a file operation. */
+  readonly fileTriggeredEntries?: readonly number[];
   /** Whether a fault stopped a node and started it again, during start-up or later. */
   readonly hasRestart?: boolean;
   /** When the first operation was invoked, in ms of the history. */
@@ -54,7 +54,9 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     writes: mergeOperationKinds(traces).flatMap((kind) =>
       kind.operation === 'write' ? operationText(kind) : [],
     ),
-    wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
+    fileTriggeredEntries: [
+      ...new Set(schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && lane !== 'hand' ? lane : []))),
+    ],
     hasRestart: history.some(isRestartFault),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: readSummary(path)?.steps,

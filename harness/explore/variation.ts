@@ -37,7 +37,7 @@ export interface Variation {
 }
 type VariationPart = keyof Variation;
 
-/** Limit on the nemesis entries that repeated mutation can accumulate. */
+/** Mutations add no nemesis entry to a plan that has this many. */
 export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;

@@ -63,7 +63,6 @@ function outcomeWith({ observed, ...overrides }: OutcomeOverrides): JudgedSeed {
       features: [],
       operations: {},
       sequences: [],
-      wasMomentHit: false,
       start: 500,
       steps: 1,
       ...observed,
@@ -100,7 +99,10 @@ describe('at-file-operation', () => {
     'rename 2.tmp to db',
   );
   const isHit = (plan: Plan): OutcomeOverrides => ({
-    observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
+    observed: {
+      ...SNAPSHOT.observed,
+      fileTriggeredEntries: isRepetition(plan) ? [...plan.nemesis.keys()] : [],
+    },
   });
 
   test('explore adds a power loss at each observed sequence of file operations, and tries each reached sequence once', () => {
@@ -146,6 +148,44 @@ describe('at-file-operation', () => {
         ?.parent;
     expect(parentWith(() => true)).toBe(latest);
     expect(parentWith((parent) => parent !== latest)).toBe(earlier);
+  });
+
+  test('one seed aims at several rare sequences, and those that its first power loss prevented are tried again', () => {
+    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
+    const parent = freshCandidate(space, 1);
+    const inherited = parent.plan.nemesis.length;
+    const { observed } = observeFileOperations(
+      ...Array<string>(9).fill('sync log'),
+      'create a',
+      'sync b',
+      'remove c',
+    );
+    mutator.learn(outcomeWith({ observed: observed! }), { candidate: parent, isRepeatable: true, start: 0 });
+    const aimedFiles = [2, 3, 4, 5].map((seed) => {
+      const request = { space, corpus: new Corpus(), hasRoom: () => true, seed, source: seed };
+      const { candidate, onChosen, onOutcome } = mutator.propose({ ...request, random: randomStream(seed) })!;
+      onChosen!();
+      onOutcome!(outcomeWith({ observed: { ...observed, fileTriggeredEntries: [inherited] } }));
+      return momentsOf({ ...candidate.plan, nemesis: candidate.plan.nemesis.slice(inherited) }).map(
+        ({ file }) => file,
+      );
+    });
+    expect(aimedFiles).toEqual([['log'], ['c', 'b', 'a'], ['b', 'a'], ['a']]);
+  });
+
+  test('explore aims at the removal of a synced file, but not of a file that only probes the folder', () => {
+    const outcome = observeFileOperations(
+      'create probe',
+      'remove probe',
+      'sync 1.log',
+      'create 2.log',
+      'remove 1.log',
+    );
+    const added = searchedPlans('explore: { dense: false }', 30, () => outcome)
+      .filter(isRepetition)
+      .flatMap(momentsOf);
+    expect(added).toContainEqual(expect.objectContaining({ operation: 'remove', file: '#.log' }));
+    expect(added.map(({ file }) => file)).not.toContain('probe');
   });
 
   test('explore aims no faults at file operations that occur after the workload ends', () => {

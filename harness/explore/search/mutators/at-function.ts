@@ -79,8 +79,7 @@ export class FunctionTriggerMutator implements Mutator {
   learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
     if (code === undefined) return;
     this.#seedCount++;
-    const parent =
-      seed?.isRepeatable === true && canAddFaults(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
+    const parent = seed?.isRepeatable === true && canAddFaults(seed.candidate) ? seed : undefined;
     for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
       if (name === undefined || !isOwn) continue;
       const target = this.#targets.get(name) ?? { name, seeds: 0, attemptCount: 0 };

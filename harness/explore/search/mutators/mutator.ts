@@ -38,9 +38,9 @@ export interface Proposal {
   readonly onOutcome?: (outcome: JudgedSeed) => void;
 }
 
-/** Returns whether `count` faults can be added to a parent. */
-export function canAddFaults({ plan, variation }: Candidate, count: number): boolean {
-  return plan.schedule === undefined && variation.nemesis.length + count <= MAX_MUTATED_NEMESIS_ENTRIES;
+/** Returns whether a mutation may add faults to a parent. */
+export function canAddFaults({ plan, variation }: Candidate): boolean {
+  return plan.schedule === undefined && variation.nemesis.length < MAX_MUTATED_NEMESIS_ENTRIES;
 }
 
 /**
@@ -53,7 +53,7 @@ export function withFaults(
   seed: number,
 ): Candidate | undefined {
   const { space, variation, plan: before } = parent;
-  if (!canAddFaults(parent, addedEntries.length)) return undefined;
+  if (!canAddFaults(parent)) return undefined;
   const plan = {
     ...repeatPlanAsSeed(before, seed),
     nemesis: [...before.nemesis, ...addedEntries],
