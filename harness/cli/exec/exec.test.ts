@@ -49,6 +49,20 @@ describe.runIf(available)('faultline exec', () => {
     expect((await exec('--', 'printf', String.raw`a\tb\033c\n`)).stdout).toMatch(/^a\tb\\x1bc\n/);
   });
 
+  test(
+    'the command that shrink prints keeps the --fail-on-crash of the seed',
+    { tags: ['deep'] },
+    async () => {
+      const found = await exec('--fail-on-crash', '--json', '--', 'echo', 'panic: lost');
+      const shrunk = await faultlineIn(
+        folder,
+        'shrink',
+        dirname(JSON.parse(found.stdout).failures[0].output),
+      );
+      expect(shrunk.stdout).toMatch(/to reproduce: .* exec --fail-on-crash /);
+    },
+  );
+
   test("exec fails on a failed assertion, even if a later process truncates the SDK's output file", async () => {
     const line = (message: string, condition: boolean): string =>
       JSON.stringify({ antithesis_assert: { hit: true, assert_type: 'always', message, condition } });

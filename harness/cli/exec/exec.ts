@@ -25,9 +25,9 @@ import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET_MS, shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
-import { formatRerunCommand, type SeedOptions } from '../shared/seed-options.ts';
+import { type SeedOptions } from '../shared/seed-options.ts';
 import { finishCampaign, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
-import { EXEC_DEFAULTS } from './defaults.ts';
+import { formatExecCommand } from './rerun-command.ts';
 import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
 import {
   campaignLines,
@@ -105,12 +105,11 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   });
   results.sort((a, b) => a.seed - b.seed);
 
-  const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
   const subject: TestSubject = {
     name: argv.map(shellWord).join(' '),
     notes: [...crashNotes(results), ...skipNotes(results)],
     outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
-    rerunCommandFor: ({ seed }) => formatRerunCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
+    rerunCommandFor: ({ seed }) => formatExecCommand(argv, seed, options),
   };
   output.lines((isCampaign ? campaignLines : perSeedLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);

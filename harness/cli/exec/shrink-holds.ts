@@ -12,8 +12,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { shrunkHoldLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
-import { formatRerunCommand } from '../shared/seed-options.ts';
-import { EXEC_DEFAULTS } from './defaults.ts';
+import { formatExecCommand } from './rerun-command.ts';
 
 export interface ShrunkSeed extends HoldExplanation {
   /** The file for `--holds-from`. */
@@ -71,7 +70,7 @@ export async function shrinkCommandSeed(
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.unknown;
   }
   const options = { ...settings, holdsFrom: shrunk.file, jobs: 1, out: dirname(dirname(dirname(folder))) };
-  const repeat = formatRerunCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
+  const repeat = formatExecCommand(argv, seed, options);
   humanOutput(json).lines([
     `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
     ...shrunkHoldLines(shrunk),
