@@ -74,7 +74,7 @@ describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
     });
   });
 
-  test('merging a shard whose record names other paths writes only into --out', async () => {
+  test('merging a shard whose run paths leave its folder writes only into --out', async () => {
     replace('shard', (path) => cpSync(at('made'), path, { recursive: true }));
     const file = at(`shard/shards/${readdirSync(at('shard/shards'))[0]}`);
     const record = JSON.parse(readFileSync(file, 'utf8')) as {

@@ -265,7 +265,7 @@ test('a seed with a finding is not repeated on the fallback host, even if its ow
   expect(discarded).toEqual([]);
 });
 
-test('once a host has completed one seed, every later seed tries it before the fallback host', async () => {
+test('if a seed has run on the preferred host, explore keeps trying that host although later seeds need the fallback', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
     async ({ host, seed }) =>

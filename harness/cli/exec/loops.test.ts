@@ -55,7 +55,7 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
     expect(JSON.parse(stdout).failures[0].steps).toBeLessThan(20_000);
   });
 
-  test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
+  test('exec inserts virtual sleeps into a loop that polls the clock, and reruns a seed without them if it fails', async () => {
     const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
     expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);

@@ -131,7 +131,7 @@ describe('at-file-operation', () => {
     expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
-  test('explore allows a power loss in the final fault-free period at a rare sequence of file operations, not at a common one', () => {
+  test('a power loss at a common sequence of file operations ends before the last quarter of the run, and one at a rare sequence need not', () => {
     const added = searchedPlans('', 30, isHit)
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);

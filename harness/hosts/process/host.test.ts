@@ -449,7 +449,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await host.reached('elected', other.signal)).toBeUndefined();
   });
 
-  test('coverage marks are also observed on a node that starts later', async () => {
+  test('a wait for a coverage mark resolves if a node that was down restarts and reaches the mark', async () => {
     await startHost();
     await host.crash('n1');
     const next = host.reached('elected', new AbortController().signal);

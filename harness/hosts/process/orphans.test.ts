@@ -120,7 +120,7 @@ describe('a registration with the supervisor', () => {
 });
 
 describe('a folder to be removed', () => {
-  test('a folder registered for removal round-trips through its encoding', () => {
+  test('a path with a space is unchanged after it is formatted and parsed as a cleanup line', () => {
     const ours = join(tmpdir(), 'faultline-x y');
     expect(parseFolderLine(formatFolderLine(ours))).toBe(ours);
   });

@@ -51,7 +51,7 @@ test.each(['', 'bin'])(
   },
 );
 
-test('an executable that is missing from the release is never taken from PATH', async () => {
+test('an executable that is missing from the release under test is never taken from PATH', async () => {
   const bin = createScriptFolder({ server: '' });
   await expect(resolveRelease([{ name: 'server' }, { name: 'ls' }], { bin })).rejects.toThrow(
     `${bin} has no executable ls`,

@@ -295,7 +295,7 @@ describe('times', () => {
     const left = await applyPass(closeGaps(0.1), three, () => true);
     expect(operationsOf(left).map(({ at }) => at)).toEqual([0, 50, 50]);
   });
-  test('shrinking ends the run after the last listed event, or as early as allowed', async () => {
+  test('shrinking shortens a run while it still fails, but not to before its last scripted event', async () => {
     expect((await applyPass(shorterRun, plan, () => true)).time).toBe(4001);
     expect((await applyPass(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
   });

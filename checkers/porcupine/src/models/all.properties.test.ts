@@ -64,7 +64,7 @@ describe.each(Object.keys(models))('the model %s', (name) => {
     }
   });
 
-  test('every built-in model accepts an unknown output, which reaches the states of all legal outputs', () => {
+  test('a step with an unknown output is legal, and gives the same state as with the known output', () => {
     for (const { input, output } of steps) {
       for (const from of states) {
         const unknown = model.step(from, input, undefined);
