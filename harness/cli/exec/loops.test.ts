@@ -70,6 +70,18 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
     expect(stdout).toMatch(/^PASSED/m);
   });
 
+  test.each(['time', 'rdtsc', 'getrandom'])(
+    'a thread gets a lock that a loop of %s calls releases during only one of them',
+    async (call) => {
+      const cwd = await buildFixtures('cc -O2 -pthread -o try-lock try-lock.c');
+      for (const freeCall of ['0', '1', '2', '3']) {
+        const options = ['--no-holds', '--timeout', '100ms'];
+        const { stdout } = await faultlineIn(cwd, 'exec', ...options, '--', './try-lock', call, freeCall);
+        expect(stdout).toMatch(/^PASSED/m);
+      }
+    },
+  );
+
   test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
     const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
     const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');

@@ -18,8 +18,10 @@ const EXIT = syscallNumber('exit');
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Time stands still while the driver runs, so a driver that never waits must sleep after this many calls. */
 const MAX_DRIVER_CALLS = 200_000;
-/** A thread is also preempted after this many reads of the processor's cycle counter. */
-const MAX_COUNTER_READS = 1000;
+/** About how often a thread may read the clock without a system call before it yields. */
+const CLOCK_READ_BUDGET = { program: 2000, driver: 100_000 } as const;
+/** A thread is also preempted after about this many reads of the processor's cycle counter. */
+const COUNTER_READ_BUDGET = 1000;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_CALL_THROTTLE = { from: 10_000, interval: 100 } as const;
 
@@ -56,12 +58,12 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
 
 /** Counts the call that the thread has reached. */
 function isPolling(thread: Thread): boolean {
-  thread.consecutiveQuietCalls =
-    handlerOf(thread.syscall)?.isQuiet(thread) === true ? thread.consecutiveQuietCalls + 1 : 0;
-  return (
-    thread.consecutiveQuietCalls >= QUIET_CALL_THROTTLE.from &&
-    thread.consecutiveQuietCalls % QUIET_CALL_THROTTLE.interval === 0
-  );
+  const isQuiet = handlerOf(thread.syscall)?.isQuiet(thread) === true;
+  thread.quietCallsLeft = isQuiet ? (thread.quietCallsLeft ?? QUIET_CALL_THROTTLE.from) - 1 : undefined;
+  if (thread.quietCallsLeft !== 0) return false;
+  thread.timeSlice.renew();
+  thread.quietCallsLeft = thread.timeSlice.callBudget(QUIET_CALL_THROTTLE.interval);
+  return true;
 }
 
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
@@ -111,8 +113,12 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   world.tool?.beginStretch(thread);
-  for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
-    clock.publish(process.group, world.processors.getCurrentCpu(thread));
+  const clockReads = thread.isDriver
+    ? CLOCK_READ_BUDGET.driver
+    : thread.timeSlice.callBudget(CLOCK_READ_BUDGET.program);
+  let counterReadsLeft = thread.timeSlice.callBudget(COUNTER_READ_BUDGET);
+  for (let signal = 0; counterReadsLeft > 0;) {
+    clock.publish(process.group, world.processors.getCurrentCpu(thread), clockReads);
     const status = resumeUntilStop(thread, signal, isExiting, world);
     if (status === undefined) return false;
     if (!isStop(status)) {
@@ -131,6 +137,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       case PTRACE_EVENT.seccomp:
         thread.spinningSince = undefined;
         thread.isBusy = clock.isBudgetSpent;
+        if (thread.isBusy) thread.timeSlice.renew();
         return true;
       case PTRACE_EVENT.exec:
         afterExec(thread, world);
@@ -159,9 +166,10 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
           break;
         }
         signal = 0;
-        counterReads++;
+        counterReadsLeft--;
     }
   }
+  thread.timeSlice.renew();
   return false;
 }
 

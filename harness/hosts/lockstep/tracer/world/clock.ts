@@ -31,8 +31,6 @@ const CLOCK_READ_DURATIONS = Array.from(
   { length: 32 },
   (_, index) => ({ 2: 1100, 6: 11_000, 12: 110_000 })[index >> 1] ?? 100,
 );
-/** How often a thread may read the clock without a system call before it yields. */
-const CLOCK_READ_BUDGET = { program: 2000, driver: 100_000 } as const;
 /** A deadline beyond this time counts as infinite, which keeps all times exact as doubles. */
 export const MAX_DEADLINE = 100 * 86_400 * SECOND;
 
@@ -71,16 +69,15 @@ export class Clock {
     writeLong(this.#sharedPage, DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
   }
 
-  /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
-  publish(owner: ClockOwner, cpu: number): void {
+  /**
+   * Call before a thread runs. It yields after `readBudget` clock reads. The driver's work takes no time, so that it
+   * cannot affect the schedule.
+   */
+  publish(owner: ClockOwner, cpu: number, readBudget: number): void {
     this.#sharedPage[DATA_OFFSETS.cpu] = cpu;
     writeLong(this.#sharedPage, DATA_OFFSETS.now, this.now);
     writeLong(this.#sharedPage, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#readDurationScale);
-    writeLong(
-      this.#sharedPage,
-      DATA_OFFSETS.budget,
-      owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
-    );
+    writeLong(this.#sharedPage, DATA_OFFSETS.budget, readBudget);
     const boot = bootTimeOf(owner);
     if (boot !== this.#publishedBootTime)
       for (const id of UPTIME_CLOCKS) writeLong(this.#sharedPage, DATA_OFFSETS.offsets + id * 8, -boot);
@@ -104,7 +101,7 @@ export class Clock {
     return this.now > before;
   }
 
-  /** Whether the thread that has just stopped has reached its limit of clock reads (`CLOCK_READ_BUDGET`). */
+  /** Whether the thread that has just stopped has used up its budget of clock reads. */
   get isBudgetSpent(): boolean {
     return readLong(this.#sharedPage, DATA_OFFSETS.budget) <= 0;
   }

@@ -7,6 +7,7 @@ import { Memory } from '../kernel/memory.ts';
 import type { ThreadStopWaiter } from '../kernel/stops.ts';
 import { Timers, type IntervalTimer } from './timers.ts';
 import { Tracee } from '../kernel/tracee.ts';
+import { TimeSlice } from './time-slice.ts';
 
 /** Lets the kernel run the system call unchanged. */
 export const PASS_THROUGH = 'pass';
@@ -168,8 +169,10 @@ export class Thread extends Tracee {
   spinningSince: number | undefined;
   /** How often the thread was stopped while spinning. */
   spinStopCount = 0;
-  /** How many quiet calls the thread has made in a row. */
-  consecutiveQuietCalls = 0;
+  /** Limits a loop of clock reads, cycle counter reads or quiet calls. */
+  readonly timeSlice = new TimeSlice();
+  /** How many more quiet calls the thread may make before it sleeps. Undefined if its last call was not quiet. */
+  quietCallsLeft: number | undefined;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
   isBusy = false;
   /** For how many ns the thread was held since it read the clock. Undefined if it has waited since then. */
