@@ -65,6 +65,26 @@ test('if operations fail with different errors, a warning also lists the less co
   expect(warningsOf('fail', failures, [])?.[0]).toContain('not leader (3 times); disk full (2 times)');
 });
 
+test('if a node has exited after its last status, the warning says so and does not blame the addresses', () => {
+  const statuses = [
+    status('n1', followerStatus),
+    status('n2', followerStatus),
+    status('n1', { state: 'exited' }),
+  ];
+  expect(warningsOf('fail', statuses, [])?.[0]).toBe(
+    'last statuses: n1 follower in term 0, then exited; n2 follower in term 0',
+  );
+});
+
+test.each(['started: electionTimeout = 300ms', 'timeout_ms=300', '{"election-timeout":"1s"}'])(
+  'the diagnosis quotes a timeout error, not the more frequent setting %s',
+  (setting) => {
+    expect(warningsOf('fail', [], [setting, setting, 'dial: i/o timeout'])?.[0]).toMatch(
+      /problem.*dial: i\/o timeout$/,
+    );
+  },
+);
+
 test('a run with a successful operation gets no diagnosis', () => {
   expect(warningsOf('ok', [status('n1', followerStatus)], ['error'])).toBeUndefined();
 });

@@ -6,16 +6,18 @@ import type { ErrorCounts } from './function-outcomes.ts';
 import { NODE_LOG, formatLogLine, type LogLines } from './log-lines.ts';
 import { templateOf } from './log-template.ts';
 
+/** A timeout with a value is a setting, which many programs print at every start. */
 const PROBLEM_PATTERN =
-  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out|exception|warn/i;
+  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out(?![\w-]*(?: ?=|":))|exception|warn/i;
 const MAX_LINES = 50_000;
 const MAX_LINE_LENGTH = 200;
 const MAX_LISTED_ERRORS = 3;
 
 interface NodeStatuses {
-  /** The role and term of the last status, or the state of a node that has never reported one. */
-  readonly lastStatusText: string;
-  readonly hasReported: boolean;
+  /** The role and term of the last status. Undefined if the node has never reported one. */
+  readonly lastStatusText: string | undefined;
+  /** The host's last state of the node. */
+  readonly state: string;
 }
 
 export class Diagnosis {
@@ -30,17 +32,13 @@ export class Diagnosis {
     if (sample === undefined) return;
     const { node, state, status } = sample;
     if (status === undefined) {
-      if (this.#nodes.get(node)?.hasReported !== true)
-        this.#nodes.set(node, {
-          lastStatusText: state === 'up' ? 'without a status' : state,
-          hasReported: false,
-        });
+      this.#nodes.set(node, { lastStatusText: this.#nodes.get(node)?.lastStatusText, state });
       return;
     }
     const { role, term, commit, leader } = status;
     this.#nodes.set(node, {
       lastStatusText: term === undefined ? role : `${role} in term ${term}`,
-      hasReported: true,
+      state,
     });
     if (term !== undefined) this.#terms.add(term);
     if (commit !== undefined) this.#commits.add(commit);
@@ -53,20 +51,27 @@ export class Diagnosis {
 
   #statusSentence(hasAnySuccess: boolean): readonly string[] {
     const nodes = [...this.#nodes].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
-    if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
-    const groups = [...new Set(nodes.map(([, { lastStatusText }]) => lastStatusText))].map((text) => {
-      const names = nodes.filter(([, { lastStatusText }]) => lastStatusText === text).map(([node]) => node);
+    if (!nodes.some(([, { lastStatusText }]) => lastStatusText !== undefined)) return [];
+    const groups = [...new Set(nodes.map(([, statuses]) => describeNode(statuses)))].map((text) => {
+      const names = nodes.filter(([, statuses]) => describeNode(statuses) === text).map(([node]) => node);
       return `${joinWithAnd(names)} ${formatLogLine(text)}`;
     });
     return [`last statuses: ${groups.join('; ')}${this.#conclusionText(hasAnySuccess)}`];
   }
 
   #conclusionText(hasAnySuccess: boolean): string {
-    if (this.#terms.size === 0) return '';
+    const hasExitedNode = [...this.#nodes.values()].some(({ state }) => state === 'exited');
+    // An exit is a likelier cause than the addresses or the client.
+    if (this.#terms.size === 0 || hasExitedNode) return '';
     if (!this.#hasLeader)
       return '; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs';
     return this.#commits.size > 1 && !hasAnySuccess ? '; entries were committed, so check the client' : '';
   }
+}
+
+function describeNode({ lastStatusText, state }: NodeStatuses): string {
+  if (lastStatusText === undefined) return state === 'up' ? 'without a status' : state;
+  return state === 'exited' ? `${lastStatusText}, then exited` : lastStatusText;
 }
 
 const formatOccurrences = (count: number): string => (count === 1 ? 'once' : `${count} times`);
@@ -76,7 +81,7 @@ function listClientErrors(errors: ErrorCounts): readonly string[] {
   const listed = errors.byFrequency().slice(0, MAX_LISTED_ERRORS);
   if (listed.length < 2) return [];
   const texts = listed.map(({ error, count }) => `${formatLogLine(error)} (${formatOccurrences(count)})`);
-  return [`most frequent errors of clients: ${texts.join('; ')}`];
+  return [`most frequent errors of clients before the final reads: ${texts.join('; ')}`];
 }
 
 /** Quotes the most frequent kind of line that names a problem, or else of any line. */
