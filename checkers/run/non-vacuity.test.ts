@@ -173,6 +173,23 @@ describe('an inconclusive run', () => {
       ['pause of nemesis-0 at 0.0 s was not observed to take effect before the history ended'],
     ],
     [
+      'only a generated delay, which ended before any message arrived',
+      { okOps: 1, faults: 1, lanes: 'some' },
+      SUCCESSFUL_PUT +
+        PAUSE_FAULT.replaceAll('pause', 'delay').replace('true', 'false,"evidence":{"delivered":0}'),
+      ['no delay of nemesis-0 was observed to take effect: no message arrived during the fault'],
+    ],
+    [
+      'a power loss after which the node did not restart',
+      { okOps: 1, faults: 1 },
+      `${SUCCESSFUL_PUT}
+       1500 nemesis-0 invoke power-loss.start
+       1501 nemesis-0 ok     power-loss.start {"targets":["n1"]}
+       1600 nemesis-0 invoke power-loss.stop
+       1601 nemesis-0 info   power-loss.stop {"observed":false} !exited`,
+      ['power-loss of nemesis-0 at 1.5 s could not be healed: exited'],
+    ],
+    [
       'a fault that failed to start',
       { okOps: 1, faults: 1 },
       `${SUCCESSFUL_PUT}${PAUSE_FAULT}

@@ -281,11 +281,21 @@ export class NonVacuityChecker implements Checker {
     for (let i = 0; i < this.#requirements.faults; i++) {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
-      const lastFault = this.#faultLog.faults.findLast((fault) => fault.lane === lane);
-      const reason = lastFault === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(lastFault);
-      idle.push(`${lane} never injected a fault: ${reason}`);
+      idle.push(this.#explainIdleLane(lane));
     }
     return idle;
+  }
+
+  #explainIdleLane(lane: string): string {
+    const faults = this.#faultLog.faults.filter((fault) => fault.lane === lane);
+    const ineffective = faults.findLast(
+      (fault) => wasActive(fault) && !fault.isIdle && !this.#wasPaused(fault),
+    );
+    if (ineffective !== undefined)
+      return `no ${ineffective.name} of ${lane} was observed to take effect${explainIneffectiveFault(ineffective)}`;
+    const lastFault = faults.at(-1);
+    const reason = lastFault === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(lastFault);
+    return `${lane} never injected a fault: ${reason}`;
   }
 
   #whyNoEffect(fault: Fault): string {
@@ -310,11 +320,12 @@ function faultsText(faults: readonly Fault[], observed: number): string {
 
 function missingEffectProblems(fault: Fault): string[] {
   if (isImportedFault(fault)) return [];
-  const { name, lane, outcome, tookEffect, isIdle, problem } = fault;
+  const { name, lane, outcome, tookEffect, isIdle, isUndone, problem } = fault;
   const faultText = `${name} of ${lane} at ${(displayedStartTime(fault) / 1e9).toFixed(1)} s`;
   if (outcome === 'failed') return [`${faultText} failed${problem === undefined ? '' : `: ${problem}`}`];
   if (outcome === 'starting') return [`${faultText} never became active`];
   if (outcome === 'skipped' || isIdle || tookEffect === true) return [];
   if (outcome === 'on') return [`${faultText} was not observed to take effect before the history ended`];
+  if (!isUndone) return [`${faultText} could not be healed${explainIneffectiveFault(fault)}`];
   return [`${faultText} was not observed to take effect${explainIneffectiveFault(fault)}`];
 }

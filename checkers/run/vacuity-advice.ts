@@ -52,7 +52,7 @@ export function explainIneffectiveFault(fault: Fault): string {
   if (typeof failure?.[1] === 'string') return `: ${failure[0]}: ${failure[1]}`;
   if (Array.isArray(leaks)) return `: ${leaks.join(', ')} still carried messages; please report it`;
   if (name === 'delay' && (delivered === 0 || delivered === null)) {
-    return ': no message was sent during the fault; raise `for` or `workload.rate`';
+    return ': no message arrived during the fault; raise `for` or `workload.rate`';
   }
   if (carried === 0) return ': no message was sent before the fault; raise `after`';
   if (name === 'pause' && asked === 0) return ': the pause ended before any node was probed; raise `for`';
