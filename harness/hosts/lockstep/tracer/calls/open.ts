@@ -81,15 +81,16 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   if (creates) reserveTmpInodes(world);
   if (thread.isDriver) return PASS_THROUGH;
   const kind = status?.type === constants.S_IFCHR ? kindOfDevice(status.device) : undefined;
-  if (kind === 'terminal') kernelSignals.terminalUsers.add(thread.process.group);
   const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
   const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;
   const execute = (): number => thread.execute(changes);
   const start = (): Outcome | Task => diskChangeOf(world, thread, path, flags, execute) ?? PASS_THROUGH;
-  if (!checksReads && !creates && !truncates) return start();
+  if (kind !== 'terminal' && !checksReads && !creates && !truncates) return start();
   return (function* (): Task {
     const fd = yield* serveNestedCall(thread, thread.syscall, changes, start);
     if (fd < 0) return fd;
+    // Only after success: bash tries to open `/dev/tty` whenever it starts, and each user of a terminal slows every step.
+    if (kind === 'terminal') kernelSignals.terminalUsers.add(thread.process.group);
     if (checksReads) traceReads(thread, world, fd);
     if (truncates) fileStatus.onWrite(status.inode);
     if (creates) fileStatus.onCreate(thread.process.descriptors.get(fd)?.inode);
