@@ -27,6 +27,16 @@ export function compiledFile(importerUrl: string, path: string): URL {
   return new URL(`./${path}`, new URL(importerUrl.slice(packageRoot.href.length), distFolder));
 }
 
+/** Returns the path of a file or folder of the package, such as `plans`. */
+export function packagePath(path: string): string {
+  return fileURLToPath(new URL(path, packageRoot));
+}
+
+/** Returns the folder of Faultline's own modules, with a final separator: `dist/`, or the repository under test. */
+export function ownModulesFolder(): string {
+  return fileURLToPath(import.meta.url.endsWith('.js') ? distFolder : packageRoot);
+}
+
 /** Returns the folder of the code that child processes and worker threads run. */
 export function codeFolder(): string {
   return fileURLToPath(new URL(bundledFile('start.js') === undefined ? '.' : 'bundled/', distFolder));

@@ -1,9 +1,9 @@
 /** Distinguishes errors in the user's own modules from errors in Faultline. */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ownModulesFolder } from './built.ts';
 
-/** The folder of Faultline's own modules: `dist/`, or the repository under test. */
-const FAULTLINE_CODE_FOLDER = fileURLToPath(new URL('../', import.meta.url));
+const FAULTLINE_CODE_FOLDER = ownModulesFolder();
 /** Libraries, and Faultline's kit for building systems. Errors thrown in these are attributed to the caller. */
 const LIBRARY_PATH = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;

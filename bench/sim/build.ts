@@ -12,8 +12,8 @@ type Build = typeof OUR_BUILD;
 /** The options with which `explore` simulates a seed. */
 const EXPLORE_OPTIONS = { watched: false, explained: false, measured: false };
 
-/** Names of the module that exports `simulate` in different releases. */
-const SIMULATE_MODULE_NAMES = ['run-in-memory', 'simulate'];
+/** The module that exports `simulate` in different releases. */
+const SIMULATE_MODULES = ['run/plan/run-in-memory.js', 'runner/run-in-memory.js', 'runner/simulate.js'];
 
 function harnessModulePath(folder: string, ...path: readonly string[]): string {
   return join(resolve(folder), 'dist', 'harness', ...path);
@@ -21,9 +21,7 @@ function harnessModulePath(folder: string, ...path: readonly string[]): string {
 
 /** Returns the path of the module that exports `simulate`, or undefined if the folder has no build. */
 export function findRunnerModule(folder: string): string | undefined {
-  return SIMULATE_MODULE_NAMES.map((name) => harnessModulePath(folder, 'runner', `${name}.js`)).find((file) =>
-    existsSync(file),
-  );
+  return SIMULATE_MODULES.map((path) => harnessModulePath(folder, path)).find((file) => existsSync(file));
 }
 
 /** Loads the build of another release from its checkout. */

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { decodeText, TextEncodingError } from '../text-file.ts';
 
 export interface EnvFile {

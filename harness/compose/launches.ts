@@ -6,7 +6,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodesByKind, StopSignal } from '../../systems/program.ts';
 import type { Image } from '../hosts/containers/images.ts';
 import { CLIENTS_ADDRESS, type NodeIdentities, type NodeIdentity } from '../hosts/sandbox/addresses.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { isNodeSysctl } from './keys.ts';
 import type { ServiceModel } from './model.ts';
 import { addressesOf, serviceToNodeKind, type Project, type Service } from './project.ts';

@@ -8,7 +8,8 @@ import {
   type RunCoverage,
 } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { buildFixtures, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
-import { enableTracerReuse, lockstepAvailability } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse } from '../hosts/lockstep/index.ts';
+import { lockstepAvailability } from '../hosts/lockstep/support.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
 import { COVERAGE_FILE_NAMES, saveCodeCoverage, saveMergedCodeCoverage } from './code-files.ts';
 import type { CodeReport } from './code-report.ts';

@@ -10,7 +10,7 @@ import type {
   Target,
 } from '../hosts/lockstep/debug-protocol.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/index.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import type { Recording } from './recording.ts';
 
 /** The replay was closed while the debugger waited for it. */

@@ -14,7 +14,7 @@ import type { Comparison, TracerEnd } from '../hosts/lockstep/index.ts';
 import { isLauncher } from '../hosts/lockstep/launchers.ts';
 import { STEPS_FILE } from '../hosts/lockstep/protocol.ts';
 import { hasHashAt } from '../hosts/lockstep/step-log.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import type { Recording } from './recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';
 

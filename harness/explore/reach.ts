@@ -6,7 +6,8 @@
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';
 import type { SeedRunner } from './explore.ts';
-import { buildSpace, systemEntryOf } from './space.ts';
+import { buildSpace } from './space.ts';
+import { systemEntryOf } from '../plan/system-entry.ts';
 import { freshCandidate } from './strategy.ts';
 import { shellWord } from '../words/shell-words.ts';
 

@@ -10,7 +10,7 @@ import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import type { Expectation } from '../findings/expectation.ts';
 import { defaultSupportedWeights } from '../plan/offered.ts';
-import { createSystemEntry } from '../plan/program.ts';
+import { systemEntryOf } from '../plan/system-entry.ts';
 import { planWorkloadEntry } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
 import { clamp, isRange, roundToThreeDigits } from '../faults/draw.ts';
@@ -68,15 +68,6 @@ const FUNCTION_WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 /** Thrown if the plan's own faults are impossible in part of the space to explore. */
 export class UnexplorableError extends Error {
   override readonly name = 'UnexplorableError';
-}
-
-export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
-  // As in a plan, `name` is absent from a program's own description and present in an extension.
-  const { name, described, extension } = system;
-  return createSystemEntry(
-    described ? { ...described, name: undefined } : { ...extension, name },
-    systems[name],
-  )!;
 }
 
 /** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */

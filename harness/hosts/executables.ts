@@ -2,7 +2,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Executable } from '../../systems/program.ts';
-import { SetupError } from './prepare.ts';
+import { SetupError } from '../setup-error.ts';
 
 /** Returns each executable's path by name. Throws `SetupError` with installation advice if any is missing. */
 export function locateExecutables(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {

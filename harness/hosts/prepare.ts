@@ -7,11 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { errorText } from '../../nemesis/holds.ts';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
-
-/** A setup error: something that the user specified cannot be used, so the run did not start. */
-export class SetupError extends Error {
-  override readonly name = 'SetupError';
-}
+import { SetupError } from '../setup-error.ts';
 
 /** Runs the system's `prepare` hook. Rejects with `SetupError`. */
 export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {

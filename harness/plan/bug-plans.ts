@@ -1,15 +1,12 @@
 /** Locates the built-in plan for a seeded bug: `plans/bugs/<system>/<bug>.yaml`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { packagePath } from '../built.ts';
 
-/**
- * Returns the package's `plans` directory, whether running from source or from `dist`, or undefined if it is missing.
- */
+/** Returns the package's `plans` directory, or undefined if it is missing. */
 export function shippedPlans(): string | undefined {
-  return ['../../plans', '../../../plans']
-    .map((up) => fileURLToPath(new URL(up, import.meta.url)))
-    .find((folder) => existsSync(folder));
+  const folder = packagePath('plans');
+  return existsSync(folder) ? folder : undefined;
 }
 
 /** Returns the path of the plan, or undefined if the bug has none. */

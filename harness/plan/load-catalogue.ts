@@ -9,7 +9,7 @@ import { describesProgram } from '../programs/fields.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { MachineNeeds } from '../hosts/availability.ts';
 import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { HOST_NAMES, hosts as definitions } from '../hosts/registry.ts';
 import { systemProblemText } from '../hosts/system-shape.ts';
 import { loadSystem } from '../hosts/system.ts';

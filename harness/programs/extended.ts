@@ -7,7 +7,7 @@ import type { Action, Executable, Program, ProgramEnv, ProgramSystem, RunOn } fr
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { lookup } from '../fields/diagnostic.ts';
 import { requiredExecutables, withAbsoluteFiles } from '../hosts/executables.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { supportedClientOperations, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { hasImages } from './container-fields.ts';

@@ -1,14 +1,14 @@
 /** Attributes errors in the user's modules to those modules, so that they are not reported as Faultline's own. */
 import { syncBuiltinESMExports } from 'node:module';
-import { dirname, relative, sep } from 'node:path';
+import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { SetupError } from '../hosts/prepare.ts';
+import { ownModulesFolder } from '../built.ts';
+import { SetupError } from '../setup-error.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import type { ProgramFields } from './fields.ts';
 
-/** The folder that contains Faultline's compiled code. */
-const HARNESS_CODE_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
+const HARNESS_CODE_FOLDER = ownModulesFolder();
 const STACK_FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
 
 let installedErrorHandler: ((error: unknown) => void) | undefined;

@@ -12,7 +12,7 @@ import { counterexampleOf, truncateText } from './counterexample.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
-import { proofsForHtmlReport } from './proofs.ts';
+import { proofsForHtmlReport } from './page-proofs.ts';
 import { runPageHtml } from './html/run-page.ts';
 import { Series } from './series.ts';
 

@@ -4,7 +4,11 @@ import { StringDecoder } from 'node:string_decoder';
 import { readChunksSync } from '../../history/chunks.ts';
 import { listNodes, timestampedLogPath } from '../store/node-logs.ts';
 import { isSafeFile } from '../store/run-files.ts';
-import type { LogLine } from './page/data.ts';
+
+interface LogLine {
+  readonly time: number;
+  readonly text: string;
+}
 
 /** Limits on lines per node and characters per line. */
 const MAX_LINES = 200;

@@ -1,10 +1,8 @@
 /** Extracts proofs of isolation violations from a run's checks, one for each of the weakest violated levels. */
-import { describeOrigin, titleOf } from '../../checkers/transactions/explain.ts';
+import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { cycleDrawing } from '../words/circle.ts';
 import { formatWithCommas } from '../words/text.ts';
-import type { TransactionProof } from './page/data.ts';
 
 /** A run with an SQL client adds the `statements` of the proof's transactions. */
 export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
@@ -27,23 +25,6 @@ export function repeatsProof(
   if (sentences.length === 1 && sentences[0]!.startsWith('Result: ')) return true;
   const [proof] = extractTransactionProofs(checks);
   return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
-}
-
-/** Converts the proofs for the HTML report. */
-export function proofsForHtmlReport(
-  checks: Parameters<typeof extractTransactionProofs>[0],
-): readonly TransactionProof[] {
-  return extractTransactionProofs(checks).map((proof) => ({
-    name: headingOf(proof),
-    level: `${proof.level}${similarCountSuffix(proof.more)}`,
-    transactions: proof.transactions.map((row) => ({
-      process: row.process,
-      steps: row.steps,
-      origin: describeOrigin(row),
-    })),
-    sentences: proof.sentences,
-    picture: [...cycleDrawing(proof), ...(proof.statements?.length ? ['', ...proof.statements] : [])],
-  }));
 }
 
 /** Returns no proofs if the `transactions` check found nothing or did not run. */

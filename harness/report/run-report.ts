@@ -23,7 +23,7 @@ import { runStatus } from './html/run-status.ts';
 import { selectLogs } from './log-selection.ts';
 import { logFilesIn } from './node-logs.ts';
 import type { RunData } from './page/data.ts';
-import { proofsForHtmlReport } from './proofs.ts';
+import { proofsForHtmlReport } from './page-proofs.ts';
 import { relevantOps } from './relevant-ops.ts';
 import { diagnosticCommands } from './run-commands.ts';
 import { Series } from './series.ts';

@@ -2,21 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { arch, availableParallelism, release, totalmem, type } from 'node:os';
 import type { ProgramVersion } from '../../systems/program.ts';
+import { packagePath } from '../built.ts';
 
-/** Returns the version in Faultline's `package.json`. Works both from source and from the build. */
+/** Returns the version in Faultline's `package.json`. */
 export function packageVersion(): string {
-  for (const up of ['../../package.json', '../../../package.json']) {
-    try {
-      const { name, version } = JSON.parse(readFileSync(new URL(up, import.meta.url), 'utf8')) as {
-        name?: string;
-        version?: string;
-      };
-      if (name === 'faultline' && version !== undefined) return version;
-    } catch {
-      // Try the next parent directory.
-    }
+  try {
+    return (JSON.parse(readFileSync(packagePath('package.json'), 'utf8')) as { version: string }).version;
+  } catch {
+    return 'unknown';
   }
-  return 'unknown';
 }
 
 export function describeEnvironment(programs: readonly ProgramVersion[] = []): Record<string, string> {

@@ -6,7 +6,7 @@ import { chmodSync, existsSync, lutimesSync, mkdtempSync, readdirSync, rmSync } 
 import { join, resolve } from 'node:path';
 import { isProgram } from '../../systems/program.ts';
 import { EPOCH } from '../hosts/lockstep/protocol.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';

@@ -10,7 +10,7 @@ import { withoutRedirectingVariables } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT_BYTES } from '../hosts/os/output-limit.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
-import { SetupError } from '../hosts/prepare.ts';
+import { SetupError } from '../setup-error.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import { connect, deserializeError, type Peer, type SerializedError } from '../rpc.ts';

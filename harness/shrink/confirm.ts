@@ -1,6 +1,6 @@
 /** Runs a shrunk plan of a program several times in real time, and counts how often the violation occurs. */
 import { revalidate } from '../explore/revalidate.ts';
-import { systemEntryOf } from '../explore/space.ts';
+import { systemEntryOf } from '../plan/system-entry.ts';
 import { defaultHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
 import { selectTrialRunner } from '../trial/index.ts';

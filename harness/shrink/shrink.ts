@@ -1,7 +1,7 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import { revalidate } from '../explore/revalidate.ts';
-import { systemEntryOf } from '../explore/space.ts';
+import { systemEntryOf } from '../plan/system-entry.ts';
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf, type Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';

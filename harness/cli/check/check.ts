@@ -10,7 +10,8 @@ import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import { chooseLargerHeapMb } from './heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from './local.ts';
 import type { PartialReport } from './protocol.ts';
-import { getPerKeyResults, reportAsJson, reportLines, type Report } from './report.ts';
+import { getPerKeyResults, reportAsJson, type Report } from './report.ts';
+import { reportLines } from '../../report/terminal/check-lines.ts';
 import { SupervisedChecks } from './supervised.ts';
 
 export interface CheckCliOptions extends CheckRequest {

@@ -1,15 +1,12 @@
-/** The result of checking one history, as plain data that can be sent between threads, and its text and JSON forms. */
-import chalk from 'chalk';
+/** The result of checking one history, as plain data that can be sent between threads, and its JSON form. */
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
 import { storedFindings } from '../../judge/findings.ts';
 import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
-import { interpretationAsJson, describeSources } from '../../judge/interpretation-text.ts';
+import { interpretationAsJson } from '../../judge/interpretation-text.ts';
 import type { RecheckSuggestion } from '../../judge/recheck.ts';
-import { formatCheckResults, warningLines } from '../../report/terminal/verdict.ts';
-import { printableLine } from '../../words/printable.ts';
 
 export interface Report {
   readonly history: string;
@@ -50,22 +47,4 @@ export function reportAsJson({
     explanation: explanation ?? null,
     omitted,
   };
-}
-
-export function reportLines(report: Report): readonly string[] {
-  const { history, prepared, judged, explanation, otherChoice, omitted } = report;
-  const { verdict, torn, changes } = judged;
-  const checks = judged.checks as readonly CheckResult[];
-  const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
-  const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
-  const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
-  return [
-    `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
-    ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
-    ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
-    ...warningLines(checks),
-    ...formatCheckResults(verdict, checks, explanation),
-    ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
-    '',
-  ];
 }

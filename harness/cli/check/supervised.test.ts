@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { buildInterruptedReport } from './cut-short.ts';
 import type { PartialReport } from './protocol.ts';
-import { reportLines } from './report.ts';
+import { reportLines } from '../../report/terminal/check-lines.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'supervised-'));

@@ -8,7 +8,7 @@ import type { Moment, Target } from '../../hosts/lockstep/debug-protocol.ts';
 import { STEPS_FILE } from '../../hosts/lockstep/protocol.ts';
 import { readDumps, type Dump } from '../../hosts/lockstep/stacks/dump.ts';
 import { storedStep } from '../../hosts/lockstep/step-log.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { evidenceOf } from '../../report/evidence.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';

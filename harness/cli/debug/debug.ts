@@ -8,7 +8,7 @@ import { createScratch, removeAtExit } from '../../debug/scratch.ts';
 import { Session } from '../../debug/session.ts';
 import { endText, formatStopPosition } from '../../debug/stop-text.ts';
 import { findExecutable } from '../../hosts/executables.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stderr } from '../output.ts';

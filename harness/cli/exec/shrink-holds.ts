@@ -2,7 +2,7 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { explainHolds, type HoldExplanation } from '../../seeds/explain-holds.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
 import { createTracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';

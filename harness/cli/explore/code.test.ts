@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');

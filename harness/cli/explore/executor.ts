@@ -10,7 +10,7 @@ import { runPlan, type RunOutcome } from '../../runner/run.ts';
 import type { RunOptions } from '../../runner/executor.ts';
 import { replayCommandFor } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
 export type ShrinkRun = (

@@ -16,7 +16,7 @@ import {
   formatMilliseconds,
   plural,
 } from '../../words/text.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
 const MAX_SEEDS = 10;

@@ -3,7 +3,7 @@ import type { Losses } from '../../../nemesis/host.ts';
 import type { Shard } from '../../explore/shard.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
 import type { Reporter } from '../options/reporter-option.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly seeds?: number;

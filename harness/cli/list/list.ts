@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { systemProblemText } from '../../hosts/system-shape.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { resolveSystemPath } from '../../hosts/system-path.ts';

@@ -8,7 +8,7 @@ import { buildMaelstromPlan, type MaelstromOptions } from './maelstrom-plan.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { runLoadedPlans } from '../run/run.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface MaelstromCliOptions extends MaelstromOptions, VerboseOptions {
   readonly testCount: number;

@@ -26,7 +26,7 @@ import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
 import { outcomeLines, summaryLines } from '../run/summary.ts';
 import { recordTrend, whyNoTrend } from '../explore/trend.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface MergeCliOptions extends VerboseOptions {
   readonly out: string;

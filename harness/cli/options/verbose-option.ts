@@ -1,10 +1,6 @@
 /** The `--verbose` option, shared by the commands that run plans. */
 import { Option } from 'commander';
 
-export interface VerboseOptions {
-  readonly verbose?: boolean | undefined;
-}
-
 /** `details` names what the option adds to this command's output. */
 export function verboseOption(details: string): Option {
   return new Option('--verbose', `also print ${details}`);

@@ -27,7 +27,7 @@ import {
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle } from '../../words/text.ts';
 import { stdout } from '../output.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface ExactReplayOptions extends VerboseOptions {
   readonly out: string;

@@ -18,7 +18,7 @@ import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elideMiddle } from '../../words/text.ts';
 import { plainPrinter } from '../shared/plain.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface RepeatedReplayOptions extends VerboseOptions {
   readonly times: number;

@@ -29,7 +29,7 @@ import { replayInLockstep } from './replay-lockstep.ts';
 import { nearbyRunsForPlan, replayNearby, nearbyRunsForSeed } from './replay-nearby.ts';
 import { replayTimes } from './replay-times.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface ReplayCliOptions extends VerboseOptions, OpenOptions {
   readonly out: string;

@@ -4,7 +4,7 @@ import { openDashboard, type OpenDashboard } from '../../tui/dashboard/open.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { RunView, WriteLine } from './run-view.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 /** `runNumber` is the 1-based number of this run out of `runCount`. */
 export function dashboardView(

@@ -14,7 +14,7 @@ import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
 import type { ScheduledRun } from './turns.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../main'));
 /** The number of stderr lines to show if a job exits without a verdict. */

@@ -10,7 +10,7 @@ import { statusLine } from '../../words/status-line.ts';
 import { stderr } from '../output.ts';
 import { runProgress } from './run-progress.ts';
 import { plainPrinter } from '../shared/plain.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;

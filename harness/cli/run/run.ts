@@ -28,7 +28,7 @@ import { canShowDashboard, isCi, plainView, quietView, type RunView } from './ru
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from './turns.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;

@@ -6,7 +6,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { printableLine } from '../../words/printable.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import { plural } from '../../words/text.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface PlanOutcome extends ReportedRun {
   readonly exit: ExitCode;

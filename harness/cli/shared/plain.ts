@@ -17,7 +17,7 @@ import {
   plural,
 } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 type StartedEvent = Extract<RunEvent, { kind: 'started' }>;
 

@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createCommandRecording, createPlanRecording, type Recording } from '../../debug/recording.ts';
 import { readSummary } from '../../hosts/lockstep/index.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { openCommandSeed, openPlanRun } from './recording.ts';

@@ -9,7 +9,7 @@ import { printableLine } from '../../words/printable.ts';
 import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 import { nonCourseFaultLines } from './beyond-course.ts';
 
 const COLUMNS = [

@@ -5,7 +5,7 @@ import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
-import { systemEntryOf } from '../../explore/space.ts';
+import { systemEntryOf } from '../../plan/system-entry.ts';
 import { recordShrunkRun, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
 import { FINDING_SHRINK_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
@@ -29,7 +29,7 @@ import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { shrinkCommandSeed } from '../exec/shrink-holds.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 import { shrinkToScript } from '../sql/reproducer.ts';
 
 export interface ShrinkCliOptions extends VerboseOptions {

@@ -2,7 +2,7 @@
 import { chalkStderr } from 'chalk';
 import { systems } from '../../../systems/index.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { findPlans, formatProblems, loadCatalogue, resolvePlan, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../programs/system-of.ts';
@@ -11,7 +11,7 @@ import type { SqlResults, SqlTask } from '../../sql/task.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
-import type { VerboseOptions } from '../options/verbose-option.ts';
+import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 import { stderr } from '../output.ts';
 import { loadPlans } from '../shared/plans.ts';
 

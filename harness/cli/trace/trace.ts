@@ -8,7 +8,7 @@ import { DEFAULT_KINDS, mergeByTime, type Kind, type TraceEvent } from '../../de
 import { dumpEvents, historyEvents, holdEvents, logEvents } from '../../debug/timeline/recorded.ts';
 import { replayedEvents } from '../../debug/timeline/replayed.ts';
 import { compareRuns } from '../../hosts/lockstep/index.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import type { TimelineOptions } from '../../hosts/settings/tools.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { listNodes } from '../../store/node-logs.ts';

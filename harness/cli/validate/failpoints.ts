@@ -7,7 +7,7 @@ import { functionMatcher } from '../../hosts/lockstep/binaries/function-names.ts
 import { noFunctionText, similarNames } from '../../hosts/lockstep/binaries/similar-names.ts';
 import { plannedMoments } from '../../hosts/program/disk/disk-plan.ts';
 import { resolveRelease } from '../../hosts/program/release.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import type { Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../programs/system-of.ts';
 

@@ -13,7 +13,7 @@ import {
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
 import { stderr, stdout } from '../output.ts';
-import { systemEntryOf } from '../../explore/space.ts';
+import { systemEntryOf } from '../../plan/system-entry.ts';
 import { hasChoices } from '../../explore/swarm.ts';
 import { loadSwarmSpace } from '../../explore/swarm-file.ts';
 import type { ResolveResult } from '../../plan/resolve.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { readWhy, type WhyReport } from '../../store/why.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
 import { isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 
 const CLI = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 

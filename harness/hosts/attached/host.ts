@@ -13,7 +13,7 @@ import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { createAddressResolver } from './access.ts';
 import { CommandFaults } from './command-faults.ts';

@@ -10,7 +10,7 @@ import { describeFailure } from '../../words/failure-cause.ts';
 import { locateExecutables } from '../executables.ts';
 import { CLIENTS_ADDRESS } from '../sandbox/addresses.ts';
 import { killGroup } from '../os/tether.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { BindCopy } from './bind-copies.ts';
 import type { BindSpec, ContainerFilesOptions } from './container-files.ts';

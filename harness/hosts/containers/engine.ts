@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { getOwnProperty } from '../../../history/json.ts';
 import { outputTail } from '../../words/failure-cause.ts';
 import { findExecutable } from '../executables.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 
 const ENGINE_COMMANDS = ['docker', 'podman'] as const;
 const INFO_TIMEOUT_MS = 20_000;

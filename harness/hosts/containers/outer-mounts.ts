@@ -1,7 +1,7 @@
 /** Selects the files of this machine that the sandbox's container sees. All keep their paths. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { packagePath } from '../../built.ts';
 import { isBelow } from './paths.ts';
 
 export interface ContainerPaths {
@@ -69,10 +69,9 @@ function topFolders(): readonly string[] {
 
 /** Returns the folder that holds Faultline and its dependencies. */
 function installationFolder(): string {
-  const file = fileURLToPath(import.meta.url);
-  const modules = file.indexOf(`${sep}node_modules${sep}`);
-  if (modules >= 0) return `${file.slice(0, modules)}${sep}node_modules`;
-  return file.replace(/[\\/](dist[\\/])?harness[\\/]hosts[\\/]containers[\\/][^\\/]+$/, '');
+  const root = packagePath('.');
+  const modules = root.indexOf(`${sep}node_modules${sep}`);
+  return modules >= 0 ? `${root.slice(0, modules)}${sep}node_modules` : root.slice(0, -1);
 }
 
 /** The option's value is a line of CSV. */

@@ -7,4 +7,3 @@ export { compareRuns, readSummary, type Comparison } from './comparison.ts';
 export { enableTracerReuse } from './pool.ts';
 export type { TracerEnd, TracerSummary } from './protocol.ts';
 export type { LoggedStep } from './step-log.ts';
-export { lockstepAvailability } from './support.ts';

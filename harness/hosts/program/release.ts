@@ -5,7 +5,7 @@ import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { findExecutable, locateExecutables, locateInFolders } from '../executables.ts';
 

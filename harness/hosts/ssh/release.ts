@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Executable, ProgramVersion } from '../../../systems/program.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { versionArguments, parseVersion, type Release, type ReleaseChoice } from '../program/release.ts';
 import type { RemoteNodeOptions } from './remote-node.ts';
 

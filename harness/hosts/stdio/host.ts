@@ -12,7 +12,7 @@ import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { startOrCleanUp } from '../start-host.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniformRandom } from '../os/random.ts';
 import { Supervisor } from '../os/supervisor.ts';

@@ -7,7 +7,7 @@
  */
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { formatMilliseconds } from '../../words/text.ts';
-import { SetupError } from '../prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { VirtualTimeline } from '../sim/timeline.ts';
 import type { Message } from './message.ts';

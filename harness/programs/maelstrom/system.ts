@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { SetupError } from '../../hosts/prepare.ts';
+import { SetupError } from '../../setup-error.ts';
 import type { ProgramSpec } from '../described.ts';
 import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { readProfiles } from '../../../compose/config.ts';
 import { defaultFilesFor, findMainFile } from '../../../compose/files.ts';
 import { readProject, readUnvalidatedProject, type Project } from '../../../compose/project.ts';
-import { SetupError } from '../../../hosts/prepare.ts';
+import { SetupError } from '../../../setup-error.ts';
 import { isPlanName } from '../../../plan/index.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
 import { shellWord } from '../../../words/shell-words.ts';
