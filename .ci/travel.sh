@@ -27,7 +27,7 @@ on_laptop() {
 }
 
 mkdir -p "$ci" "$installed/node_modules"
-cp harness/hosts/lockstep/holds/fixtures/{workers,counter}.c "$ci"
+cp tracer/client/holds/fixtures/{workers,counter}.c "$ci"
 (cd "$ci" && cc -g -O1 -pthread -o workers workers.c counter.c)
 # A Go server with a command of the plan's inherits all variables, and puts their names into a hash table.
 cat >"$ci/etcd.yaml" <<'PLAN'
@@ -46,7 +46,7 @@ if grep -rqF $secret "$ci/results"; then echo 'a run folder holds the value of a
 
 mv "$ci" "$laptop"
 rm -r "$scratch/ci"
-cp -a --parents package.json plans dist/bundled dist/harness/{built.js,thread.cjs,cli/main.js} "$installed"
+cp -a --parents package.json plans dist/bundled dist/platform/node/{built.js,thread.cjs} dist/harness/cli/main.js "$installed"
 for name in koffi @koromix piscina zod; do [ ! -e node_modules/$name ] || cp -a node_modules/$name "$installed/node_modules"; done
 chown -R 65534:65534 "$scratch/home"
 on_laptop 0 'identical, byte for byte' replay "$run"

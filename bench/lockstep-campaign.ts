@@ -12,7 +12,7 @@ import pLimit from 'p-limit';
 import { loadCampaign } from '../harness/cli/explore/campaign.ts';
 import type { ExploreCliOptions } from '../harness/cli/explore/options.ts';
 import { freshCandidate } from '../harness/explore/strategy.ts';
-import { compareRuns, enableTracerReuse, readSummary } from '../harness/hosts/lockstep/index.ts';
+import { compareRuns, enableTracerReuse, readSummary } from '../tracer/index.ts';
 import type { Plan } from '../harness/plan/index.ts';
 import { runPlan } from '../harness/runner/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';

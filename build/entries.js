@@ -19,7 +19,16 @@ const UNPUBLISHED = {
 
 /** The `bin` of the package, which is published as compiled. */
 const BIN = join(DIST, 'harness/cli/main.js');
-const SOURCE_FOLDERS = ['harness', 'checkers', 'history', 'nemesis', 'systems', 'workloads'];
+const SOURCE_FOLDERS = [
+  'harness',
+  'platform',
+  'tracer',
+  'checkers',
+  'history',
+  'nemesis',
+  'systems',
+  'workloads',
+];
 const NOT_PUBLISHED = /\.test\.|(^|[\\/])(fixtures|testing|dist|node_modules)[\\/]/;
 const BUILT_MODULE = /\bbuiltModule\(\s*import\.meta\.url,\s*'([^']+)',?\s*\)/g;
 

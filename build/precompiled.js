@@ -1,10 +1,10 @@
-/** Lists the chunks that `faultline check` runs from a code cache; see `harness/precompiled.ts`. */
+/** Lists the chunks that `faultline check` runs from a code cache; see `platform/node/precompiled.ts`. */
 import { createHash } from 'node:crypto';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
 import { Visitor, parseSync } from 'rolldown/utils';
-import { chunkAsScript } from '../dist/harness/chunk-script.js';
+import { chunkAsScript } from '../dist/platform/node/chunk-script.js';
 import { DIST } from './paths.js';
 
 /** The entry points and lazily imported modules that a check loads, whatever its input. */

@@ -8,10 +8,20 @@ import { dirname, join, relative, sep } from 'node:path';
 import type { Plugin } from 'vitest/config';
 
 const ROOT = join(import.meta.dirname, '..');
-const SOURCE_FOLDERS = ['history', 'harness', 'systems', 'checkers', 'nemesis', 'workloads', 'bench'];
+const SOURCE_FOLDERS = [
+  'history',
+  'platform',
+  'tracer',
+  'harness',
+  'systems',
+  'checkers',
+  'nemesis',
+  'workloads',
+  'bench',
+];
 const PORCUPINE_FOLDER = 'checkers/porcupine';
-/** Tests run from source. So do the test helpers in `harness/`, which find fixtures relative to their own location. */
-const RUN_FROM_SOURCE_PATTERN = /\.test\.tsx?$|^testing\/|^harness\/(.*\/)?testing\//;
+/** Tests run from source. So do the test helpers of the harness and below, which find fixtures relative to their own location. */
+const RUN_FROM_SOURCE_PATTERN = /\.test\.tsx?$|^testing\/|^(harness|platform|tracer)\/(.*\/)?testing\//;
 
 const isBuilt = (file: string): boolean => /\.c?tsx?$/.test(file) && !RUN_FROM_SOURCE_PATTERN.test(file);
 

@@ -1,7 +1,7 @@
 import { kv, Recording, type Model, type Operation } from 'porcupine-ts';
 import { expect, test } from 'vitest';
-import { builtModule } from '../../harness/built.ts';
-import { threadPool } from '../../harness/thread-pool.ts';
+import { builtModule } from '../../platform/node/built.ts';
+import { threadPool } from '../../platform/node/thread-pool.ts';
 import { checkInParallel, type PartitionThreads } from './parallel.ts';
 
 const startThreads =

@@ -30,7 +30,7 @@ import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { formatCheckResults, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import {
   HistoryMistake,
   parseGivenOps,

@@ -2,7 +2,7 @@
 import { relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import { fullVerdictLines } from '../report/terminal/verdict.ts';
 import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } from '../plan/index.ts';
 import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';

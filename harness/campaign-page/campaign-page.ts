@@ -17,7 +17,7 @@ import { filesSection } from '../report/html/files-section.ts';
 import type { Links } from '../report/html/links.ts';
 import { markup, type Content } from '../report/html/markup.ts';
 import { whyChart } from '../report/html/why-section.ts';
-import { formatWithCommas, formatMilliseconds, plural } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../platform/text/text.ts';
 import { campaignStatus } from './campaign-status.ts';
 import { codeGrowthChart, codeSection } from './code-section.ts';
 import { coverageSection, coverageGrowthChart, neverReachedSection } from './coverage-sections.ts';

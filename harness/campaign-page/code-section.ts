@@ -17,7 +17,7 @@ import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
 import { isSafeFile } from '../store/run-files.ts';
-import { formatWithCommas, elideMiddle, plural } from '../words/text.ts';
+import { formatWithCommas, elideMiddle, plural } from '../../platform/text/text.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
 
 const MAX_ROWS = 12;

@@ -4,7 +4,7 @@ import { splitTrait } from '../explore/traits/traits-of.ts';
 import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../report/html/components.ts';
 import type { Tone } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 import { compareTraitSamples, type TraitDifference } from './comparison.ts';
 
 const MAX_ROWS = 5;

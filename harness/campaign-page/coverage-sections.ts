@@ -14,7 +14,7 @@ import {
 import type { Section } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 
 const MAX_ROWS = 12;
 

@@ -21,7 +21,7 @@ import { whyContent } from '../report/html/why-section.ts';
 import { headingOf, extractTransactionProofs } from '../report/proofs.ts';
 import { diagnosticCommands, formatPathArgument } from '../report/run-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 import { comparisonHtml } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding } from './findings.ts';
 import { eventLines, readShrunkSqlScript, type ShrunkCase } from './shrunk-case.ts';

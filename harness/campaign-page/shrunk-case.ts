@@ -11,7 +11,7 @@ import { operationText } from '../report/excerpt.ts';
 import { listFolders } from '../store/folder-files.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import { shrunkRunsOf } from '../store/shrunk-runs.ts';
-import { formatRunTime } from '../words/text.ts';
+import { formatRunTime } from '../../platform/text/text.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
 
 /** A longer run is not listed operation by operation. */

@@ -1,5 +1,5 @@
 /** Reads a run that a campaign refers to. The campaign's page does without a run that is missing or damaged. */
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
-import { SUBCOMMANDS } from '../words/own-name.ts';
+import { SUBCOMMANDS } from '../../platform/text/own-name.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));

@@ -5,10 +5,10 @@
 import { relative } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import type { RunEvent } from '../runner/events.ts';
-import { userErrorText } from '../user-error.ts';
+import { userErrorText } from '../../platform/node/user-error.ts';
 import { sourceLocationOf } from './place.ts';
-import { printableLine } from '../words/printable.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { printableLine } from '../../platform/text/printable.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 
 export interface Failure {

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const { available } = await lockstepAvailability();

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../../platform/sandbox/support.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));

@@ -1,6 +1,6 @@
 /** Faults at exact moments of a real program, through the built command. */
 import { describe, expect, test } from 'vitest';
-import { worksInSandbox } from '../hosts/sandbox/testing/sandbox.ts';
+import { worksInSandbox } from '../../platform/sandbox/testing/sandbox.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');

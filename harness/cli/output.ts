@@ -2,8 +2,13 @@
  * All CLI output goes through this module, which a lint rule enforces. Text is escaped so that it cannot control the
  * terminal or be interpreted as a command by a CI server.
  */
-import { makeCommandsRunnable } from '../words/own-name.ts';
-import { printableJson, printableLine, printableProgramLine, styledLine } from '../words/printable.ts';
+import { makeCommandsRunnable } from '../../platform/text/own-name.ts';
+import {
+  printableJson,
+  printableLine,
+  printableProgramLine,
+  styledLine,
+} from '../../platform/text/printable.ts';
 
 export interface Output {
   readonly isTerminal: boolean;

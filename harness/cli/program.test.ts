@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../../platform/sandbox/support.ts';
 
 const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 const { isSupported } = await checkSandboxSupport();

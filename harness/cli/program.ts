@@ -1,7 +1,7 @@
 /** The top-level command. Each subcommand is defined in `command.ts` of its own folder. */
 import { Command, CommanderError } from 'commander';
 import { packageVersion } from '../runner/environment.ts';
-import { respectNoColour } from '../words/colours.ts';
+import { respectNoColour } from '../../platform/text/colours.ts';
 import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
 import { stderr, stdout } from './output.ts';

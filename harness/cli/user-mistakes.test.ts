@@ -1,6 +1,6 @@
 /** Tests that an error in a user's client or probe ends the run as a usage error, with the error's own message. */
 import { describe, expect, test } from 'vitest';
-import { checkSandboxSupport } from '../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../../platform/sandbox/support.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const { isSupported } = await checkSandboxSupport();

@@ -2,8 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { SetupError } from '../setup-error.ts';
-import { decodeText, TextEncodingError } from '../text-file.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
+import { decodeText, TextEncodingError } from '../../platform/node/text-file.ts';
 
 export interface EnvFile {
   /** The options of Compose that select the file. Empty if Compose can read the original. */

@@ -1,6 +1,6 @@
 /** Resolves the references in the `login` of a compose plan, so that the plan itself holds no secret. */
 import { VARIABLE_REFERENCE } from '../hosts/settings/attach.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { resolveComposeVariables } from './config.ts';
 import { cachedProject, serviceToNodeKind, type ProjectChoice } from './project.ts';
 import { findSetting } from './settings.ts';

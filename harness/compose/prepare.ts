@@ -1,7 +1,7 @@
 /** Obtains the images of a plan before a run, and describes how each node and job is started from them. */
 import type { NodesByKind } from '../../systems/program.ts';
 import type { Image, ImageSource } from '../hosts/containers/images.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { withComposeCommand } from './config.ts';
 import {
   assignNodeIdentities,

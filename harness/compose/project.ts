@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { NAMED_TARGETS } from '../../nemesis/entry.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Mount } from '../../systems/container.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { readConfig, resolveComposeVariables, type ServiceSelection } from './config.ts';
 import { findOverrideFile } from './files.ts';
 import { classifyKeys } from './keys.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { parseDocument } from 'yaml';
-import { readTextFile } from '../text-file.ts';
+import { readTextFile } from '../../platform/node/text-file.ts';
 import type { Service } from './project.ts';
 
 /** A larger file is data, not configuration. */

@@ -6,11 +6,11 @@ import {
   readCoverage,
   type CoverageOptions,
   type RunCoverage,
-} from '../hosts/lockstep/coverage/run-coverage.ts';
-import { buildFixtures, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
-import { enableTracerReuse } from '../hosts/lockstep/index.ts';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
-import { trace } from '../hosts/lockstep/testing/trace.ts';
+} from '../../tracer/client/coverage/run-coverage.ts';
+import { buildFixtures, isInstalled } from '../../tracer/client/holds/testing/compile.ts';
+import { enableTracerReuse } from '../../tracer/index.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
+import { trace } from '../../tracer/client/testing/trace.ts';
 import { COVERAGE_FILE_NAMES, saveCodeCoverage, saveMergedCodeCoverage } from './code-files.ts';
 import type { CodeReport } from './code-report.ts';
 import { MAX_SEEDS_PER_FUNCTION, ReachedCode } from './reached-code.ts';

@@ -3,9 +3,9 @@ import { execa } from 'execa';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Binary } from '../hosts/lockstep/binaries/binary.ts';
-import { ElfFile } from '../hosts/lockstep/binaries/elf.ts';
-import { readHolds } from '../hosts/lockstep/holds/hold.ts';
+import { Binary } from '../../tracer/binaries/binary.ts';
+import { ElfFile } from '../../tracer/binaries/elf.ts';
+import { readHolds } from '../../tracer/client/holds/hold.ts';
 import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
 const LEDGER_BUILD_COMMAND = 'cc -g -O0 -pthread -o ledger ledger.c';

@@ -1,8 +1,8 @@
 /** A run under the tracer, of a plan or a seed of `exec`, that can be replayed with tools. */
 import { rmSync } from 'node:fs';
-import { readHolds, type HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import { enableTracerReuse, type TracerSummary } from '../hosts/lockstep/index.ts';
-import type { ToolOptions } from '../hosts/settings/tools.ts';
+import { readHolds, type HoldOptions } from '../../tracer/client/holds/hold.ts';
+import { enableTracerReuse, type TracerSummary } from '../../tracer/index.ts';
+import type { ToolOptions } from '../../tracer/client/settings/tools.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { runPlanWithoutChecking } from '../runner/run.ts';
 import { usesPlaceholderValues } from '../runner/surroundings.ts';

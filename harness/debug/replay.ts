@@ -8,9 +8,9 @@ import type {
   DebugQueries,
   DebugReport,
   Target,
-} from '../hosts/lockstep/debug-protocol.ts';
-import { compareRuns, type Comparison } from '../hosts/lockstep/index.ts';
-import { SetupError } from '../setup-error.ts';
+} from '../../tracer/client/debug-protocol.ts';
+import { compareRuns, type Comparison } from '../../tracer/index.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import type { Recording } from './recording.ts';
 
 /** The replay was closed while the debugger waited for it. */

@@ -13,7 +13,7 @@ import {
   type Stretch,
   type Traps,
   type WatchedRange,
-} from '../hosts/lockstep/debug-protocol.ts';
+} from '../../tracer/client/debug-protocol.ts';
 import { ReplayClosed } from './replay.ts';
 import { START_MOMENT, type Session } from './session.ts';
 

@@ -9,12 +9,12 @@ import {
   type ResumeCommand,
   type StopReport,
   type Target,
-} from '../hosts/lockstep/debug-protocol.ts';
-import type { Comparison, TracerEnd } from '../hosts/lockstep/index.ts';
-import { isLauncher } from '../hosts/lockstep/launchers.ts';
-import { STEPS_FILE } from '../hosts/lockstep/protocol.ts';
-import { hasHashAt } from '../hosts/lockstep/step-log.ts';
-import { SetupError } from '../setup-error.ts';
+} from '../../tracer/client/debug-protocol.ts';
+import type { Comparison, TracerEnd } from '../../tracer/index.ts';
+import { isLauncher } from '../../tracer/client/launchers.ts';
+import { STEPS_FILE } from '../../tracer/client/protocol.ts';
+import { hasHashAt } from '../../tracer/client/step-log.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import type { Recording } from './recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';
 

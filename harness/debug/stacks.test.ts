@@ -3,9 +3,9 @@ import { execa } from 'execa';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { findExecutable } from '../hosts/executables.ts';
-import { unwindDumps } from '../hosts/lockstep/stacks/unwind.ts';
-import { trace } from '../hosts/lockstep/testing/trace.ts';
+import { findExecutable } from '../../platform/os/executables.ts';
+import { unwindDumps } from '../../tracer/client/stacks/unwind.ts';
+import { trace } from '../../tracer/client/testing/trace.ts';
 import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
 const BUILD_FAILURES = 'cc -g -O0 -pthread -o failures failures.c';

@@ -1,7 +1,7 @@
 /** Describes where a session stands. */
-import { END_POSITION, type StopReport } from '../hosts/lockstep/debug-protocol.ts';
-import type { TracerEnd } from '../hosts/lockstep/index.ts';
-import { formatWithCommas } from '../words/text.ts';
+import { END_POSITION, type StopReport } from '../../tracer/client/debug-protocol.ts';
+import type { TracerEnd } from '../../tracer/index.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 
 /** Returns `1.500031 s, step 4,211`. */
 export function formatStopPosition({ time, position, steps }: StopReport): string {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { builtModule } from '../built.ts';
+import { builtModule } from '../../platform/node/built.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { HOST_NAMES, hosts as definitions, runsPrograms, type HostName } from '../hosts/registry.ts';
 import { loadCatalogue, resolvePlan } from '../plan/index.ts';

@@ -1,6 +1,6 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../history/op.ts';
-import { formatMilliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../../platform/text/text.ts';
 import type { ObservedOperation } from './operation.ts';
 import { differsOnlyInType, describeType, displayValue } from './value.ts';
 

@@ -2,7 +2,7 @@
 import { describeLostWrites, hasLostData } from '../../checkers/run/data-losses.ts';
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { formatRunTime, plural } from '../words/text.ts';
+import { formatRunTime, plural } from '../../platform/text/text.ts';
 
 const MAX_LISTED_LOSSES = 3;
 

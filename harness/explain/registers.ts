@@ -34,7 +34,7 @@ import {
   type ValueObservation,
   type Versions,
 } from './versions.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 export function explainObservation(
   last: ValueObservation,

@@ -1,7 +1,7 @@
 /** Decides the result of a campaign from its report. The exit code, the summary and the reporters all use it. */
 import { fulfilsExpectation, isExpected } from '../findings/expectation.ts';
 import { verdictOfSeeds, whyInconclusive } from '../findings/gate.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 

@@ -4,10 +4,10 @@
  */
 import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
-import { enableTracerReuse } from '../hosts/lockstep/index.ts';
+import { enableTracerReuse } from '../../tracer/index.ts';
 import type { Plan } from '../plan/index.ts';
 import { createCoverageTrialRunner } from '../trial/covering.ts';
-import { userErrorText } from '../user-error.ts';
+import { userErrorText } from '../../platform/node/user-error.ts';
 import { withFallback } from './fallback.ts';
 import { withReducedPlanRetry } from './omissions.ts';
 import { withBreakpointFallback } from './noticed-breakpoints.ts';

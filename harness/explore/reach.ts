@@ -9,7 +9,7 @@ import type { SeedRunner } from './explore.ts';
 import { buildSpace } from './space.ts';
 import { systemEntryOf } from '../plan/system-entry.ts';
 import { freshCandidate } from './strategy.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 export interface MarkSearchResult {
   readonly mark: string;

@@ -11,8 +11,8 @@ import {
 } from '../report/test-case.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { shellWord } from '../words/shell-words.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 import { campaignResult, coverageWarnings } from './campaign-result.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { ExplorationReport } from './report.ts';

@@ -1,7 +1,7 @@
 /** Worker thread that simulates the plan of one seed and returns only the outcome. */
 import type { Plan } from '../plan/index.ts';
 import { simulatedTrial } from '../trial/simulated.ts';
-import { userErrorText } from '../user-error.ts';
+import { userErrorText } from '../../platform/node/user-error.ts';
 import { outcomeOf, type SeedOutcome } from './outcome.ts';
 
 export default async function runSeedInThread(plan: Plan): Promise<SeedOutcome> {

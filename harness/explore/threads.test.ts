@@ -10,7 +10,7 @@ import { LOOP_CHANNEL_NAME } from './fixtures/odd-worker.ts';
 import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
 import type { SeedOutcome } from './outcome.ts';
 import { createSeedThreadPool, type SeedRunnerPool } from './threads.ts';
-import { builtModule } from '../built.ts';
+import { builtModule } from '../../platform/node/built.ts';
 
 const workerModule = builtModule(import.meta.url, 'fixtures/odd-worker');
 const plan = planFrom(SMALL_PLAN);

@@ -6,8 +6,8 @@ import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import pLimit from 'p-limit';
 import type { Plan } from '../plan/index.ts';
-import { builtModule } from '../built.ts';
-import { threadPool } from '../thread-pool.ts';
+import { builtModule } from '../../platform/node/built.ts';
+import { threadPool } from '../../platform/node/thread-pool.ts';
 import type { SeedRunner } from './explore.ts';
 import type { SeedOutcome } from './outcome.ts';
 

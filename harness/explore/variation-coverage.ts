@@ -8,7 +8,7 @@ import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
 import { formatRate } from '../fields/units.ts';
 import { isRange, roundToThreeDigits } from '../faults/draw.ts';
 import type { SearchSpace } from './space.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 export interface CoveredItem {
   readonly kind: 'fault' | 'faults' | 'value';

@@ -14,7 +14,7 @@ import {
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { collapseSpan, formatDuration, formatShare, normalizeSpan } from '../fields/units.ts';
-import { formatMilliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../../platform/text/text.ts';
 import { parseDurationAmount, parseShareAmount, checkAmountRange, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration, type DrawnFields } from './drawing.ts';

@@ -7,7 +7,7 @@ import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, roundToNanoseconds } from '../fields/units.ts';
-import { formatMilliseconds, plural } from '../words/text.ts';
+import { formatMilliseconds, plural } from '../../platform/text/text.ts';
 import { parseDurationAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks, formatRoundedDuration as drawnDuration, longestDelay } from './drawing.ts';

@@ -6,7 +6,7 @@ import type { NemesisEntry } from '../../nemesis/faults.ts';
 import { MANUAL_LANE_NAME } from '../../nemesis/index.ts';
 import { definitionOf, faultDefinitions } from './index.ts';
 import { lookup } from '../fields/diagnostic.ts';
-import { formatMilliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../../platform/text/text.ts';
 import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */

@@ -8,7 +8,7 @@ import { logUniform, pick } from './draw.ts';
 import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
-import { formatWithCommas, formatMilliseconds } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../../platform/text/text.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';

@@ -4,7 +4,7 @@ import type { Json } from '../../history/op.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { minorityOf } from '../../nemesis/grudge.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
-import { plural } from '../words/text.ts';
+import { plural } from '../../platform/text/text.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
   faultField,

@@ -8,7 +8,7 @@ import { strictObjectSchema, fractionSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { formatShare } from '../fields/units.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 import { parseShareAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';

@@ -13,7 +13,7 @@ import {
   inBackticks,
   type Diagnostic,
 } from '../fields/diagnostic.ts';
-import { formatWithCommas } from '../words/text.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, targetSchema, timingFields, commonScheduleFields } from './fields.ts';

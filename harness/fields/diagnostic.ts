@@ -1,6 +1,6 @@
 /** A plan error without a source position, and helpers for building error messages. */
-import { printableLine } from '../words/printable.ts';
-import { findClosestWord } from './nearest.ts';
+import { printableLine } from '../../platform/text/printable.ts';
+import { findClosestWord } from '../../platform/text/nearest.ts';
 
 /** A location in a plan: field names and list indexes. */
 export type Path = readonly (string | number)[];

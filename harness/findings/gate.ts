@@ -1,6 +1,6 @@
 /** Decides the verdict of many seeds. `explore`, `merge`, `exec` and `go-test` derive their exit codes from it. */
 import type { Verdict } from '../../checkers/types.ts';
-import { formatWithCommas, plural } from '../words/text.ts';
+import { formatWithCommas, plural } from '../../platform/text/text.ts';
 
 /** The share of unknown seeds that is tolerated by default. */
 export const MAX_UNKNOWN_FRACTION = 0.2;

@@ -5,7 +5,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { isSeq, parseDocument, type Document, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
-import { readTextFile, TextEncodingError } from '../text-file.ts';
+import { readTextFile, TextEncodingError } from '../../platform/node/text-file.ts';
 import { quotedSignature, signatureOf, type Finding } from './finding.ts';
 
 export type KnownSignatures = ReadonlySet<string>;

@@ -1,5 +1,5 @@
 /** Extracts the reason for a failure from a test's output. */
-import { elideMiddle } from '../words/text.ts';
+import { elideMiddle } from '../../platform/text/text.ts';
 import type { TestRun } from './engine.ts';
 
 export interface Failure {

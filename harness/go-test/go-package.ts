@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import { withoutRequirements } from './go-mod.ts';
 import { GoTestError, runGo, toolchainOf, type GoContext, type Toolchain } from './toolchain.ts';
 

@@ -9,16 +9,16 @@ import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';
 import type { Topology } from '../fields/topology.ts';
-import type { Channel } from '../rpc.ts';
-import type { Availability, Diagnosis, MachineNeeds } from './availability.ts';
+import type { Channel } from '../../platform/node/rpc.ts';
+import type { Availability, Diagnosis, MachineNeeds } from '../../platform/os/availability.ts';
 import type { Host, HostOptions } from './host.ts';
-import type { NodeIdentities } from './sandbox/addresses.ts';
+import type { NodeIdentities } from '../../platform/sandbox/addresses.ts';
 import type { Backend } from './program/backend.ts';
 import type { AttachSettings } from './settings/attach.ts';
-import type { CoverageOptions } from './settings/coverage.ts';
-import type { HoldOptions } from './settings/holds.ts';
+import type { CoverageOptions } from '../../tracer/client/settings/coverage.ts';
+import type { HoldOptions } from '../../tracer/client/settings/holds.ts';
 import type { SshSettings } from './settings/machines.ts';
-import type { ToolOptions } from './settings/tools.ts';
+import type { ToolOptions } from '../../tracer/client/settings/tools.ts';
 
 export interface HostDefinition {
   /**
@@ -64,7 +64,7 @@ export type HostStart =
 /** The experiment runs in a child process, the sandbox. `backend` or `attach` is called there. */
 export type SandboxStart = { readonly kind: 'sandbox' } & (
   | {
-      /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
+      /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `platform/sandbox/enter.ts`. */
       launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
     }
   | {

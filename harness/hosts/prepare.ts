@@ -6,8 +6,8 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { errorText } from '../../nemesis/holds.ts';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
-import { thrownText } from '../user-error.ts';
-import { SetupError } from '../setup-error.ts';
+import { thrownText } from '../../platform/node/user-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 
 /** Runs the system's `prepare` hook. Rejects with `SetupError`. */
 export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {

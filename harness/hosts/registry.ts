@@ -1,7 +1,7 @@
 /** The hosts on which nodes can run. Other code asks a host's definition what it can do, and never compares names. */
 import { attached } from './attached/definition.ts';
 import type { HostDefinition } from './definition.ts';
-import { lockstep } from './lockstep/definition.ts';
+import { lockstep } from './programs/lockstep/definition.ts';
 import { netns } from './netns/definition.ts';
 import { processHost } from './process/definition.ts';
 import { proxies } from './proxies/definition.ts';

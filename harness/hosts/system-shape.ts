@@ -1,7 +1,7 @@
 /** Validates a user module's `system` export against the contract, since plain JavaScript has no type check. */
 import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
-import { thrownText } from '../user-error.ts';
+import { thrownText } from '../../platform/node/user-error.ts';
 
 const stringListSchema = z.array(z.string({ error: 'expected a string' }), {
   error: 'expected a list of strings',

@@ -12,7 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { System } from '../../systems/contract.ts';
 import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSystemPath, resolveSystemPath, systemDisplayPath } from './system-path.ts';
 
 /** Index files tried for a folder, in order. */

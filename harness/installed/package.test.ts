@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type * as Built from '../built.ts';
+import type * as Built from '../../platform/node/built.ts';
 import { installPackage, repositoryRoot } from './testing/install.ts';
 
 describe('the installed package', { tags: ['deep'] }, () => {
@@ -56,7 +56,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
   });
 
   test('the package contains every child process and worker thread that its code starts', async () => {
-    const built = pathToFileURL(join(installed, 'dist/harness/built.js')).href;
+    const built = pathToFileURL(join(installed, 'dist/platform/node/built.js')).href;
     const locators = (await import(/* @vite-ignore */ built)) as typeof Built;
     const calls = inCode(
       /\b(builtModule|compiledFile)(?:\$\d+)?\(new URL\("([^"]+)", [\w.]+\)\.href, ([^)]+)\)/g,

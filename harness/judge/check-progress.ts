@@ -1,5 +1,5 @@
 /** Shows the progress of a long check as a status line on stderr. Prints nothing unless stderr is a terminal. */
-import { statusLine, type StatusOutput } from '../words/status-line.ts';
+import { statusLine, type StatusOutput } from '../../platform/text/status-line.ts';
 
 export interface Progress {
   read(history: string, bytes: number): void;

@@ -1,7 +1,7 @@
 /** Rejects a history that does not fit in memory, before Node aborts with an unhelpful out-of-memory error. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { formatWithCommas } from '../words/text.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 export interface Heap {

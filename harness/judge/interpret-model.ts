@@ -14,7 +14,7 @@ import { MODELS, findSupportingModels } from './models.ts';
 import { isPresent, type Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 /** Switches to the model that checks results if the updates of a counter return numbers. */
 export function preferResultCheckingModel(

@@ -24,7 +24,7 @@ import { MODELS } from './models.ts';
 import { isPresent } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import { preferResultCheckingModel, selectModel } from './interpret-model.ts';
 import { interpretKeys } from './interpret-keys.ts';
 

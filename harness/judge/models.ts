@@ -9,7 +9,7 @@ import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { matchingFunction } from '../interpret/function-names.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 /** The required type of an invocation's value. With `any`, the model validates the value. */
 type ArgumentType = 'none' | 'value' | 'text' | 'pair' | 'any';

@@ -9,7 +9,7 @@ import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { workloadOf } from '../../workloads/index.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
-import { formatWithCommas } from '../words/text.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 
 /** The machine's resources, in bytes. */
 export interface AvailableResources {

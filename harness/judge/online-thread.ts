@@ -7,9 +7,9 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { AppendedRange } from '../../history/history-file.ts';
-import { builtModule } from '../built.ts';
+import { builtModule } from '../../platform/node/built.ts';
 import type { Explanation } from '../explain/index.ts';
-import { connect, type Peer } from '../rpc.ts';
+import { connect, type Peer } from '../../platform/node/rpc.ts';
 import type {
   SeenViolation,
   OnlineThreadApi,

@@ -6,7 +6,7 @@ import { AppendedLines, type AppendedRange } from '../../history/history-file.ts
 import type { Op } from '../../history/op.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { loadPlanWorkload } from '../plan/workload-named.ts';
-import { connect } from '../rpc.ts';
+import { connect } from '../../platform/node/rpc.ts';
 import { explainOnlineViolation } from './explain-so-far.ts';
 import type {
   SeenViolation,

@@ -6,7 +6,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 import type { JudgeResult } from './judge.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 

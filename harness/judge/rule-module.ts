@@ -5,7 +5,7 @@ import { FunctionRule, type StatusFunction } from '../../checkers/invariants/sta
 import type { GroupRule } from '../../checkers/invariants/status/observation.ts';
 import { systems } from '../../systems/index.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { importUserModule, loadSystem } from '../hosts/system.ts';
 import { userError } from '../programs/user-code.ts';
 

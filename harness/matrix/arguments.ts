@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parseDuration, type Catalogue } from '../plan/index.ts';
-import { findClosestWord } from '../fields/nearest.ts';
+import { findClosestWord } from '../../platform/text/nearest.ts';
 import type { BugTarget } from './agenda.ts';
 
 export const HELP_TEXT = `npm run matrix -- [options]

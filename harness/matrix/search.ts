@@ -17,7 +17,7 @@ import { runPlan } from '../runner/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type BugTarget } from './agenda.ts';
 import type { Row, SearchMethod } from './rows.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;

@@ -3,7 +3,7 @@
  * shows the number of seeds, the wall time and the checks that found the bug.
  */
 import { basename } from 'node:path';
-import { formatWithCommas, formatMilliseconds } from '../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../../platform/text/text.ts';
 import { isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 
 export function matrixTable({ bugs, correct, seed, jobs }: MatrixResult): string {

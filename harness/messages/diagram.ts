@@ -5,7 +5,7 @@ import { identityKey } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
-import { formatMilliseconds, formatRunTime, plural } from '../words/text.ts';
+import { formatMilliseconds, formatRunTime, plural } from '../../platform/text/text.ts';
 import { leafValues } from './payload-matcher.ts';
 import { isClient, isService } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';

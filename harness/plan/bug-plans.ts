@@ -1,7 +1,7 @@
 /** Locates the built-in plan for a seeded bug: `plans/bugs/<system>/<bug>.yaml`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { packagePath } from '../built.ts';
+import { packagePath } from '../../platform/node/built.ts';
 
 /** Returns the package's `plans` directory, or undefined if it is missing. */
 export function shippedPlans(): string | undefined {

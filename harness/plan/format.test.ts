@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { printable, printableLine } from '../words/printable.ts';
+import { printable, printableLine } from '../../platform/text/printable.ts';
 import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';
 import { componentCatalogue } from './test-catalogue.ts';

@@ -1,5 +1,5 @@
 /** Formats plan errors in the style of rustc: message, location, underlined source line and a hint. */
-import { printableLine } from '../words/printable.ts';
+import { printableLine } from '../../platform/text/printable.ts';
 import type { PlanProblem } from './problem.ts';
 
 /** Color functions, compatible with chalk. */

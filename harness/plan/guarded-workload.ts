@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import type { Invocation } from '../../systems/contract.ts';
 import type { Generator, Workload } from '../../workloads/types.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { systemDisplayPath } from '../hosts/system-path.ts';
 import { describeNonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';

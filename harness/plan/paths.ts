@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { withAbsoluteFiles } from '../hosts/executables.ts';
+import { withAbsoluteFiles } from '../../platform/os/executables.ts';
 import { resolveSystemPath, isSystemPath } from '../hosts/system-path.ts';
 import { commandLineSchema } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';

@@ -1,8 +1,8 @@
 /** Reads the text of a plan file, in any encoding that editors write. */
 import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { findClosestWord } from '../fields/nearest.ts';
-import { decodeText, TextEncodingError } from '../text-file.ts';
+import { findClosestWord } from '../../platform/text/nearest.ts';
+import { decodeText, TextEncodingError } from '../../platform/node/text-file.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { MAX_CHARS, toLineAndColumn } from './source.ts';

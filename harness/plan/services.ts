@@ -4,7 +4,7 @@ import { cachedProject, serviceToNodeKind, type Project, type Service } from '..
 import type { Catalogue } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/topology.ts';
 import { ownProperty, inBackticks, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { composeFields } from '../programs/container-fields.ts';
 import { isMapping } from './paths.ts';
 import { mappingEntries } from './placeholders.ts';

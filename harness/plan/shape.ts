@@ -12,7 +12,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
-import { findClosestWord } from '../fields/nearest.ts';
+import { findClosestWord } from '../../platform/text/nearest.ts';
 import { planSchema, type SchemaValidPlan } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;

@@ -4,7 +4,7 @@
  */
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { importUserExport } from '../hosts/system.ts';
 import { resolveSystemPath, isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import type { PlanWorkload } from './plan.ts';

@@ -14,7 +14,7 @@ import type {
 import { SENTINEL_PORT } from '../../systems/programs/redis-sentinel/route.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
 import { anonymousVolume, addDefaultMounts, type LaunchSpec, type LaunchSpecs } from '../compose/launches.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { hasImages } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { acceptsConnections } from './probes.ts';

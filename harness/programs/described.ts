@@ -1,7 +1,7 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
 import type { LaunchSpecs } from '../compose/launches.ts';
-import { withAbsoluteFiles } from '../hosts/executables.ts';
+import { withAbsoluteFiles } from '../../platform/os/executables.ts';
 import { containerizeSystem } from './contained.ts';
 import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';

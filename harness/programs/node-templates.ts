@@ -1,7 +1,7 @@
 /** Expands the placeholders in the commands, variables and files that a plan gives for a node. */
 import type { NodeId } from '../../systems/contract.ts';
 import type { Command, ProgramNode } from '../../systems/program.ts';
-import { withAbsoluteFiles } from '../hosts/executables.ts';
+import { withAbsoluteFiles } from '../../platform/os/executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { expandTemplate, type TemplateVars } from './template-vars.ts';
 

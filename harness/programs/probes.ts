@@ -5,7 +5,7 @@ import type { Address, ProgramEnv, RunOn } from '../../systems/program.ts';
 import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../systems/programs/wire/socket.ts';
-import { elideMiddle } from '../words/text.ts';
+import { elideMiddle } from '../../platform/text/text.ts';
 import { expandCommand, expandWords, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './probe-fields.ts';
 

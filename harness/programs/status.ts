@@ -3,7 +3,7 @@ import { parseNumber } from '../../checkers/invariants/status/observation.ts';
 import { valueAt } from '../../history/json.ts';
 import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
-import { elideMiddle } from '../words/text.ts';
+import { elideMiddle } from '../../platform/text/text.ts';
 import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
 import { sendProbe, compileProbePattern, type ProbeTarget } from './probes.ts';

@@ -3,8 +3,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { ownModulesFolder } from '../built.ts';
-import { SetupError } from '../setup-error.ts';
+import { ownModulesFolder } from '../../platform/node/built.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import type { ProgramFields } from './fields.ts';
 

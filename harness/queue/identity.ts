@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { codeFolder } from '../built.ts';
+import { codeFolder } from '../../platform/node/built.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { packageVersion } from '../runner/environment.ts';
 

@@ -3,8 +3,8 @@ import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { makeFolder } from '../store/make-folder.ts';
-import { printableLine } from '../words/printable.ts';
-import { plural } from '../words/text.ts';
+import { printableLine } from '../../platform/text/printable.ts';
+import { plural } from '../../platform/text/text.ts';
 
 export interface PackedFolder {
   /** Gzipped, base64-encoded contents by relative path. */

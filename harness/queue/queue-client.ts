@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { SeedRunner } from '../explore/explore.ts';
 import type { SeedOutcome } from '../explore/outcome.ts';
-import { unlessAborted } from '../grace.ts';
+import { unlessAborted } from '../../platform/node/grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { selectTrialRunner } from '../trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';

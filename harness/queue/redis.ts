@@ -5,7 +5,7 @@
  * that wait, whether the connection is closed or the server is silent.
  */
 import type { Redis } from 'ioredis';
-import { GRACE_MS, unlessAborted } from '../grace.ts';
+import { GRACE_MS, unlessAborted } from '../../platform/node/grace.ts';
 import { Heartbeat } from './heartbeat.ts';
 
 type BullMq = typeof import('bullmq');

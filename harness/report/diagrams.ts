@@ -3,7 +3,7 @@ import { formatValue } from '../../history/notation.ts';
 import { drawTrace } from '../messages/diagram.ts';
 import { findMessageLog } from '../messages/recorded.ts';
 import { traceOperation, type TracedOperation } from '../messages/trace.ts';
-import { formatRunTime } from '../words/text.ts';
+import { formatRunTime } from '../../platform/text/text.ts';
 import type { Diagram } from './page/data.ts';
 
 const WIDTH = 130;

@@ -2,7 +2,7 @@
  * GitHub Actions reporter: an error annotation (workflow command) for each failing test case, and a step
  * summary in Markdown.
  */
-import { printable, printableLine } from '../words/printable.ts';
+import { printable, printableLine } from '../../platform/text/printable.ts';
 import { failureLines, isFailingStatus, type RunStatus, type TestCase } from './test-case.ts';
 
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {

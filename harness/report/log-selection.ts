@@ -1,5 +1,5 @@
 /** Selects the log lines that a run's page embeds: all of them, or else those closest to the times of interest. */
-import { printable } from '../words/printable.ts';
+import { printable } from '../../platform/text/printable.ts';
 import { logFilesIn, logLines } from './node-logs.ts';
 import type { Interval, LogGap, LogLine, NodeLogs } from './page/data.ts';
 

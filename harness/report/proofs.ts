@@ -2,7 +2,7 @@
 import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { formatWithCommas } from '../words/text.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 
 /** A run with an SQL client adds the `statements` of the proof's transactions. */
 export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };

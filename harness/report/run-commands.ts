@@ -1,11 +1,11 @@
 /** The commands with which a reader can examine a failing run. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { SUMMARY_FILE } from '../hosts/lockstep/protocol.ts';
+import { SUMMARY_FILE } from '../../tracer/client/protocol.ts';
 import { findingsOf } from '../judge/findings.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { shellWord } from '../words/shell-words.ts';
+import { shellWord } from '../../platform/text/shell-words.ts';
 
 export interface RunCommand {
   readonly verb: string;

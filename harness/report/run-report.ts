@@ -9,7 +9,7 @@ import { readVerdict } from '../store/read-verdict.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readWhy } from '../store/why.ts';
-import { formatWithCommas } from '../words/text.ts';
+import { formatWithCommas } from '../../platform/text/text.ts';
 import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
 import { evidenceOf } from './evidence.ts';

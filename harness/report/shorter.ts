@@ -1,5 +1,5 @@
 import type { RunVerdict } from '../store/verdict.ts';
-import { plural } from '../words/text.ts';
+import { plural } from '../../platform/text/text.ts';
 
 /** Returns a warning if the history has fewer operations than were checked, because it was truncated or edited. */
 export function truncatedHistoryWarning(

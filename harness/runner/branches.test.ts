@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { addBranch } from '../../nemesis/branching.ts';
-import { findExecutable } from '../hosts/executables.ts';
-import { enableTracerReuse } from '../hosts/lockstep/index.ts';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { findExecutable } from '../../platform/os/executables.ts';
+import { enableTracerReuse } from '../../tracer/index.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 import { loadCatalogue, resolvePlan, stringifyPlan, type Plan } from '../plan/index.ts';
 import { selectTrialRunner } from '../trial/index.ts';
 

@@ -5,14 +5,14 @@
 import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { builtModule } from '../built.ts';
+import { builtModule } from '../../platform/node/built.ts';
 import type { SandboxEnd, SandboxProcess } from '../hosts/definition.ts';
 import {
   buildOuterContainerCommand,
   nodeExecutableFor,
   type OuterContainer,
 } from '../hosts/containers/outer-container.ts';
-import { StreamChannel } from '../stream-channel.ts';
+import { StreamChannel } from '../../platform/node/stream-channel.ts';
 import type { SandboxStartRequest } from './sandbox-process.ts';
 
 export type MessageToContainer =

@@ -3,10 +3,10 @@ import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SandboxProcess } from '../hosts/definition.ts';
-import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
+import { sandboxEnvironment } from '../../platform/sandbox/enter.ts';
 import { DATA_MOUNT } from '../hosts/containers/outer-container.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { StreamChannel } from '../stream-channel.ts';
+import { StreamChannel } from '../../platform/node/stream-channel.ts';
 import type { MessageFromContainer, MessageToContainer } from './contained-sandbox.ts';
 import { startSandbox, type SandboxStartRequest } from './sandbox-process.ts';
 

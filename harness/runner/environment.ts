@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { arch, availableParallelism, release, totalmem, type } from 'node:os';
 import type { ProgramVersion } from '../../systems/program.ts';
-import { packagePath } from '../built.ts';
+import { packagePath } from '../../platform/node/built.ts';
 
 /** Returns the version in Faultline's `package.json`. */
 export function packageVersion(): string {

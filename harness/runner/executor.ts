@@ -1,8 +1,8 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
-import type { CoverageOptions } from '../hosts/settings/coverage.ts';
-import type { ToolOptions } from '../hosts/settings/tools.ts';
+import type { CoverageOptions } from '../../tracer/client/settings/coverage.ts';
+import type { ToolOptions } from '../../tracer/client/settings/tools.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';

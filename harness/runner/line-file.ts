@@ -1,6 +1,6 @@
 /** Buffered, size-limited line writer. At the limit, it writes a truncation notice and drops all further lines. */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { escapeControls } from '../words/escape.ts';
+import { escapeControls } from '../../platform/text/escape.ts';
 
 /** Flush threshold in characters, small enough to stay in the CPU cache. */
 const FLUSH_CHARS = 64 * 1024;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));

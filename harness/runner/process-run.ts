@@ -6,7 +6,7 @@ import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { loadPlanSystem } from '../programs/system-of.ts';

@@ -4,8 +4,8 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { enableTracerReuse, readSummary } from '../hosts/lockstep/index.ts';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { enableTracerReuse, readSummary } from '../../tracer/index.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../plan/index.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
 import { runPlan } from './run.ts';

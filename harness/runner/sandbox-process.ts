@@ -1,9 +1,9 @@
 /** Starts the sandbox process on this machine, with the command line that the plan's host returns. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { builtModule } from '../built.ts';
+import { builtModule } from '../../platform/node/built.ts';
 import type { SandboxProcess, SandboxRun } from '../hosts/definition.ts';
-import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../hosts/sandbox/enter.ts';
+import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
 import type { Plan } from '../plan/index.ts';
 import { sandboxStartForPlan } from './sandbox-run-of.ts';
 

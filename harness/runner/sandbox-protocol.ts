@@ -7,7 +7,7 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { Plan } from '../plan/index.ts';
-import type { SerializedError } from '../rpc.ts';
+import type { SerializedError } from '../../platform/node/rpc.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { RunHandle } from './live.ts';
 import type { ExecutionResult } from './executor.ts';

@@ -1,5 +1,5 @@
 /** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
-import { codeFolder } from '../built.ts';
+import { codeFolder } from '../../platform/node/built.ts';
 import { mountedHostPaths } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';

@@ -5,7 +5,7 @@ import { prepareImageLaunchSpecs, prepareProjectLaunchSpecs } from '../compose/p
 import { findEngine } from '../hosts/containers/engine.ts';
 import { localImageCache } from '../hosts/containers/image-cache.ts';
 import { ImageSource } from '../hosts/containers/images.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { hosts } from '../hosts/registry.ts';
 import {
   ensureImage,

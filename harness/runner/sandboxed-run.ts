@@ -1,20 +1,20 @@
 /**
  * Executes a run whose nodes are external programs in a child process, which is sandboxed if the machine allows
- * (`hosts/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
+ * (`platform/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
 import { appendFileSync } from 'node:fs';
 import { createRedactor, secretsInLogs, createStreamRedactor } from '../hosts/attached/secrets.ts';
 import type { SandboxProcess } from '../hosts/definition.ts';
-import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
-import { withoutRedirectingVariables } from '../hosts/sandbox/environment.ts';
-import { MAX_OUTPUT_BYTES } from '../hosts/os/output-limit.ts';
+import { sandboxEnvironment } from '../../platform/sandbox/enter.ts';
+import { withoutRedirectingVariables } from '../../platform/sandbox/environment.ts';
+import { MAX_OUTPUT_BYTES } from '../../platform/os/output-limit.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
-import { connect, deserializeError, type Peer, type SerializedError } from '../rpc.ts';
-import { describeFailure } from '../words/failure-cause.ts';
+import { connect, deserializeError, type Peer, type SerializedError } from '../../platform/node/rpc.ts';
+import { describeFailure } from '../../platform/text/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
 import { redactLogs } from './redact-logs.ts';

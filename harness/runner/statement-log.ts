@@ -6,7 +6,7 @@ import type { Timeline } from '../hosts/timeline.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { readStatements, findStatementsFile, type OpStatements } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { formatStatementResult, statementLine } from '../words/statements.ts';
+import { formatStatementResult, statementLine } from '../../platform/text/statements.ts';
 import { LineFile } from './line-file.ts';
 
 const MAX_BYTES = 512 * 2 ** 20;

@@ -1,6 +1,6 @@
 /** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
 import { resolveExecutionMode } from '../hosts/execution.ts';
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
 import { recordInLockstep } from './lockstep-run.ts';

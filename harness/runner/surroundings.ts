@@ -1,9 +1,9 @@
 /** Records what a run takes from its machine, and gives the replay of a recording the same. */
 import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { variablesMatching, tracedEnvironment } from '../hosts/lockstep/environment.ts';
-import type { FolderAlias } from '../hosts/lockstep/protocol.ts';
-import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
+import { variablesMatching, tracedEnvironment } from '../../tracer/client/environment.ts';
+import type { FolderAlias } from '../../tracer/client/protocol.ts';
+import { sandboxEnvironment } from '../../platform/sandbox/enter.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import { inheritedVariablePatterns } from '../plan/inherit-field.ts';

@@ -3,7 +3,7 @@ import { AssertionsChecker, type AssertionsDetails } from '../../checkers/run/as
 import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ASSERTIONS_FILE } from '../hosts/lockstep/protocol.ts';
+import { ASSERTIONS_FILE } from '../../tracer/client/protocol.ts';
 import { readLogLines } from '../judge/logs.ts';
 import type { SeedFinding } from './engine.ts';
 

@@ -1,7 +1,7 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
-import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
-import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import { plural } from '../words/text.ts';
+import { unmatchedText } from '../../tracer/client/holds/hold-text.ts';
+import type { HoldOptions } from '../../tracer/client/holds/hold.ts';
+import { plural } from '../../platform/text/text.ts';
 import type { JudgedRun } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 

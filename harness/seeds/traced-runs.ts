@@ -1,14 +1,14 @@
 /** Runs commands under the tracer for `exec` and `go-test`. This is the only place that passes their settings to it. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import type { CommandOptions } from '../hosts/lockstep/command.ts';
-import { readSummary } from '../hosts/lockstep/comparison.ts';
-import { enableTracerReuse, OUTPUT_FILE, runInLockstep } from '../hosts/lockstep/index.ts';
+import type { HoldOptions } from '../../tracer/client/holds/hold.ts';
+import type { CommandOptions } from '../../tracer/client/command.ts';
+import { readSummary } from '../../tracer/client/comparison.ts';
+import { enableTracerReuse, OUTPUT_FILE, runInLockstep } from '../../tracer/index.ts';
 import type { ReplaySettings } from '../runner/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
-import { describeFailure } from '../words/failure-cause.ts';
+import { describeFailure } from '../../platform/text/failure-cause.ts';
 import { hasCommandPassed } from './command-findings.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';

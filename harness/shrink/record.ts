@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { abortAfterGrace } from '../grace.ts';
+import { abortAfterGrace } from '../../platform/node/grace.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../plan/index.ts';
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';

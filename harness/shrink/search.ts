@@ -12,7 +12,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { userErrorText } from '../user-error.ts';
+import { userErrorText } from '../../platform/node/user-error.ts';
 import { measurePlanSize, type FailingRun, type Pass, type PlanSize } from './failing.ts';
 import { crashesOf } from './violation.ts';
 

@@ -1,7 +1,7 @@
 /** Tests which anomalies each isolation level allows, with one script per anomaly, as the Hermitage test suite does. */
 import { fillPlaceholders, statementSql } from '../../systems/programs/sql/catalogue.ts';
-import { SetupError } from '../setup-error.ts';
-import { formatStatementResult } from '../words/statements.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
+import { formatStatementResult } from '../../platform/text/statements.ts';
 import { playScript, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 

@@ -2,7 +2,7 @@
  * Multi-session scripts. A comment such as `-- T1` at the end of a line names the session of that line's statements, and
  * `-- T1 → (1,2)` adds the expected result of the last one. Statements without a session set up the database.
  */
-import { statementLine } from '../words/statements.ts';
+import { statementLine } from '../../platform/text/statements.ts';
 import { readComment, STRAY_TAG } from './tags.ts';
 
 export interface ScriptStep {

@@ -3,7 +3,7 @@
  */
 import type { ProgramEnv } from '../../systems/program.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { isolationTable, stepExpectingActualResult, type LevelRow } from './isolation.ts';
 import { playScript } from './player.ts';
 import { findReproducer, type AnomalyEvidence, type Reproduction } from './reproducer.ts';

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSafeFile } from './run-files.ts';
 
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { shellWord, shellWords } from '../words/shell-words.ts';
+import { shellWord, shellWords } from '../../platform/text/shell-words.ts';
 import { locateMovedModule } from './about-run.ts';
 import { RunFolder } from './run-folder.ts';
 

@@ -1,7 +1,7 @@
 /** The layout of a run folder, `<out>/<plan>/<time>-<seed>/`. */
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { SetupError } from '../setup-error.ts';
+import { SetupError } from '../../platform/node/setup-error.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, unsafeFileReason } from './run-files.ts';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReachedCode } from '../coverage/reached-code.ts';
-import { COVERAGE_FILE } from '../hosts/lockstep/coverage/run-coverage.ts';
+import { COVERAGE_FILE } from '../../tracer/client/coverage/run-coverage.ts';
 import { selectTrialRunner } from './index.ts';
 import type { Trial } from './trial.ts';
 

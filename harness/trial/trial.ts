@@ -1,8 +1,8 @@
 /** Runs a plan on any host and returns its result. Searches use this interface; code that needs a lasting run folder calls `runPlan`. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Op } from '../../history/op.ts';
-import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
-import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
+import type { CoverageOptions, RunCoverage } from '../../tracer/client/coverage/run-coverage.ts';
+import type { HeldThread } from '../../tracer/client/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import type { ReplaySettings, RunOptions } from '../runner/executor.ts';

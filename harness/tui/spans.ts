@@ -3,7 +3,7 @@
  * sequences in op values, logs or names never reach the terminal.
  */
 import stringWidth from 'string-width';
-import { printableLine } from '../words/printable.ts';
+import { printableLine } from '../../platform/text/printable.ts';
 
 /** Semantic styles. `theme.ts` maps them to colors. */
 export type Style =

@@ -1,7 +1,7 @@
 /** The phases of `why`, and their shares of the time. */
 import { signatureOf } from '../findings/finding.ts';
 import type { WhyReport, WhySpan, WhyTimeline } from '../store/why.ts';
-import { formatMilliseconds } from '../words/text.ts';
+import { formatMilliseconds } from '../../platform/text/text.ts';
 import { FailureCurve, DivergedError } from './curve.ts';
 import { buildEventSpan } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';

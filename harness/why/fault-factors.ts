@@ -2,11 +2,11 @@
 import type { Op } from '../../history/op.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { describeNemesis } from '../faults/describe.ts';
-import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
+import { diskPlanOf } from '../hosts/programs/fuse/disk-plan.ts';
 import { runsPrograms, type Plan } from '../plan/index.ts';
 import { fitFaultToPlan } from '../shrink/explicit.ts';
 import { hasValidTimes, type Fault } from '../shrink/change.ts';
-import { formatMilliseconds, formatRunTime } from '../words/text.ts';
+import { formatMilliseconds, formatRunTime } from '../../platform/text/text.ts';
 import { minimizeFactors } from './reducers.ts';
 import type { Factor, Reducer } from './subject.ts';
 

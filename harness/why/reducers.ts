@@ -1,9 +1,9 @@
 /** The reductions that plans and commands share. */
-import { holdText, formatHoldLocation } from '../hosts/lockstep/holds/hold-text.ts';
-import type { Hold } from '../hosts/lockstep/holds/hold.ts';
+import { holdText, formatHoldLocation } from '../../tracer/client/holds/hold-text.ts';
+import type { Hold } from '../../tracer/client/holds/hold.ts';
 import { ddmin } from '../shrink/ddmin.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
-import { plural } from '../words/text.ts';
+import { plural } from '../../platform/text/text.ts';
 import type { CandidateRunner, Factor, Failure, Reducer, Reduction } from './subject.ts';
 
 /** Removes as many of `factors` as possible, by delta debugging. */

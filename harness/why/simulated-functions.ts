@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { codeFolder } from '../built.ts';
+import { codeFolder } from '../../platform/node/built.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import { sourceFiles } from '../runner/inputs.ts';
 import type { EnteredFunction } from './subject.ts';

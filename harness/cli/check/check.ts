@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import { createProgress, type Progress } from '../../judge/check-progress.ts';
 import type { CheckRequest } from '../../judge/prepare.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import { exitCodeForVerdict } from '../shared/verdict-exit.ts';

@@ -2,7 +2,7 @@
 import { composeVerdicts } from '../../../checkers/types.ts';
 import { formatDuration } from '../../fields/units.ts';
 import type { CheckRequest } from '../../judge/prepare.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
 

@@ -8,7 +8,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { resolveHistoryPath } from '../../../history/find.ts';
 import { isReadOnce, openInputCopy } from '../../../history/read-once.ts';
-import { builtModule } from '../../built.ts';
+import { builtModule } from '../../../platform/node/built.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
 import { buildInterruptedReport, type InterruptedCheck } from './cut-short.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '../exit-codes.ts';
 import { printError, stdout } from '../output.ts';
-import { templateFolder } from '../../templates.ts';
+import { templateFolder } from '../../../platform/node/templates.ts';
 
 const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const;
 

@@ -4,15 +4,15 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import type { Recording } from '../../debug/recording.ts';
 import { END_MOMENT, START_MOMENT } from '../../debug/session.ts';
-import type { Moment, Target } from '../../hosts/lockstep/debug-protocol.ts';
-import { STEPS_FILE } from '../../hosts/lockstep/protocol.ts';
-import { readDumps, type Dump } from '../../hosts/lockstep/stacks/dump.ts';
-import { storedStep } from '../../hosts/lockstep/step-log.ts';
-import { SetupError } from '../../setup-error.ts';
+import type { Moment, Target } from '../../../tracer/client/debug-protocol.ts';
+import { STEPS_FILE } from '../../../tracer/client/protocol.ts';
+import { readDumps, type Dump } from '../../../tracer/client/stacks/dump.ts';
+import { storedStep } from '../../../tracer/client/step-log.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { evidenceOf } from '../../report/evidence.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { formatWithCommas, formatRunTime as timeText } from '../../words/text.ts';
+import { formatWithCommas, formatRunTime as timeText } from '../../../platform/text/text.ts';
 
 export interface StopPointOptions {
   readonly node?: string;

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Session } from '../../debug/session.ts';
-import type { DebugQueries } from '../../hosts/lockstep/debug-protocol.ts';
-import { writeGoSymbols } from '../../hosts/lockstep/go-symbols/symbol-file.ts';
+import type { DebugQueries } from '../../../tracer/client/debug-protocol.ts';
+import { writeGoSymbols } from '../../../tracer/binaries/go-symbols/symbol-file.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { locateProject } from '../../store/project.ts';
 

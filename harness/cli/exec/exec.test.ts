@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const { available } = await lockstepAvailability();

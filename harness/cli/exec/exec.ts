@@ -1,14 +1,14 @@
 /** Implements `faultline exec`. */
 import { basename, dirname, join } from 'node:path';
 import type { KnownSignatures } from '../../findings/known.ts';
-import { findExecutable } from '../../hosts/executables.ts';
-import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
-import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
-import type { Dump } from '../../hosts/lockstep/stacks/dump.ts';
-import { stackLines } from '../../hosts/lockstep/stacks/stack-text.ts';
-import { unwindDumps } from '../../hosts/lockstep/stacks/unwind.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
-import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
+import { findExecutable } from '../../../platform/os/executables.ts';
+import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
+import { readHolds } from '../../../tracer/client/holds/hold.ts';
+import type { Dump } from '../../../tracer/client/stacks/dump.ts';
+import { stackLines } from '../../../tracer/client/stacks/stack-text.ts';
+import { unwindDumps } from '../../../tracer/client/stacks/unwind.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { debugLines } from '../../report/terminal/debug-lines.ts';
 import {
   commandEngine,
@@ -18,8 +18,8 @@ import {
 } from '../../seeds/command-engine.ts';
 import { HoldSettingsError } from '../../seeds/hold-settings.ts';
 import { BuildError, needsBuildStep, buildTests } from '../../seeds/test-runners.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';

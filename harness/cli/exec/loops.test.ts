@@ -1,8 +1,8 @@
 /** Commands whose threads loop without blocking. */
 import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { buildFixtures, isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');

@@ -1,13 +1,13 @@
 /** Shrinks the holds of a seed that failed in `faultline exec`, at the end of its seeds or for `faultline shrink`. */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { HOLDS_FILE } from '../../../tracer/client/holds/hold.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { explainHolds, type HoldExplanation } from '../../seeds/explain-holds.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
 import { createTracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { plural } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';

@@ -10,7 +10,7 @@ import {
   elidedSummary,
   formatMilliseconds,
   plural,
-} from '../../words/text.ts';
+} from '../../../platform/text/text.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { Campaign } from '../shared/seed-campaign.ts';
 import { caveatLines, findingText, seedList, type TestSubject } from '../shared/seed-verdict.ts';

@@ -3,8 +3,8 @@ import chalk from 'chalk';
 import { basename, join } from 'node:path';
 import { COVERAGE_FILE_NAMES } from '../../coverage/code-files.ts';
 import type { CodeReport } from '../../coverage/code-report.ts';
-import { printableLine } from '../../words/printable.ts';
-import { formatWithCommas, elideMiddle, plural } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas, elideMiddle, plural } from '../../../platform/text/text.ts';
 
 const MAX_PACKAGES = { brief: 4, verbose: 20 } as const;
 const MAX_FUNCTIONS = 3;

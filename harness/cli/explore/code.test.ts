@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { buildFixtures, isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');

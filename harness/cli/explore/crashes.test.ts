@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));

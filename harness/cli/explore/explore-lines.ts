@@ -7,15 +7,15 @@ import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { findHost, isSimulator } from '../../hosts/registry.ts';
 import { formatCodeCoverage } from './code-lines.ts';
 import { unreachedCoverageLines, formatMarkSearchResults } from './unreached.ts';
-import { printableLine } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import {
   formatWithCommas,
   elideMiddle,
   elidedSummary,
   formatMilliseconds,
   plural,
-} from '../../words/text.ts';
+} from '../../../platform/text/text.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */

@@ -1,8 +1,8 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { ExplorationResult } from '../../explore/explore.ts';
 import { computeThroughput } from '../../explore/report.ts';
-import { statusLine, type StatusOptions, type StatusOutput } from '../../words/status-line.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { statusLine, type StatusOptions, type StatusOutput } from '../../../platform/text/status-line.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 
 export interface ExploreProgress {
   /**

@@ -32,9 +32,9 @@ import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
 import { discoverFaultMoments, type MomentSurveyResult } from './survey.ts';
 import { recordTrend } from './trend.ts';
-import { printableLine } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elidedSummary, plural } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elidedSummary, plural } from '../../../platform/text/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 
 /** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { checkSandboxSupport } from '../../hosts/sandbox/support.ts';
+import { checkSandboxSupport } from '../../../platform/sandbox/support.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));

@@ -11,8 +11,8 @@ import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
 import type { Plan } from '../../plan/index.ts';
 import { whyNotCopied } from '../../runner/from-copy.ts';
-import { printableLine } from '../../words/printable.ts';
-import { plural } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { plural } from '../../../platform/text/text.ts';
 import type { Campaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
 

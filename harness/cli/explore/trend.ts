@@ -3,8 +3,8 @@ import chalk from 'chalk';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { addToTrend, readTrend, type Trend } from '../../explore/trend.ts';
 import { tryWriting } from '../../store/try-writing.ts';
-import { printableLine } from '../../words/printable.ts';
-import { plural } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { plural } from '../../../platform/text/text.ts';
 
 /** The maximum number of changes to print. The trend file has the full lists. */
 const MAX_LISTED_CHANGES = 8;

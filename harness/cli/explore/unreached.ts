@@ -1,7 +1,7 @@
 /** Lists the situations that an exploration never covered, with the options that would produce them. */
 import chalk from 'chalk';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 
 /** `report.json` has the full list. */
 const MAX_LISTED_ITEMS = 8;

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createFixtureFolder, needsGo } from '../../go-test/testing/go.ts';
-import { shellWords } from '../../words/shell-words.ts';
+import { shellWords } from '../../../platform/text/shell-words.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import type { Summary } from './summary.ts';
 

@@ -8,7 +8,7 @@ import type { Recurrence } from '../../go-test/kept-failures.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import type { FindingGroup } from '../../seeds/finding-groups.ts';
-import { formatWithCommas, elideMiddle, plural } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle, plural } from '../../../platform/text/text.ts';
 import { shrunkHoldLines } from '../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
 import {

@@ -4,8 +4,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { templateFolder } from '../../templates.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { templateFolder } from '../../../platform/node/templates.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 import { createProject } from './create-project.ts';

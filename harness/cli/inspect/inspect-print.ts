@@ -9,7 +9,7 @@ import { traceOperation } from '../../messages/trace.ts';
 import { runsPrograms } from '../../plan/index.ts';
 import { titleOf } from '../../report/diagrams.ts';
 import { TRACE_LINE_STYLES } from '../../tui/inspect/way-styles.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { describeRun, listRuns, matchingRows, rowPrinter } from '../../tui/inspect/answer.ts';
 import { compareRuns } from '../../tui/inspect/compare.ts';
 import { comparisonLines } from '../../tui/inspect/compare-lines.ts';
@@ -23,11 +23,11 @@ import { span, type Line } from '../../tui/spans.ts';
 import { toAnsi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
 import { printError, stderr, stdout } from '../output.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import { readStatements, findStatementsFile } from '../../store/statements.ts';
-import { formatStatementResult, statementLine } from '../../words/statements.ts';
+import { formatStatementResult, statementLine } from '../../../platform/text/statements.ts';
 
 /** The width for side-by-side output, since a pipe has no width. */
 const SIDE_BY_SIDE_WIDTH = 120;

@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { systemProblemText } from '../../hosts/system-shape.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { resolveSystemPath } from '../../hosts/system-path.ts';
@@ -17,7 +17,7 @@ import { workloads } from '../../../workloads/index.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { KINDS, type Kind } from './list-kinds.ts';
 import { printError, stdout } from '../output.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { FORM_GROUPS, statementSql } from '../../../systems/programs/sql/catalogue.ts';
 import { dialects } from '../../programs/sql-client.ts';
 

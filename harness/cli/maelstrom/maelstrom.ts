@@ -2,7 +2,7 @@
 import { chalkStderr } from 'chalk';
 import { stringify } from 'yaml';
 import { formatProblems, loadCatalogue, resolvePlan } from '../../plan/index.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { buildMaelstromPlan, type MaelstromOptions } from './maelstrom-plan.ts';
 import { printError, stderr, stdout } from '../output.ts';

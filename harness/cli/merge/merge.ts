@@ -17,7 +17,7 @@ import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { safeCommands, followUpCommands } from '../../store/follow-up-commands.ts';
 import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
-import { plural } from '../../words/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { exploreExitCode } from '../explore/explore-exit.ts';
 import { explorationLines } from '../explore/explore-lines.ts';

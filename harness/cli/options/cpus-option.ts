@@ -1,6 +1,6 @@
 /** `--cpus`, for the commands that run programs under the tracer. */
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_CPUS } from '../../hosts/lockstep/protocol.ts';
+import { MAX_CPUS } from '../../../tracer/client/protocol.ts';
 
 export function cpusOption(): Option {
   const description =

@@ -1,6 +1,6 @@
 /** Command-line options that override plan fields, shared by every command that takes plans. */
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { cpusOption } from './cpus-option.ts';
 import { holdsInOption } from './holds-options.ts';
 

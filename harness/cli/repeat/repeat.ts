@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readRunChunksSync } from '../../../history/chunks.ts';
-import { builtModule } from '../../built.ts';
-import { compareRuns, type Comparison } from '../../hosts/lockstep/index.ts';
+import { builtModule } from '../../../platform/node/built.ts';
+import { compareRuns, type Comparison } from '../../../tracer/index.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import { selectTrialRunner } from '../../trial/index.ts';
 import { stringifyPlan } from '../../plan/index.ts';
@@ -21,7 +21,7 @@ import { printError, stderr, stdout } from '../output.ts';
 import { loadOnBestHost, withLockstepMessages } from '../shared/load-on-host.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { fileOfPlan } from '../shared/plans.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 
 export interface RepeatOptions extends OverrideOptions {
   readonly times: string;

@@ -4,9 +4,9 @@ import { signatureOf, type Finding } from '../../findings/finding.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
 import { isWithin } from '../../store/project.ts';
 import type { Observation } from '../../why/subject.ts';
-import { printableLine } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 
 const MAX_SHOWN_CHANGES = 8;
 const SUGGESTED_RUNS = 20;

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 
 const { available } = await lockstepAvailability();
 const CLI_PATH = join(import.meta.dirname, '../../../dist/harness/cli/main.js');

@@ -1,7 +1,7 @@
 /** Replays a seed that failed in `exec`, and compares its schedule and all bytes written. */
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { compareRuns, OUTPUT_FILE } from '../../hosts/lockstep/index.ts';
+import { compareRuns, OUTPUT_FILE } from '../../../tracer/index.ts';
 import { usesPlaceholderValues } from '../../runner/surroundings.ts';
 import { commandFolder } from '../../seeds/command-engine.ts';
 import { determineCommandOutcome } from '../../seeds/command-findings.ts';
@@ -9,8 +9,8 @@ import { saveCommand, type SavedCommand } from '../../seeds/saved-command.ts';
 import { createTracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
 import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts';
 import { commandOutcome } from '../../why/command-subject.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';

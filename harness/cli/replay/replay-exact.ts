@@ -4,8 +4,8 @@
  */
 import { relative } from 'node:path';
 import { readHistory } from '../../../history/reader.ts';
-import { compareRuns, readSummary, type Comparison } from '../../hosts/lockstep/index.ts';
-import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
+import { compareRuns, readSummary, type Comparison } from '../../../tracer/index.ts';
+import { SUMMARY_FILE } from '../../../tracer/client/protocol.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
@@ -24,8 +24,8 @@ import {
   changedInputLines,
   type ReplayComparison,
 } from './change-lines.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { stdout } from '../output.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 

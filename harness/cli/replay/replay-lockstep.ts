@@ -8,8 +8,8 @@ import { findMessageLog, type RecordedMessage } from '../../messages/recorded.ts
 import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle, formatRunTime, plural } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle, formatRunTime, plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { addRunFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';

@@ -14,9 +14,9 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
-import { printableLine } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 

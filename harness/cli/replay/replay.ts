@@ -4,7 +4,7 @@
  */
 import { relative } from 'node:path';
 import type { RecordedFault } from '../../../nemesis/index.ts';
-import { readSummary } from '../../hosts/lockstep/index.ts';
+import { readSummary } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -24,7 +24,7 @@ import { humanOutput, printError, stdout } from '../output.ts';
 import { comparisonResultLines } from './change-lines.ts';
 import { replaySeed } from './replay-command.ts';
 import { comparePlanReplay, replayExactly, type ExactReplayOptions } from './replay-exact.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { nearbyRunsForPlan, replayNearby, nearbyRunsForSeed } from './replay-nearby.ts';
 import { replayTimes } from './replay-times.ts';

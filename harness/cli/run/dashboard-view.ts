@@ -1,7 +1,7 @@
 /** Shows a run in the live dashboard, and prints the important events as plain text after it closes. */
 import type { RunEvent } from '../../runner/events.ts';
 import { openDashboard, type OpenDashboard } from '../../tui/dashboard/open.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { RunView, WriteLine } from './run-view.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';

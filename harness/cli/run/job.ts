@@ -9,7 +9,7 @@ import { execa } from 'execa';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { builtModule } from '../../built.ts';
+import { builtModule } from '../../../platform/node/built.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { OverrideOptions } from '../options/overrides.ts';

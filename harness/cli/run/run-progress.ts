@@ -1,8 +1,8 @@
 /** Shows on a terminal how far a run without a dashboard has come. Virtual time can be much slower than real time. */
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
-import type { StatusLine } from '../../words/status-line.ts';
-import { plural } from '../../words/text.ts';
+import type { StatusLine } from '../../../platform/text/status-line.ts';
+import { plural } from '../../../platform/text/text.ts';
 
 export interface RunProgress {
   onEvent(event: RunEvent): void;

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { pidsWithArgument } from '../../hosts/os/testing/proc.ts';
+import { pidsWithArgument } from '../../../platform/os/testing/proc.ts';
 import { loadCatalogue } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';

@@ -6,7 +6,7 @@ import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
 import type { LiveControl } from '../../runner/live.ts';
 import type { Plan } from '../../plan/index.ts';
-import { statusLine } from '../../words/status-line.ts';
+import { statusLine } from '../../../platform/text/status-line.ts';
 import { stderr } from '../output.ts';
 import { runProgress } from './run-progress.ts';
 import { plainPrinter } from '../shared/plain.ts';

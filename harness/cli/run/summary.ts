@@ -3,9 +3,9 @@ import chalk from 'chalk';
 import { headlineOf, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
 import { isFailingStatus, type RunStatus } from '../../report/test-case.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
-import { plural } from '../../words/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 
 export interface PlanOutcome extends ReportedRun {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { pidsWithArgument } from '../../hosts/os/testing/proc.ts';
+import { pidsWithArgument } from '../../../platform/os/testing/proc.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import { watchedFiles } from './watched-files.ts';
 

@@ -1,6 +1,6 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
-import type { Comparison, LoggedStep } from '../../hosts/lockstep/index.ts';
-import { formatWithCommas, elideMiddle, formatRunTime, plural } from '../../words/text.ts';
+import type { Comparison, LoggedStep } from '../../../tracer/index.ts';
+import { formatWithCommas, elideMiddle, formatRunTime, plural } from '../../../platform/text/text.ts';
 
 /** `earlier` names the other run, such as "the recording". */
 export function comparisonLines(

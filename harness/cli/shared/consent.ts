@@ -5,7 +5,7 @@
 import { machinesOf } from '../../hosts/settings/machines.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { PlanProgramFields } from '../../programs/extended.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { printError, stderr } from '../output.ts';
 
 /** Returns false after printing why the run must not start. */

@@ -1,8 +1,8 @@
 /** Shows the progress and the result of shrinking holds, for `exec` and `go-test`. */
-import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
+import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
 import type { HoldExplanation } from '../../seeds/explain-holds.ts';
-import { statusLine } from '../../words/status-line.ts';
-import { plural } from '../../words/text.ts';
+import { statusLine } from '../../../platform/text/status-line.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { stderr } from '../output.ts';
 
 /** For how long holds are shrunk after the last seed, in ms. */

@@ -8,14 +8,14 @@ import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import {
   formatWithCommas,
   elideMiddle,
   formatMilliseconds,
   formatRunTime,
   plural,
-} from '../../words/text.ts';
+} from '../../../platform/text/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 

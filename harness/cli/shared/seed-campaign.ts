@@ -11,8 +11,8 @@ import {
   type RunCounts,
   type RunCategory,
 } from '../../seeds/seed-loop.ts';
-import { statusLine } from '../../words/status-line.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { statusLine } from '../../../platform/text/status-line.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { humanOutput, stderr, type Output } from '../output.ts';
 import type { SeedOptions } from './seed-options.ts';
 

@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { formatDuration } from '../../fields/units.ts';
 import type { RunSettings } from '../../seeds/engine.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { cpusOption } from '../options/cpus-option.ts';
 import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';
 import { maxUnknownOption } from '../options/max-unknown-option.ts';

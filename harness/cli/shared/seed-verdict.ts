@@ -5,7 +5,7 @@ import { addKnownFindings, readKnownSignatures, type KnownSignatures } from '../
 import { testCaseForFinding, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
 import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput } from '../output.ts';
 import { report, whyUnwritable } from './reporters.ts';

@@ -12,7 +12,7 @@ import type { ExplorationReport } from '../../explore/report.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import type { LoadedPlan } from './plans.ts';
 
 type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly startedAt: Date };

@@ -2,8 +2,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createCommandRecording, createPlanRecording, type Recording } from '../../debug/recording.ts';
-import { readSummary } from '../../hosts/lockstep/index.ts';
-import { SetupError } from '../../setup-error.ts';
+import { readSummary } from '../../../tracer/index.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { openCommandSeed, openPlanRun } from './recording.ts';

@@ -1,12 +1,12 @@
 /** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
 import chalk from 'chalk';
 import { momentText } from '../../../nemesis/moments/moment.ts';
-import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
+import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
 import { formatDuration, type Plan } from '../../plan/index.ts';
 import type { PlanSize } from '../../shrink/failing.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
-import { printableLine } from '../../words/printable.ts';
-import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../../platform/text/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';

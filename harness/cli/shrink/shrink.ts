@@ -23,12 +23,12 @@ import { storedFindings } from '../../judge/findings.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { addShrunkRun } from '../../store/shrunk-runs.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { statusLine } from '../../words/status-line.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { statusLine } from '../../../platform/text/status-line.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { shrinkCommandSeed } from '../exec/shrink-holds.ts';
 import { shrinkLines } from './shrink-report.ts';
-import { formatWithCommas, formatMilliseconds, plural } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../../platform/text/text.ts';
 import type { VerboseOptions } from '../../report/terminal/verbose.ts';
 import { shrinkToScript } from '../sql/reproducer.ts';
 

@@ -2,7 +2,7 @@
 import { chalkStderr } from 'chalk';
 import { systems } from '../../../systems/index.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { findPlans, formatProblems, loadCatalogue, resolvePlan, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../programs/system-of.ts';

@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import { ANOMALY_PROBES, type ProbeResult, type LevelRow } from '../../sql/isolation.ts';
 import { scriptLines } from '../../sql/script.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 import { runTaskOnDatabase, planOfDatabase, type SqlCliOptions } from './database.ts';

@@ -8,9 +8,9 @@ import {
   ScriptMistake,
   type ScriptStep,
 } from '../../sql/script.ts';
-import { readTextFile, TextEncodingError } from '../../text-file.ts';
-import { printableLine } from '../../words/printable.ts';
-import { plural } from '../../words/text.ts';
+import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { printError, stdout } from '../output.ts';
 import { runTaskOnDatabase, planOfDatabase, type SqlCliOptions } from './database.ts';

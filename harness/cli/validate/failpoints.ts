@@ -1,13 +1,13 @@
 /** Looks up the functions of a plan's failpoints in its programs, as far as that is possible without starting them. */
 import { execa } from 'execa';
 import { isProgram } from '../../../systems/program.ts';
-import { readFunctions } from '../../hosts/lockstep/binaries/binary.ts';
-import { ElfFile } from '../../hosts/lockstep/binaries/elf.ts';
-import { functionMatcher } from '../../hosts/lockstep/binaries/function-names.ts';
-import { noFunctionText, similarNames } from '../../hosts/lockstep/binaries/similar-names.ts';
-import { plannedMoments } from '../../hosts/program/disk/disk-plan.ts';
+import { readFunctions } from '../../../tracer/binaries/binary.ts';
+import { ElfFile } from '../../../tracer/binaries/elf.ts';
+import { functionMatcher } from '../../../tracer/binaries/function-names.ts';
+import { noFunctionText, similarNames } from '../../../tracer/binaries/similar-names.ts';
+import { plannedMoments } from '../../hosts/programs/fuse/disk-plan.ts';
 import { resolveRelease } from '../../hosts/program/release.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../programs/system-of.ts';
 

@@ -11,15 +11,15 @@ import {
   type WhySpan,
   type WhyTimeline,
 } from '../../store/why.ts';
-import { printableLine } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import {
   formatWithCommas,
   elideMiddle,
   elidedSummary,
   formatMilliseconds,
   plural,
-} from '../../words/text.ts';
+} from '../../../platform/text/text.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED_FACTORS = 6;

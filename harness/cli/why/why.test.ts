@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { buildFixtures, isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { readWhy, type WhyReport } from '../../store/why.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 

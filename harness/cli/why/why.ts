@@ -1,7 +1,7 @@
 /** Implements `faultline why`. */
 import { join } from 'node:path';
 import { parseDuration } from '../../fields/units.ts';
-import { readSummary } from '../../hosts/lockstep/index.ts';
+import { readSummary } from '../../../tracer/index.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { inputsChangedOnDisk } from '../../store/inputs.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
@@ -10,9 +10,9 @@ import { analyze } from '../../why/analysis.ts';
 import { commandSubject } from '../../why/command-subject.ts';
 import { planSubject } from '../../why/plan-subject.ts';
 import type { BranchableCase, Subject } from '../../why/subject.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { statusLine } from '../../words/status-line.ts';
-import { plural } from '../../words/text.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { statusLine } from '../../../platform/text/status-line.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';

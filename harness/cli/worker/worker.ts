@@ -5,7 +5,7 @@ import { THREAD_MEMORY_BYTES } from '../../explore/threads.ts';
 import { programVersion } from '../../queue/identity.ts';
 import { openServer, QueueUnusable, type Server } from '../../queue/redis.ts';
 import { runWorker, type WorkerEvent } from '../../queue/worker.ts';
-import { plural } from '../../words/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { printError, stdout } from '../output.ts';

@@ -1,5 +1,5 @@
 /** The breakpoints and watchpoints that gdb has inserted. */
-import type { Traps, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
+import type { Traps, WatchedRange } from '../../../tracer/client/debug-protocol.ts';
 
 /** The processor has this many debug registers. */
 const MAX_WATCHES = 4;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
-import { isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
-import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 
 const CLI = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 

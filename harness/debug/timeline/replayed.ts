@@ -2,10 +2,14 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { OUTPUT_FILE } from '../../hosts/lockstep/protocol.ts';
-import { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from '../../hosts/lockstep/timeline-entry.ts';
+import { OUTPUT_FILE } from '../../../tracer/client/protocol.ts';
+import {
+  TIMELINE_FILE,
+  type EntryOrigin,
+  type TimelineEntry,
+} from '../../../tracer/client/timeline-entry.ts';
 import { readLogLines } from '../../judge/logs.ts';
-import { formatMilliseconds } from '../../words/text.ts';
+import { formatMilliseconds } from '../../../platform/text/text.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A shorter wait is mostly the steps of other threads, in ns. */

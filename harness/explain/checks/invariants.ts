@@ -4,7 +4,7 @@ import type { CitedObservation } from '../../../checkers/invariants/status/obser
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_FIELDS_TEXT_LENGTH = 300;

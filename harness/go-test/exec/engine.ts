@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
-import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
+import type { TracerEnd } from '../../../tracer/client/protocol.ts';
 import { readAssertionFindings } from '../../seeds/assertion-findings.ts';
 import { describeEnd } from '../../seeds/command-findings.ts';
 import type { TestCase } from '../../seeds/engine.ts';

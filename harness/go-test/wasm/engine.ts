@@ -1,8 +1,8 @@
 /** Runs tests as WebAssembly in worker threads, in virtual time. Works on every operating system. */
 import { createHash } from 'node:crypto';
-import { builtModule } from '../../built.ts';
+import { builtModule } from '../../../platform/node/built.ts';
 import { assertionFindings } from '../../seeds/assertion-findings.ts';
-import { threadPool } from '../../thread-pool.ts';
+import { threadPool } from '../../../platform/node/thread-pool.ts';
 import {
   testListingArguments,
   parseTestList,

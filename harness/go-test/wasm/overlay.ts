@@ -1,7 +1,7 @@
 /** Patches Go's standard library through `go build -overlay`, so that the Go installation is not modified. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import { templateFolder } from '../../templates.ts';
+import { templateFolder } from '../../../platform/node/templates.ts';
 import { GoTestError, type Toolchain } from '../toolchain.ts';
 
 const NEWEST_TESTED_GO_VERSION = 'go1.26.3';

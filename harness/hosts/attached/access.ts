@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Credentials } from '../../../systems/program.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { ENDPOINT_PATTERN, VARIABLE_REFERENCE, type AttachSettings } from '../settings/attach.ts';
 
 /** Returns a function that adds the credentials and certificates to the address of a node that Faultline has started. */

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
-import { readProcessState } from '../os/process-table.ts';
-import { pidsWithArgument } from '../os/testing/proc.ts';
+import { readProcessState } from '../../../platform/os/process-table.ts';
+import { pidsWithArgument } from '../../../platform/os/testing/proc.ts';
 import { TEST_SECRET, AttachedTestProject, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
 import { findCodeBlock } from '../../installed/testing/blocks.ts';
-import { findExecutable } from '../executables.ts';
+import { findExecutable } from '../../../platform/os/executables.ts';
 import { TEST_SECRET, AttachedTestProject, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 

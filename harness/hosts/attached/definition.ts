@@ -13,7 +13,8 @@ export const attached: HostDefinition = {
   start: {
     kind: 'sandbox',
     async launch(argv) {
-      const { commandWithoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { commandWithoutNamespaces, sandboxEnvironment } =
+        await import('../../../platform/sandbox/enter.ts');
       // Secrets, proxies and the settings of tools such as `kubectl` all come from the user's environment.
       return { argv: commandWithoutNamespaces(argv), env: sandboxEnvironment() };
     },

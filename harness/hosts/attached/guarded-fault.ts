@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 
 /** How much of a failed command's output is shown, in bytes. */
 const OUTPUT_TAIL_BYTES = 4096;

@@ -8,13 +8,13 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { withAbsoluteFiles } from '../executables.ts';
+import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
 import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
-import { uniformRandom } from '../os/random.ts';
-import { setTimer } from '../os/timer.ts';
-import { SetupError } from '../../setup-error.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { runCommand } from '../../../platform/sandbox/run-command.ts';
 import { createAddressResolver } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
 import { mapTexts } from './result-secrets.ts';

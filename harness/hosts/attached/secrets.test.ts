@@ -1,6 +1,6 @@
 import { afterAll, expect, test, vi } from 'vitest';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import { createRedactor, createStreamRedactor } from './secrets.ts';
 
 const TOKEN = Array.from({ length: 300 }, (_, index) => `Z${index}`).join('');

@@ -6,19 +6,19 @@ import { dirname, join } from 'node:path';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { Container } from '../../../systems/container.ts';
 import type { Job } from '../../../systems/program.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
-import { locateExecutables } from '../executables.ts';
-import { CLIENTS_ADDRESS } from '../sandbox/addresses.ts';
-import { killGroup } from '../os/tether.ts';
-import { SetupError } from '../../setup-error.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { locateExecutables } from '../../../platform/os/executables.ts';
+import { CLIENTS_ADDRESS } from '../../../platform/sandbox/addresses.ts';
+import { killGroup } from '../../../platform/os/tether.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import type { BindCopy } from './bind-copies.ts';
-import type { BindSpec, ContainerFilesOptions } from './container-files.ts';
+import type { BindSpec, ContainerFilesOptions } from '../../../platform/sandbox/container/container-files.ts';
 import { NodeContainer, type NodeContainerOptions } from './node-container.ts';
 import { OutputPipe } from './output-pipe.ts';
-import { isBelow, resolveBelow } from './paths.ts';
+import { isBelow, resolveBelow } from '../../../platform/sandbox/container/paths.ts';
 import { createStorage, type StorageUser } from './storage.ts';
-import { createSystemMounts } from './system-mounts.ts';
+import { createSystemMounts } from '../../../platform/sandbox/container/system-mounts.ts';
 
 /** In ms. */
 const JOB_TIMEOUT_MS = 300_000;

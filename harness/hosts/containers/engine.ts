@@ -1,9 +1,9 @@
 /** Finds the container engine. Faultline uses its command-line client, so `DOCKER_HOST` and contexts apply. */
 import { execa } from 'execa';
 import { getOwnProperty } from '../../../history/json.ts';
-import { outputTail } from '../../words/failure-cause.ts';
-import { findExecutable } from '../executables.ts';
-import { SetupError } from '../../setup-error.ts';
+import { outputTail } from '../../../platform/text/failure-cause.ts';
+import { findExecutable } from '../../../platform/os/executables.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 
 const ENGINE_COMMANDS = ['docker', 'podman'] as const;
 const INFO_TIMEOUT_MS = 20_000;

@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Mount } from '../../../systems/container.ts';
-import { resolveUserAccount } from './account.ts';
+import { resolveUserAccount } from '../../../platform/sandbox/container/account.ts';
 import { removeOriginals } from './bind-copies.ts';
-import { resolveBelow } from './paths.ts';
+import { resolveBelow } from '../../../platform/sandbox/container/paths.ts';
 import { createStorage, type StorageUser } from './storage.ts';
 
 let folder: string;

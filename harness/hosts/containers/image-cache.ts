@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { randomBytes } from 'node:crypto';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { outputTail } from '../../words/failure-cause.ts';
-import { SetupError } from '../../setup-error.ts';
+import { outputTail } from '../../../platform/text/failure-cause.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { runEngine, type Engine } from './engine.ts';
 
 /** An image is removed if it has not been used for a day and this many others have been used since. */

@@ -1,6 +1,6 @@
 /** Obtains images from the engine: their configuration and their unpacked files. */
 import { createHash } from 'node:crypto';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { runEngine, type Engine } from './engine.ts';
 import { unpackImage, type ImageCache } from './image-cache.ts';
 

@@ -3,10 +3,13 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from 'node:
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from '../../../systems/program.ts';
-import { runCommand } from '../sandbox/run-command.ts';
-import { resolveUserAccount, NOBODY, type Account } from './account.ts';
-import { ContainerFiles, type ContainerFilesOptions } from './container-files.ts';
-import { enterContainerCommand } from './enter.ts';
+import { runCommand } from '../../../platform/sandbox/run-command.ts';
+import { resolveUserAccount, NOBODY, type Account } from '../../../platform/sandbox/container/account.ts';
+import {
+  ContainerFiles,
+  type ContainerFilesOptions,
+} from '../../../platform/sandbox/container/container-files.ts';
+import { enterContainerCommand } from '../../../platform/sandbox/container/enter.ts';
 
 /** Docker lets every user bind every port. */
 const DEFAULT_SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '0' };

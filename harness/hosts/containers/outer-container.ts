@@ -1,12 +1,12 @@
 /** The container that holds a sandbox. It has no network and no access to the engine. */
 import { createHash } from 'node:crypto';
-import { codeFolder } from '../../built.ts';
+import { codeFolder } from '../../../platform/node/built.ts';
 import { errorText } from '../../../nemesis/holds.ts';
 import { runEngine, type Engine } from './engine.ts';
 import type { ImageCache } from './image-cache.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { mountOptions, type ContainerPaths } from './outer-mounts.ts';
-import { parseTrialOutput, TRIAL_SCRIPT, type SandboxSupport } from '../sandbox/support.ts';
+import { parseTrialOutput, TRIAL_SCRIPT, type SandboxSupport } from '../../../platform/sandbox/support.ts';
 
 /** Replaces the image on which the sandbox's own image is based. */
 const BASE_IMAGE_ENV_VAR = 'FAULTLINE_SANDBOX_BASE';

@@ -1,8 +1,8 @@
 /** Selects the files of this machine that the sandbox's container sees. All keep their paths. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, sep } from 'node:path';
-import { packagePath } from '../../built.ts';
-import { isBelow } from './paths.ts';
+import { packagePath } from '../../../platform/node/built.ts';
+import { isBelow } from '../../../platform/sandbox/container/paths.ts';
 
 export interface ContainerPaths {
   /** Relative and missing paths are skipped. */

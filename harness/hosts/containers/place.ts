@@ -4,11 +4,11 @@
  */
 import { release } from 'node:os';
 import { findEngine, type Engine } from './engine.ts';
-import type { Availability, MachineNeeds } from '../availability.ts';
-import { findExecutable } from '../executables.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
+import type { Availability, MachineNeeds } from '../../../platform/os/availability.ts';
+import { findExecutable } from '../../../platform/os/executables.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { tryContainer, type OuterContainer } from './outer-container.ts';
-import { sandboxAvailability } from '../sandbox/support.ts';
+import { sandboxAvailability } from '../../../platform/sandbox/support.ts';
 
 /** Overrides the choice: `container` or `namespaces`. */
 const SANDBOX_RUNTIME_ENV_VAR = 'FAULTLINE_SANDBOX';

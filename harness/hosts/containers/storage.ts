@@ -5,9 +5,9 @@
 import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { BindMount, Container, Mount, VolumeMount } from '../../../systems/container.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { runCommand } from '../../../platform/sandbox/run-command.ts';
 import type { BindCopy } from './bind-copies.ts';
-import { isBelow, resolveBelow } from './paths.ts';
+import { isBelow, resolveBelow } from '../../../platform/sandbox/container/paths.ts';
 
 /** The largest bind mount that is copied, in KiB. */
 const MAX_COPY_KIB = 2 ** 20;

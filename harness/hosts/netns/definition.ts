@@ -28,7 +28,9 @@ export const netns: HostDefinition = {
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
   start: {
     kind: 'sandbox',
-    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).sandboxCommand(argv) }),
+    launch: async (argv) => ({
+      argv: (await import('../../../platform/sandbox/enter.ts')).sandboxCommand(argv),
+    }),
     async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');
       const isShaped = faults.some(({ fault }) => fault === 'delay' || fault === 'packet');

@@ -1,7 +1,7 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
 import { resolveSandboxRuntime } from '../containers/place.ts';
-import { checkSandboxSupport, type SandboxSupport } from '../sandbox/support.ts';
-import type { Diagnosis } from '../availability.ts';
+import { checkSandboxSupport, type SandboxSupport } from '../../../platform/sandbox/support.ts';
+import type { Diagnosis } from '../../../platform/os/availability.ts';
 
 const CAPABILITY_LABELS: { readonly [more in SandboxSupport['capabilities'][number]]: string } = {
   links: 'slow and lossy links',

@@ -1,8 +1,8 @@
 /** Sandbox setup shared by all hosts: a private folder and host name resolution. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { runSetup } from '../sandbox/setup-command.ts';
-import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../sandbox/addresses.ts';
+import { runSetup } from '../../../platform/sandbox/setup-command.ts';
+import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../../../platform/sandbox/addresses.ts';
 
 /**
  * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of

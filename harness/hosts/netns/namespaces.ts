@@ -1,14 +1,14 @@
 /** The backend of host `netns`: nftables cuts links, a helper process delays packets, and FUSE provides the disks. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
-import { locateExecutables } from '../executables.ts';
+import { locateExecutables } from '../../../platform/os/executables.ts';
 import type { Backend } from '../program/backend.ts';
-import { Disk, type DiskOptions } from '../program/disk/disk.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { addressOf } from '../sandbox/addresses.ts';
+import { Disk, type DiskOptions } from '../programs/fuse/disk.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import { addressOf } from '../../../platform/sandbox/addresses.ts';
 import { Network } from './network.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';
-import type { TcpTuning } from './setup-script.ts';
+import type { TcpTuning } from '../../../platform/sandbox/setup-script.ts';
 
 /**
  * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by

@@ -1,7 +1,7 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
-import { addressOf, type AddressedNodes } from '../sandbox/addresses.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { addressOf, type AddressedNodes } from '../../../platform/sandbox/addresses.ts';
+import { runCommand } from '../../../platform/sandbox/run-command.ts';
 import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
 
 const NFT_TABLE = 'ip faultline';

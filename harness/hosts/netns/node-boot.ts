@@ -7,7 +7,7 @@ import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { NodeBoot } from '../program/backend.ts';
-import { runSetup } from '../sandbox/setup-command.ts';
+import { runSetup } from '../../../platform/sandbox/setup-command.ts';
 import { SHARED_MEMORY } from './mounts.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';

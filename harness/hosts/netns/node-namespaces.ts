@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import { locateExecutables } from '../executables.ts';
-import { Processes, namespaceProcessLister } from '../os/processes.ts';
+import { locateExecutables } from '../../../platform/os/executables.ts';
+import { Processes, namespaceProcessLister } from '../../../platform/os/processes.ts';
 import type { Backend, NodeBoot, NodeSandbox } from '../program/backend.ts';
-import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
+import { isInSandbox, sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import {
   addressOf,
   checkAddresses,
@@ -18,8 +18,8 @@ import {
   STATUS_SOURCE_ADDRESS,
   type AddressedNodes,
   type NodeIdentities,
-} from '../sandbox/addresses.ts';
-import type { TcpTuning } from './setup-script.ts';
+} from '../../../platform/sandbox/addresses.ts';
+import type { TcpTuning } from '../../../platform/sandbox/setup-script.ts';
 import { namespaceFile, connectNamespaces } from './wiring.ts';
 import {
   bindMount,

@@ -1,7 +1,7 @@
 /** A directed link that delays, drops, duplicates or reorders packets. Queues packets by delivery time. */
 import type { Endpoint, Shape } from '../../../nemesis/host.ts';
 import { DirectedLink } from '../proxy/directed-link.ts';
-import { setTimer } from '../os/timer.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
 
 interface DelayedPacket {
   readonly packet: Uint8Array;

@@ -6,7 +6,7 @@
  */
 import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { errnoOf } from '../program/disk/errno.ts';
+import { errnoOf } from '../../../platform/disk/errno.ts';
 import { serveHost } from '../program/helper-side.ts';
 import { PacketLink } from './packet-link.ts';
 import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';

@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Link, Shape } from '../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
-import { TestSandbox, worksInSandbox } from '../sandbox/testing/sandbox.ts';
-import { checkSandboxSupport } from '../sandbox/support.ts';
+import { TestSandbox, worksInSandbox } from '../../../platform/sandbox/testing/sandbox.ts';
+import { checkSandboxSupport } from '../../../platform/sandbox/support.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
 const canShape = worksInSandbox(

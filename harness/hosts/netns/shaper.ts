@@ -9,7 +9,7 @@ import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
-import { builtModule } from '../../built.ts';
+import { builtModule } from '../../../platform/node/built.ts';
 import { HelperProcess } from '../program/helper.ts';
 import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
 

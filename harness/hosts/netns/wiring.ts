@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
-import { runSetup } from '../sandbox/setup-command.ts';
+import { runSetup } from '../../../platform/sandbox/setup-command.ts';
 import {
   addressOf,
   BLACKHOLE_ADDRESS,
@@ -14,8 +14,8 @@ import {
   GATEWAY_ADDRESS,
   STATUS_SOURCE_ADDRESS,
   type AddressedNodes,
-} from '../sandbox/addresses.ts';
-import { setupScript, type TcpTuning } from './setup-script.ts';
+} from '../../../platform/sandbox/addresses.ts';
+import { setupScript, type TcpTuning } from '../../../platform/sandbox/setup-script.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;

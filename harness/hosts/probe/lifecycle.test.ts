@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
-import { childrenOf, isAlive, pidsWithArgument } from '../os/testing/proc.ts';
+import { childrenOf, isAlive, pidsWithArgument } from '../../../platform/os/testing/proc.ts';
 import { hosts, type HostName } from '../registry.ts';
 import { availableHosts, PROBED_HOSTS, ProbeRun } from './testing/probe-run.ts';
 

@@ -10,9 +10,9 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Answer, Message } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { FrameWriter, MAX_FRAME_BYTES, fitsFrame, writeAll, type Payload } from '../proxy/frames.ts';
-import { setTimer } from '../os/timer.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
 import * as wire from '../proxy/wire.ts';
 
 /** Maximum bytes queued for a node that is not reading. Further requests end as `not-sent`. */

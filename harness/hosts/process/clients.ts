@@ -2,9 +2,9 @@
 import type { ClientEnv, NodeId } from '../../../systems/contract.ts';
 import { ClientLink } from './client-link.ts';
 import type { Address } from '../../../systems/program.ts';
-import { EndOfTurn } from '../os/end-of-turn.ts';
-import { uniformRandom } from '../os/random.ts';
-import { setTimer } from '../os/timer.ts';
+import { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
 
 export class Clients {
   readonly #nodes: readonly NodeId[];

@@ -16,8 +16,8 @@ import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
-import { EndOfTurn } from '../os/end-of-turn.ts';
-import { flipBit } from '../os/flip-bit.ts';
+import { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import { flipBit } from '../../../platform/os/flip-bit.ts';
 
 let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'faultline-disk-'))));

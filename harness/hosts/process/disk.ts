@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import type { Disk, DiskCompletion, DiskToken } from '../../../systems/contract.ts';
 import type { DiskHealth } from './disk-health.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { StoredFile } from './stored-file.ts';
 
 /** The valid file names: portable, without slashes, and not beginning with a dot. */

@@ -9,7 +9,7 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Link } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message } from '../../../systems/contract.ts';
 import type { Host, HostEvent, HostOptions } from '../host.ts';
-import { listeningSocketsOf, pidsWithArgument } from '../os/testing/proc.ts';
+import { listeningSocketsOf, pidsWithArgument } from '../../../platform/os/testing/proc.ts';
 import { FrameWriter, MAX_FRAME_BYTES, type Payload } from '../proxy/frames.ts';
 import { startProcessHost } from './index.ts';
 import * as wire from '../proxy/wire.ts';

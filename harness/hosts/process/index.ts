@@ -24,11 +24,11 @@ import { loadModuleSystem } from '../system.ts';
 import { resolveSystemPath } from '../system-path.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
-import type { FlippedBit } from '../os/flip-bit.ts';
-import { loopbackAddress } from '../os/loopback.ts';
+import type { FlippedBit } from '../../../platform/os/flip-bit.ts';
+import { loopbackAddress } from '../../../platform/os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
 import { newSecret } from '../proxy/secret.ts';
-import { Supervisor } from '../os/supervisor.ts';
+import { Supervisor } from '../../../platform/os/supervisor.ts';
 
 /** Timeout for a node's clock or disk report, in ms. */
 const REPORT_TIMEOUT_MS = 2000;

@@ -7,9 +7,9 @@ import type { MarkWait } from '../mark-waiters.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import type { NodeConditions, NodeConfig, NodeReport } from './control.ts';
 import { machineTime } from './machine-clock.ts';
-import { flipBit, type FlippedBit } from '../os/flip-bit.ts';
+import { flipBit, type FlippedBit } from '../../../platform/os/flip-bit.ts';
 import { NodeProcess } from './node-process.ts';
-import type { Supervisor } from '../os/supervisor.ts';
+import type { Supervisor } from '../../../platform/os/supervisor.ts';
 
 export interface ManagedNodeOptions {
   readonly config: Omit<NodeConfig, 'incarnation'>;

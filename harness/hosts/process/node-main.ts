@@ -2,14 +2,14 @@
  * Entry point of a node's process. Loads the system, listens, reports its address to the host, and starts the node on
  * the host's command. Exits when the host's end of the IPC channel closes.
  */
-import { connect, type Peer } from '../../rpc.ts';
-import { deferred } from '../os/deferred.ts';
+import { connect, type Peer } from '../../../platform/node/rpc.ts';
+import { deferred } from '../../../platform/os/deferred.ts';
 import { prepareSystem } from '../prepare.ts';
 import { loadModuleSystem } from '../system.ts';
 import { NODE_EXIT_CODES } from './control.ts';
 import type { NodeApi, NodeConfig, NodeOwner } from './control.ts';
-import { EndOfTurn } from '../os/end-of-turn.ts';
-import { NodeLog } from '../os/node-log.ts';
+import { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import { NodeLog } from '../../../platform/os/node-log.ts';
 import { NodeRuntime, systemConfig } from './node-runtime.ts';
 import { takeSecret } from '../proxy/secret.ts';
 

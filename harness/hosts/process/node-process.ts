@@ -6,16 +6,16 @@ import { execaNode } from 'execa';
 import { createWriteStream, mkdirSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { builtModule } from '../../built.ts';
-import { connect, type Peer } from '../../rpc.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
+import { builtModule } from '../../../platform/node/built.ts';
+import { connect, type Peer } from '../../../platform/node/rpc.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import type { Incarnation, NodeEnd } from '../node-lifecycle.ts';
-import { limitOutput, readOutputTail } from '../os/output-limit.ts';
+import { limitOutput, readOutputTail } from '../../../platform/os/output-limit.ts';
 import type { NodeApi, NodeConfig, NodeOwner, NodeStart } from './control.ts';
-import { deferred } from '../os/deferred.ts';
-import { ProcessGroup } from '../os/process-group.ts';
+import { deferred } from '../../../platform/os/deferred.ts';
+import { ProcessGroup } from '../../../platform/os/process-group.ts';
 import { secretAsEnvironment } from '../proxy/secret.ts';
-import type { Supervisor } from '../os/supervisor.ts';
+import type { Supervisor } from '../../../platform/os/supervisor.ts';
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig;

@@ -23,14 +23,14 @@ import type { MarkWait } from '../mark-waiters.ts';
 import type { NodeConditions, NodeConfig } from './control.ts';
 import { DiskHealth } from './disk-health.ts';
 import { FileDisk } from './disk.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { Marks } from './marks.ts';
-import type { NodeLog } from '../os/node-log.ts';
+import type { NodeLog } from '../../../platform/os/node-log.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeServer } from './node-server.ts';
 import { PeerLink } from './peer-link.ts';
-import { uniformRandom } from '../os/random.ts';
-import { setTimer } from '../os/timer.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
 
 export interface RuntimeOptions {
   readonly config: NodeConfig;

@@ -7,9 +7,9 @@ import type { Socket } from 'node:net';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Message, NodeId, RequestId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { FrameWriter, MAX_FRAME_BYTES, writeAll, type Payload } from '../proxy/frames.ts';
-import type { NodeLog } from '../os/node-log.ts';
+import type { NodeLog } from '../../../platform/os/node-log.ts';
 import { matchesSecret } from '../proxy/secret.ts';
 import * as wire from '../proxy/wire.ts';
 

@@ -11,13 +11,13 @@ import {
   listeningSocketsOf,
   socketsStillListening,
   pidsWithArgument,
-} from '../os/testing/proc.ts';
+} from '../../../platform/os/testing/proc.ts';
 import {
   parseFolderLine,
   parseRegistration,
   formatFolderLine,
   formatRegistration,
-} from '../os/registration.ts';
+} from '../../../platform/os/registration.ts';
 
 const builtPathOf = (path: string) =>
   fileURLToPath(new URL(`../../../dist/harness/hosts/process/${path}`, import.meta.url));

@@ -7,9 +7,9 @@ import type { Socket } from 'node:net';
 import type { Message, NodeId } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { FrameWriter, MAX_FRAME_BYTES, minPayloadSize, writeAll } from '../proxy/frames.ts';
-import type { NodeLog } from '../os/node-log.ts';
+import type { NodeLog } from '../../../platform/os/node-log.ts';
 import * as wire from '../proxy/wire.ts';
 
 /** The queue limit in bytes. It must fit a frame of the maximum size, or such a frame could never be sent. */

@@ -4,7 +4,7 @@ import type { Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Executable, ProgramNode } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import type { Disk, DiskOptions } from './disk/disk.ts';
+import type { Disk, DiskOptions } from '../programs/fuse/disk.ts';
 import type { NodeMachine } from './machine.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { Release, ReleaseChoice } from './release.ts';

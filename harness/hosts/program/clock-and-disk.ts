@@ -2,7 +2,7 @@
 import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../nemesis/host.ts';
 import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock.ts';
-import type { FlippedBit } from './disk/flip.ts';
+import type { FlippedBit } from '../../../platform/disk/flip.ts';
 
 export interface ClockAndDiskOptions {
   /** The node's disk. Defined only in runs with disk faults. */

@@ -5,7 +5,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, test } from 'vitest';
-import { isAlive } from '../os/testing/proc.ts';
+import { isAlive } from '../../../platform/os/testing/proc.ts';
 import { ProgramClock } from './clock.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Topology } from '../../fields/topology.ts';
 import type { HostEvent } from '../host.ts';
-import { copyTree } from '../os/copy-tree.ts';
+import { copyTree } from '../../../platform/os/copy-tree.ts';
 import { rethrowAsSetupError } from '../prepare.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';

@@ -1,5 +1,5 @@
 /** The helper process's end of its connection to the host (`helper.ts`). */
-import { connect } from '../../rpc.ts';
+import { connect } from '../../../platform/node/rpc.ts';
 
 export interface HelperOwner {
   readonly events: { ready(): void; failed(reason: string): void };

@@ -1,8 +1,8 @@
 /** A helper process that holds a device, such as a FUSE disk or the traffic shaper's TUN. Ends with the host. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { errorText } from '../../../nemesis/holds.ts';
-import { connect, type Peer } from '../../rpc.ts';
-import { deferred } from '../os/deferred.ts';
+import { connect, type Peer } from '../../../platform/node/rpc.ts';
+import { deferred } from '../../../platform/os/deferred.ts';
 import type { HelperOwner } from './helper-side.ts';
 
 /** A handle of the helper process. The arguments and results of `Calls` are serialized as JSON. */

@@ -5,7 +5,7 @@ import type { Address, ProgramSystem } from '../../../systems/program.ts';
 import type { Topology } from '../../fields/topology.ts';
 import type { HostOptions } from '../host.ts';
 import type { ClusterCopy } from './cluster-copy.ts';
-import type { DiskPlan } from './disk/disk-plan.ts';
+import type { DiskPlan } from '../programs/fuse/disk-plan.ts';
 
 export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly system: ProgramSystem;

@@ -1,7 +1,7 @@
 /** The machine on which a node's commands run and its files are stored. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { runCommand, type CommandOptions } from '../sandbox/run-command.ts';
+import { runCommand, type CommandOptions } from '../../../platform/sandbox/run-command.ts';
 import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
 
 /** The interface of a node's process, local or remote. */

@@ -4,10 +4,10 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { ProgramSystem } from '../../../systems/program.ts';
 import type { HostOptions } from '../host.ts';
 import { removeOriginals, type BindCopy } from '../containers/bind-copies.ts';
-import { isBelow } from '../containers/paths.ts';
+import { isBelow } from '../../../platform/sandbox/container/paths.ts';
 import { Containers, type ContainerNode } from '../containers/containers.ts';
 import type { Backend } from './backend.ts';
-import type { DiskPlan } from './disk/disk-plan.ts';
+import type { DiskPlan } from '../programs/fuse/disk-plan.ts';
 import type { ProgramNode } from './program-node.ts';
 import { SDK_OUTPUT_FOLDER } from './sdk-output.ts';
 

@@ -1,4 +1,4 @@
-/** All processes of one node. `os/processes.ts` implements this with signals. */
+/** All processes of one node. `platform/os/processes.ts` implements this with signals. */
 export interface NodeProcesses {
   /** Returns the running and paused processes. */
   list(): readonly number[];

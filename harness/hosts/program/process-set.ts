@@ -1,8 +1,8 @@
 /** One incarnation of a node that consists of several processes, which faults can also hit one by one. */
 import { definePerRunState } from '../../../systems/programs/kit/run-state.ts';
 import type { ShutdownResult } from '../../../nemesis/host.ts';
-import { ProcessTree } from '../os/process-tree.ts';
-import { Processes } from '../os/processes.ts';
+import { ProcessTree } from '../../../platform/os/process-tree.ts';
+import { Processes } from '../../../platform/os/processes.ts';
 import type { NodeSandbox } from './backend.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { NodeProcess } from './machine.ts';

@@ -8,7 +8,7 @@ import type { Command, NodeProgram, ProgramNode as Described } from '../../../sy
 import type { NodeContainer } from '../containers/node-container.ts';
 import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessFaultStates } from './process-set.ts';

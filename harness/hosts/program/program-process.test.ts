@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Processes } from '../os/processes.ts';
+import { Processes } from '../../../platform/os/processes.ts';
 import { ProgramProcess } from './program-process.ts';
 
 /** Runs a script of the shell, and resolves when it has printed a line. */

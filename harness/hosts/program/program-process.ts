@@ -5,12 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ShutdownResult } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import { OutputPipe } from '../containers/output-pipe.ts';
-import { readProcessState } from '../os/process-table.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { readProcessState } from '../../../platform/os/process-table.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
-import { OutputLog, type LineListener } from '../os/output-log.ts';
+import { OutputLog, type LineListener } from '../../../platform/os/output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
-import { outputTail } from '../../words/failure-cause.ts';
-import { SetupError } from '../../setup-error.ts';
+import { outputTail } from '../../../platform/text/failure-cause.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { ProgramNode } from './program-node.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */

@@ -5,9 +5,9 @@ import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, s
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
-import { SetupError } from '../../setup-error.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { findExecutable, locateExecutables, locateInFolders } from '../executables.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import { findExecutable, locateExecutables, locateInFolders } from '../../../platform/os/executables.ts';
 
 /** Timeout of a version command, in ms. */
 export const VERSION_TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 /** Starts the nodes of a program for the first time and runs its jobs, in the order that their dependencies require. */
 import type { Program } from '../../../systems/program.ts';
-import { deferred } from '../os/deferred.ts';
+import { deferred } from '../../../platform/os/deferred.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { Readiness } from './readiness.ts';
 

@@ -3,7 +3,7 @@
  * seed their election timeouts from the clock would split every vote.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uniformRandom } from '../os/random.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
 
 /** The range of the time between two starts, in ms. It exceeds a sync and a round trip, which a vote needs. */
 const [MIN_GAP, MAX_GAP] = [10, 30];

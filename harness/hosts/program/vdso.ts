@@ -6,7 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLOCK_CODE, ENTRY_OFFSETS } from './vdso-code.ts';
-import { readOwnVdso, readVdso, vdsoSymbols } from './vdso-image.ts';
+import { readOwnVdso, readVdso, vdsoSymbols } from '../../../platform/os/vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `startTime` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
 export interface ClockSkew {

@@ -10,10 +10,12 @@ export const proxies: HostDefinition = {
   cutModes: ['stall', 'reset'],
   isVirtual: false,
   isDeterministic: false,
-  available: async () => (await import('../sandbox/support.ts')).linuxAvailability(),
+  available: async () => (await import('../../../platform/sandbox/support.ts')).linuxAvailability(),
   start: {
     kind: 'sandbox',
-    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).commandWithoutNamespaces(argv) }),
+    launch: async (argv) => ({
+      argv: (await import('../../../platform/sandbox/enter.ts')).commandWithoutNamespaces(argv),
+    }),
     async backend({ nodes, seeds }, { ports, onForeignConnection }) {
       const { Proxies } = await import('./proxies.ts');
       return new Proxies({ nodes, seed: seeds.nodes, ports, onForeignConnection });

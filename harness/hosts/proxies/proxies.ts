@@ -8,15 +8,15 @@ import { join } from 'node:path';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import type { Disk } from '../program/disk/disk.ts';
+import type { Disk } from '../programs/fuse/disk.ts';
 import type { Backend, NodeSandbox } from '../program/backend.ts';
-import { Processes } from '../os/processes.ts';
+import { Processes } from '../../../platform/os/processes.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
-import { ProcessTree } from '../os/process-tree.ts';
-import { loopbackAddress } from '../os/loopback.ts';
-import { RUN_MARKER_VARIABLE } from '../os/run-mark.ts';
+import { ProcessTree } from '../../../platform/os/process-tree.ts';
+import { loopbackAddress } from '../../../platform/os/loopback.ts';
+import { RUN_MARKER_VARIABLE } from '../../../platform/os/run-mark.ts';
 import { newSecret } from '../proxy/secret.ts';
-import { Supervisor } from '../os/supervisor.ts';
+import { Supervisor } from '../../../platform/os/supervisor.ts';
 import { MAX_PROXIED_NODES } from './limits.ts';
 
 /** Maximum data folder path length. A Unix socket path, including the file name, is limited to 107 characters. */

@@ -6,7 +6,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { CLIENTS, type Endpoint } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import { ProcessTree } from '../os/process-tree.ts';
+import { ProcessTree } from '../../../platform/os/process-tree.ts';
 import { SocketTable } from './socket-table.ts';
 
 /** Identifies a foreign connection. Not a valid node name. */

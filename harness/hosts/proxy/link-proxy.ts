@@ -6,8 +6,8 @@ import { Worker } from 'node:worker_threads';
 import type { Endpoint, LinkCounters } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import { builtModule } from '../../built.ts';
-import { connect, type Peer } from '../../rpc.ts';
+import { builtModule } from '../../../platform/node/built.ts';
+import { connect, type Peer } from '../../../platform/node/rpc.ts';
 import type { ObservedMessage } from '../host.ts';
 import { decodeMessages } from './kept-messages.ts';
 import type {

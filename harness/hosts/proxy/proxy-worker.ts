@@ -1,6 +1,6 @@
 /** Worker thread of the link proxy. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { connect } from '../../rpc.ts';
+import { connect } from '../../../platform/node/rpc.ts';
 import type { ProxyApi, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
 import { ProxyServer } from './switchboard.ts';
 

@@ -15,7 +15,7 @@ import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
 import type { ProxyAddresses, LinkListenAddress, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { MessageRecorder, type EncodedMessageLog } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
-import { uniformRandom } from '../os/random.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
 
 /** Connections on one link at a time; further ones are closed. */
 const MAX_CONNECTIONS = 256;

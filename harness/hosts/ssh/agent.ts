@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE_SECONDS, tagShellCommand } from './agent-script.ts';
 import { Session, type Destination } from './session.ts';
 

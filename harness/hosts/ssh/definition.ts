@@ -12,7 +12,7 @@ export const ssh: HostDefinition = {
   isVirtual: false,
   isDeterministic: false,
   async diagnose() {
-    const { findExecutable } = await import('../executables.ts');
+    const { findExecutable } = await import('../../../platform/os/executables.ts');
     const path = findExecutable('ssh', process.env['PATH'] ?? '');
     return path === undefined
       ? {
@@ -25,7 +25,8 @@ export const ssh: HostDefinition = {
   start: {
     kind: 'sandbox',
     async launch(argv) {
-      const { commandWithoutNamespaces, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { commandWithoutNamespaces, sandboxEnvironment } =
+        await import('../../../platform/sandbox/enter.ts');
       // The SSH agent and proxy commands depend on the user's whole environment.
       return { argv: commandWithoutNamespaces(argv), env: sandboxEnvironment() };
     },

@@ -3,7 +3,7 @@
  * so the delay of the clients' requests is added to the responses. Traffic of sshd is never delayed.
  */
 import { CLIENTS, type Endpoint, type Link, type Shape } from '../../../nemesis/host.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { QDISC_HANDLE } from './agent-script.ts';
 import type { Machine } from './survey.ts';
 

@@ -4,7 +4,7 @@
  * so the cut expires if the harness is lost. SSH traffic is never blocked.
  */
 import { CLIENTS, type CutMode, type Endpoint, type Link, type LinkCounters } from '../../../nemesis/host.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { LEASE_SECONDS } from './agent-script.ts';
 import { findOtherRuns } from './claim.ts';
 import type { Machine } from './survey.ts';

@@ -2,8 +2,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Executable, ProgramVersion } from '../../../systems/program.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { SetupError } from '../../setup-error.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { versionArguments, parseVersion, type Release, type ReleaseChoice } from '../program/release.ts';
 import type { RemoteNodeOptions } from './remote-node.ts';
 

@@ -1,9 +1,9 @@
 /** Runs the commands of one node on its machine. */
 import { join, posix } from 'node:path';
 import type { Command } from '../../../systems/program.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { elideMiddle } from '../../words/text.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import type { NodeSandbox } from '../program/backend.ts';
 import type { NodeMachine } from '../program/machine.ts';
 import type { Agent } from './agent.ts';

@@ -2,8 +2,8 @@
 import { execa } from 'execa';
 import { appendFileSync } from 'node:fs';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
-import { shellWord } from '../../words/shell-words.ts';
-import { MAX_OUTPUT_BYTES } from '../os/output-limit.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { MAX_OUTPUT_BYTES } from '../../../platform/os/output-limit.ts';
 import type { Agent } from './agent.ts';
 
 /** How long to wait for the rest of a program's output after the program has ended, in ms. */

@@ -1,8 +1,8 @@
 /** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
-import { uniformRandom } from '../os/random.ts';
-import { setTimer } from '../os/timer.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
+import { setTimer } from '../../../platform/os/timer.ts';
 import type { MessageBody } from './message.ts';
 import { INIT_CLIENT, type Network } from './network.ts';
 

@@ -9,13 +9,13 @@ import type { CutMode, Link, LinkCounters, NodeState, Shape } from '../../../nem
 import { subSeed } from '../../../nemesis/random.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { startOrCleanUp } from '../start-host.ts';
-import { SetupError } from '../../setup-error.ts';
-import { EndOfTurn } from '../os/end-of-turn.ts';
-import { uniformRandom } from '../os/random.ts';
-import { Supervisor } from '../os/supervisor.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
+import { Supervisor } from '../../../platform/os/supervisor.ts';
 import { Clients } from './clients.ts';
 import { CLERKS_PROCESS, LabRpc, STATUS_DESTINATION, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';

@@ -6,8 +6,8 @@
  * faster than real time, so that nodes can retransmit lost messages before the final check.
  */
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
-import { formatMilliseconds } from '../../words/text.ts';
-import { SetupError } from '../../setup-error.ts';
+import { formatMilliseconds } from '../../../platform/text/text.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { VirtualTimeline } from '../sim/timeline.ts';
 import type { Message } from './message.ts';

@@ -15,7 +15,7 @@ import type { Branching } from '../../../nemesis/branching.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { DeliveryOutcome } from '../host.ts';
-import { uniformRandom } from '../os/random.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
 import { EventQueue } from '../sim/event-queue.ts';
 import { CLERKS_PROCESS } from './labrpc.ts';
 import { Link } from './link.ts';

@@ -5,15 +5,15 @@ import { basename } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { TIMESTAMPED_OUTPUT_FILE } from '../log-files.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
-import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { OutputLog } from '../os/output-log.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
-import { ProcessTree } from '../os/process-tree.ts';
-import { ProcessGroup } from '../os/process-group.ts';
-import { threadStates } from '../os/process-table.ts';
-import { NODE_VARIABLE } from '../lockstep/protocol.ts';
-import type { Supervisor } from '../os/supervisor.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import { OutputLog } from '../../../platform/os/output-log.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import { ProcessTree } from '../../../platform/os/process-tree.ts';
+import { ProcessGroup } from '../../../platform/os/process-group.ts';
+import { threadStates } from '../../../platform/os/process-table.ts';
+import { NODE_VARIABLE } from '../../../tracer/client/protocol.ts';
+import type { Supervisor } from '../../../platform/os/supervisor.ts';
 
 /** Messages to a node are dropped while more than this many characters wait on its stdin. */
 const MAX_PENDING_CHARS = 64 * 1024 * 1024;

@@ -5,8 +5,8 @@ import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { NodeLifecycle } from '../node-lifecycle.ts';
-import type { EndOfTurn } from '../os/end-of-turn.ts';
-import type { Supervisor } from '../os/supervisor.ts';
+import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
+import type { Supervisor } from '../../../platform/os/supervisor.ts';
 import { readMessage, splitObjects, type Message } from './message.ts';
 import { NodeProcess } from './node-process.ts';
 

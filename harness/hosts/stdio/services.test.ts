@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { jsonText } from '../../../history/numbers.ts';
-import { uniformRandom } from '../os/random.ts';
+import { uniformRandom } from '../../../platform/os/random.ts';
 import { parseVerbatim } from './exact-json.ts';
 import type { MessageBody } from './message.ts';
 import { createServices } from './services.ts';

@@ -33,7 +33,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { findClosestWord } from '../../fields/nearest.ts';
+import { findClosestWord } from '../../../platform/text/nearest.ts';
 import { planHostOrDefault, canRunOnHost } from '../host-of.ts';
 import { checkSupportedOperations } from '../offered.ts';
 import { createSystemEntry } from '../program.ts';

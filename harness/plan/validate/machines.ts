@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { withAbsoluteFiles } from '../../hosts/executables.ts';
+import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
 import { isInside } from '../../hosts/ssh/paths.ts';
 import { commandLineSchema } from '../../programs/command-line.ts';
-import { plural } from '../../words/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { rawTopology } from '../node-names.ts';
 import { mappingEntries } from '../placeholders.ts';
 

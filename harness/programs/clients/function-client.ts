@@ -12,7 +12,7 @@ import {
   isRead,
   type Outcome,
 } from '../../../systems/programs/kit/outcome.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { userError } from '../user-code.ts';
 import { hasNoResult, describeNonJsonPart } from './results.ts';
 

@@ -2,8 +2,12 @@
 import { resolve } from 'node:path';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
-import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import {
+  locateExecutables,
+  requiredExecutables,
+  withAbsoluteFiles,
+} from '../../../platform/os/executables.ts';
 import { httpRequestsByOperation, type ClientFields } from '../fields.ts';
 import { expandTemplate } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';

@@ -1,7 +1,7 @@
 /** The processes of a client program in one run. Ends the run if the program has never worked. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProgramEnv } from '../../../systems/program.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { ClientOptions } from './function-client.ts';
 import { LineProgram } from './line-program.ts';
 

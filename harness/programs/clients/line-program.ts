@@ -8,9 +8,9 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { Completion, Json } from '../../../systems/contract.ts';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
-import { killGroup, killGroupOnParentExit } from '../../hosts/os/tether.ts';
-import { isInSandbox } from '../../hosts/sandbox/enter.ts';
-import { describeFailure } from '../../words/failure-cause.ts';
+import { killGroup, killGroupOnParentExit } from '../../../platform/os/tether.ts';
+import { isInSandbox } from '../../../platform/sandbox/enter.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import { memberAt, tryParseJson } from '../json-path.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 import { isIdleAndUnconnected } from './idle-process.ts';

@@ -5,7 +5,7 @@ import type { ProgramEnv } from '../../../systems/program.ts';
 import { createAdapterClient } from '../../../systems/programs/kit/client.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
-import { SetupError } from '../../setup-error.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import { importUserModule } from '../../hosts/system.ts';
 import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { userError } from '../user-code.ts';

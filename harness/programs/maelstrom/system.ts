@@ -3,10 +3,14 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, statS
 import { relative } from 'node:path';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { SetupError } from '../../setup-error.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { ProgramSpec } from '../described.ts';
-import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
+import {
+  locateExecutables,
+  requiredExecutables,
+  withAbsoluteFiles,
+} from '../../../platform/os/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';

@@ -1,6 +1,6 @@
 /** The elements that several pages use. */
-import { makeCommandsRunnable } from '../../words/own-name.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../../platform/text/own-name.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import type { Tone } from './document.ts';
 import { markup, type Content, type Markup } from './markup.ts';
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { compiledFile } from '../../built.ts';
+import { compiledFile } from '../../../platform/node/built.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import type { ScriptData } from '../page/data.ts';
 import { Markup, markup, type Content } from './markup.ts';

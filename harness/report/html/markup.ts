@@ -1,5 +1,5 @@
 /** HTML templates that escape their values, so that text from plans, logs and histories is never read as markup. */
-import { printable } from '../../words/printable.ts';
+import { printable } from '../../../platform/text/printable.ts';
 
 export class Markup {
   readonly html: string;

@@ -1,5 +1,5 @@
 /** The page that lists the runs and campaigns of a results folder. `page/filter.ts` filters its rows. */
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { truncateText } from '../counterexample.ts';
 import { code, link, narrowColumn, numberColumn, table, formatUtc } from './components.ts';
 import { badge, pageHtml, type Section, type Status } from './document.ts';

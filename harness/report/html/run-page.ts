@@ -1,6 +1,6 @@
 /** Renders the page of a run or of a history. `page/main.ts` draws its timelines, charts and logs. */
 import type { WhyReport } from '../../store/why.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { isMeasurement } from '../measurement.ts';
 import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
 import {

@@ -1,5 +1,5 @@
 /** The sections of a run's page that show a violation: its proof, the history around it and the nodes' logs. */
-import { formatWithCommas, formatRunTime, plural } from '../../words/text.ts';
+import { formatWithCommas, formatRunTime, plural } from '../../../platform/text/text.ts';
 import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
 import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
 import type { Section } from './document.ts';

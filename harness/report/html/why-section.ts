@@ -9,7 +9,7 @@ import {
   type WhySpan,
   type WhyTimeline,
 } from '../../store/why.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { WhyChart } from '../page/data.ts';
 import {
   chartFrame,

@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Report } from '../../cli/check/report.ts';
 import { describeSources } from '../../judge/interpretation-text.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { formatCheckResults, warningLines } from './verdict.ts';
 
 export function reportLines(report: Report): readonly string[] {

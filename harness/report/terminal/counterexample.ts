@@ -5,8 +5,8 @@
 import chalk from 'chalk';
 import type { FinalConfiguration } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { printableLine } from '../../words/printable.ts';
-import { formatWithCommas, elideMiddle } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */

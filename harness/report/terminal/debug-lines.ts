@@ -1,7 +1,7 @@
 /** The commands that look into a failing run under the tracer. */
 import { relative } from 'node:path';
-import { printable } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { printable } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 
 export function debugLines(folder: string): readonly string[] {
   const displayPath = printable(shellWord(relative(process.cwd(), folder) || '.'));

@@ -4,8 +4,8 @@ import type { AvailabilityDetails } from '../../../checkers/run/availability.ts'
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/manual.ts';
-import { printableLine } from '../../words/printable.ts';
-import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas, formatMilliseconds } from '../../../platform/text/text.ts';
 
 /** The maximum number of faults to list. `verdict.json` has all of them. */
 const MAX_WINDOWS = 12;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { LinearizableDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { readLogsInInterval } from '../node-logs.ts';
 

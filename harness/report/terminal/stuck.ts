@@ -1,6 +1,6 @@
 /** Formats a recovery failure: the unanswered keys and the last status of each node. */
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 
 export function stuckSystemLines({ stuck, unanswered }: RecoveryDetails): readonly string[] {
   if (stuck === null) return [];

@@ -4,8 +4,8 @@ import { describeOrigin } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { headingOf, similarCountSuffix, extractTransactionProofs } from '../proofs.ts';
 import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './terminal-size.ts';
-import { cycleDrawing } from '../../words/circle.ts';
-import { printable } from '../../words/printable.ts';
+import { cycleDrawing } from '../../../platform/text/circle.ts';
+import { printable } from '../../../platform/text/printable.ts';
 
 export function transactionLines(
   check: CheckResult,

@@ -7,8 +7,8 @@ import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
-import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
-import { STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
+import { SUMMARY_FILE } from '../../../tracer/client/protocol.ts';
+import { STACKS_FILE } from '../../../tracer/client/stacks/dump.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../findings/expectation.ts';
@@ -18,14 +18,14 @@ import { debugLines } from './debug-lines.ts';
 import { formatMeasurements } from './measures.ts';
 import { nodeLogLines } from './node-log.ts';
 import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
-import { printable } from '../../words/printable.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { printable } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { repeatsProof } from '../proofs.ts';
 import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
 import { stuckSystemLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
-import { formatWithCommas, elidedSummary, plural } from '../../words/text.ts';
+import { formatWithCommas, elidedSummary, plural } from '../../../platform/text/text.ts';
 
 const VERDICT_SYMBOLS: Record<Verdict, string> = {
   valid: chalk.green('✓'),

@@ -1,5 +1,5 @@
 /** Per-second throughput and latency charts. Seconds with an active fault are shaded. */
-import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
+import { formatWithCommas, formatMilliseconds } from '../../../platform/text/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
 import { sparkline, type SparklineColumn } from '../sparkline.ts';
 import { faultsDuring, faultLetter, type FaultView } from './fault-views.ts';

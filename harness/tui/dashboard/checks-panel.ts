@@ -1,5 +1,5 @@
 /** The dashboard panel that shows the progress of the online checkers. */
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { span, type Line } from '../spans.ts';
 import type { DashboardState } from './state.ts';
 

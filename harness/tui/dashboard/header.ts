@@ -1,5 +1,5 @@
 /** The dashboard header: plan name, progress and operation counts. */
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
 import type { Phase, DashboardState } from './state.ts';
 

@@ -1,5 +1,5 @@
 /** Formats a line of a node's JSON log. Lines that are not valid log entries are shown unchanged. */
-import { formatRunTime } from '../../words/text.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
 
 /** Text is truncated to this length, which is more than any terminal can show. */

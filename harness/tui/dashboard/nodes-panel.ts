@@ -1,5 +1,5 @@
 /** The dashboard's table of nodes: state, role, term, commit position and known leader. */
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { NodeView, DashboardState } from './state.ts';
 import { connectivityOf, type Connectivity } from './connectivity.ts';

@@ -3,7 +3,7 @@
  * For long runs, only the most recent data is kept.
  */
 import { describeFault } from '../../faults/describe.ts';
-import { formatWithCommas, elideMiddle } from '../../words/text.ts';
+import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';

@@ -1,5 +1,5 @@
 /** Renders the lines of the event timeline. */
-import { formatRunTime } from '../../words/text.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
 import { numberCell, span, type Line, type Style } from '../spans.ts';
 import type { TimelineLine } from './state.ts';
 

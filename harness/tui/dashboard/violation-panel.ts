@@ -1,5 +1,5 @@
 /** The dashboard panel for a violation: its description, explanation and the available actions. */
-import { formatRunTime } from '../../words/text.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
 import { violationText, type DashboardState } from './state.ts';
 import { isRunActive, type ViolationDecision } from './ui.ts';

@@ -1,6 +1,6 @@
 /** Renders the comparison of two runs in two columns. */
 import { findHost } from '../../hosts/registry.ts';
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { isSameFault, type Comparison, type FieldDifference, type HistoryDivergence } from './compare.ts';

@@ -3,7 +3,7 @@
  * the other reachable states, and why each remaining operation can or cannot come next.
  */
 import { tagsAsText } from '../../../history/notation.ts';
-import { plural } from '../../words/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import type { Counterexample, LinearizationOrder, OrderStep } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';

@@ -1,5 +1,5 @@
 /** Renders throughput and faults along the time axis of a run. */
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { sparkline } from '../sparkline.ts';
 import { cell, numberCell, span, type Line, type Span } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';

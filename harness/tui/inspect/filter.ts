@@ -4,7 +4,7 @@
  * All terms must match. Commas separate alternatives, `!=` negates a term, `*` is a wildcard, and quotes protect
  * spaces. A bare word means `text=WORD`, a case-insensitive search in the op's JSON.
  */
-import { findClosestWord } from '../../fields/nearest.ts';
+import { findClosestWord } from '../../../platform/text/nearest.ts';
 import { parseDuration } from '../../fields/units.ts';
 
 /** The fields that a filter can test. */

@@ -1,5 +1,5 @@
 /** The inspector's top-level view: a stack of panes, an input prompt, a message line and the key bar. */
-import { printableLine } from '../../words/printable.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import type { Size, View } from '../screen.ts';
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';

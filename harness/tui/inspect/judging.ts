@@ -8,7 +8,7 @@ import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { z } from 'zod';
 import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { workloads } from '../../../workloads/index.ts';
-import { builtModule } from '../../built.ts';
+import { builtModule } from '../../../platform/node/built.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 
 const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../../cli/main'));

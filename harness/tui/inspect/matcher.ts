@@ -1,6 +1,6 @@
 /** Matches the rows of a history against a filter. */
 import type { Op, ProcessId } from '../../../history/op.ts';
-import { findClosestWord } from '../../fields/nearest.ts';
+import { findClosestWord } from '../../../platform/text/nearest.ts';
 import type { FilterField, Filter, FilterProblem, FilterTerm } from './filter.ts';
 import type { Row } from './rows.ts';
 import { windowsAt, type FaultWindow } from './windows.ts';

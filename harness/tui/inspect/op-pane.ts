@@ -2,7 +2,7 @@
  * The inspector pane for one op: its fields, its matching invocation or completion, active faults, messages and logs.
  */
 import { formatValue } from '../../../history/notation.ts';
-import { formatMilliseconds } from '../../words/text.ts';
+import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { drawTrace } from '../../messages/diagram.ts';
 import { findMessageLog } from '../../messages/recorded.ts';

@@ -1,5 +1,5 @@
 /** The inspector pane that lists and filters ops. Only the visible rows are read. */
-import { formatWithCommas } from '../../words/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { span, type Line } from '../spans.ts';

@@ -1,7 +1,7 @@
 /** The inspector pane for one run, with tabs for its summary, ops, faults and counterexample. */
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { makeCommandsRunnable } from '../../words/own-name.ts';
+import { makeCommandsRunnable } from '../../../platform/text/own-name.ts';
 import { span, type Line, type Span } from '../spans.ts';
 import { extractTransactionProofs } from '../../report/proofs.ts';
 import { CounterexamplePane } from './counterexample-pane.ts';

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { logEpochOf } from '../../store/log-epoch.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
 import { resolveHistoryPath } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
 import { canParseLinesSeparately } from '../../../history/reader.ts';

@@ -1,8 +1,8 @@
 /** The inspector pane that lists runs, newest first. Verdicts are loaded in the background. */
 import { relative } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { makeCommandsRunnable } from '../../words/own-name.ts';
-import { formatWithCommas, plural } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../../platform/text/own-name.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';

@@ -2,8 +2,8 @@
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import { isMeasurement } from '../../report/measurement.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
-import { makeCommandsRunnable } from '../../words/own-name.ts';
-import { formatWithCommas, formatMilliseconds } from '../../words/text.ts';
+import { makeCommandsRunnable } from '../../../platform/text/own-name.ts';
+import { formatWithCommas, formatMilliseconds } from '../../../platform/text/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import type { CheckFindings } from './judging.ts';

@@ -2,7 +2,7 @@
 import { posix, resolve } from 'node:path';
 import type { Service } from '../../../compose/project.ts';
 import { mountedText, readOrUndefined, SHELL_NAME } from '../../../compose/settings.ts';
-import { readTextFile } from '../../../text-file.ts';
+import { readTextFile } from '../../../../platform/node/text-file.ts';
 
 /** Matches what can precede the program in a shell command: keywords, assignments and wrappers. */
 const COMMAND_PREFIX =

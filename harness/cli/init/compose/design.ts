@@ -1,6 +1,6 @@
 /** Decides what a first plan runs, which services its faults hit, and which of these decisions are guesses. */
 import { describeRefusedKeys, type Service } from '../../../compose/project.ts';
-import { SetupError } from '../../../setup-error.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { joinServiceNames, type ClientChoice, type OptionalRemark } from './clients/choice.ts';
 import { chooseClient } from './clients/index.ts';
 import { getProductByName } from './products.ts';

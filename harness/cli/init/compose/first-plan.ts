@@ -1,7 +1,7 @@
 /** Writes the text of a first plan for a compose project. */
 import { stringify } from 'yaml';
 import type { Service } from '../../../compose/project.ts';
-import { printableLine } from '../../../words/printable.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
 import type { ClientChoice } from './clients/choice.ts';
 import type { Design } from './design.ts';
 import { countReplicas } from './system-under-test.ts';

@@ -1,7 +1,7 @@
 /** Describes a first plan: what `init` chose, what it guessed, and what remains to be done. */
 import type { Service } from '../../../compose/project.ts';
-import { printableLine } from '../../../words/printable.ts';
-import { shellWord } from '../../../words/shell-words.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
 import type { Design } from './design.ts';
 import { clientNodesOf } from './first-plan.ts';
 

@@ -12,7 +12,7 @@ import {
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createFixtureFolder, needsGo } from '../../../go-test/testing/go.ts';
-import { templateFolder } from '../../../templates.ts';
+import { templateFolder } from '../../../../platform/node/templates.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 import { extractDeclarations } from './go-source.ts';
 import { readLayout } from './layout.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix, relative, resolve, sep } from 'node:path';
 import { withoutRequirements } from '../../../go-test/go-mod.ts';
-import { templateFolder } from '../../../templates.ts';
+import { templateFolder } from '../../../../platform/node/templates.ts';
 import { extractDeclarations, importsOf, mapImports } from './go-source.ts';
 import { goFiles, isTestHelper, type GoFile, type Layout } from './layout.ts';
 import { mainFile } from './main-file.ts';

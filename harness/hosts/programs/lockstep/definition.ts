@@ -1,0 +1,23 @@
+/** Host `lockstep`: unchanged programs run one thread at a time, in virtual time, in an order that the seed decides. */
+import type { HostDefinition } from '../../definition.ts';
+import { netns } from '../../netns/definition.ts';
+
+export const lockstep: HostDefinition = {
+  runs: 'programs',
+  runsImages: true,
+  faults: [...netns.faults, 'hold'],
+  cutModes: netns.cutModes,
+  isVirtual: true,
+  isDeterministic: true,
+  available: async (needs) => (await import('./support.ts')).lockstepAvailability(needs),
+  diagnose: async () => (await import('./support.ts')).diagnose(),
+  start: {
+    kind: 'sandbox',
+    spawn: async (argv, run, env) => (await import('./launch.ts')).startDriver(argv, run, env),
+    endRun: async () => (await import('../../../../tracer/client/requests.ts')).request('endRun'),
+    async backend({ nodes, identities, visiblePaths }) {
+      const { LockstepBackend } = await import('./backend.ts');
+      return new LockstepBackend({ nodes, identities, neededPaths: visiblePaths });
+    },
+  },
+};

@@ -1,0 +1,62 @@
+/** Starts the sandbox process of a run under the tracer. There it is called the driver. */
+import { resolve } from 'node:path';
+import { PassThrough } from 'node:stream';
+import type { SandboxEnd, SandboxProcess, SandboxRun } from '../../definition.ts';
+import { unmatchedText } from '../../../../tracer/client/holds/hold-text.ts';
+import { Lease } from '../../../../tracer/client/pool.ts';
+import { DEFAULT_SPIN_LIMIT_SECONDS, type TracerOptions } from '../../../../tracer/client/protocol.ts';
+import { HEAP_FLAGS } from '../../../../tracer/client/tracer-process.ts';
+
+/**
+ * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
+ * runs. Background threads would only add thread switches.
+ */
+const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', ...HEAP_FLAGS];
+/** The optimizing compiler costs more than it saves in a driver that serves only one run. */
+const SINGLE_RUN_DRIVER_FLAGS = ['--no-opt'];
+
+export async function startDriver(
+  [node = process.execPath, ...args]: readonly string[],
+  run: SandboxRun,
+  env: Readonly<Record<string, string>>,
+): Promise<SandboxProcess> {
+  const { folder, visiblePaths, seeds, branches, cpus, holds, coverage, alias, isReusable } = run;
+  const options: TracerOptions = {
+    argv: [node, ...DRIVER_FLAGS, ...(isReusable ? [] : SINGLE_RUN_DRIVER_FLAGS), ...args],
+    isDriver: true,
+    seed: seeds.network,
+    branches,
+    cpus,
+    holds,
+    coverage,
+    folder: resolve(folder),
+    visiblePaths,
+    spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
+    tools: run.tools,
+  };
+  const lease = await Lease.acquire({
+    cwd: process.cwd(),
+    env,
+    alias,
+    use: isReusable ? 'one driver' : 'drivers',
+  });
+  const { tracer } = lease;
+  const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
+  // A run that is alone takes the same two steps as one in a campaign, so that both have the same hash.
+  if (isReusable && !tracer.hasDriver) await tracer.request('start driver', options);
+  const whenEnded = tracer.request('trace', options).then(async (reply): Promise<SandboxEnd> => {
+    const end = reply?.summary?.end;
+    tracer.output.forEach((stream, index) => stream.unpipe(output[index]).resume());
+    // A driver that has ended may have left messages unread, which must not reach the next one.
+    if (end?.kind !== 'exited' || end.code !== 0) tracer.isReusable = false;
+    await lease.release();
+    const exitDescription =
+      end?.kind === 'exited' ? `exit code ${end.code}` : end?.kind === 'killed' ? end.signal : undefined;
+    return {
+      how: exitDescription ?? (await tracer.whenExited),
+      mistake: unmatchedText('holds.in', reply?.summary?.holds?.unmatched),
+      abandoned: end?.kind === 'unsupported' ? end.reason : undefined,
+    };
+  });
+  return { channel: tracer.child, output, whenEnded, kill: () => tracer.kill() };
+}

@@ -1,0 +1,70 @@
+/** Checks whether this machine can run the tracer. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
+import { sandboxRuntimeAvailability } from '../../containers/place.ts';
+import { sandboxAvailability } from '../../../../platform/sandbox/support.ts';
+import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/client/command.ts';
+
+interface SupportProblem {
+  readonly reason: string;
+  readonly hint: string;
+}
+
+/** A test command that ends at once if virtual time works. */
+const TRIAL_COMMAND = ['sh', '-c', 'sleep 3600'];
+const TRIAL_TIMEOUT_MS = 60_000;
+
+/**
+ * A quick check that does not start the tracer, because it is called for every plan with a program. Without `needs`, the
+ * tracer must run directly on this machine, not in a container.
+ */
+export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
+  const problem = missingRequirement();
+  if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
+  return needs === undefined ? sandboxAvailability() : sandboxRuntimeAvailability(needs);
+}
+
+export async function diagnose(): Promise<Diagnosis> {
+  const problem = missingRequirement() ?? (await tryTracer());
+  return problem === undefined
+    ? { state: 'ok', found: 'programs can run deterministically, in virtual time' }
+    : { state: 'poor', found: problem.reason, hint: problem.hint };
+}
+
+function missingRequirement(): SupportProblem | undefined {
+  if (process.platform !== 'linux' || process.arch !== 'x64') {
+    const reason = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
+    return { reason, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
+  }
+  try {
+    createRequire(import.meta.url).resolve('koffi');
+  } catch {
+    return { reason: 'the optional package koffi is not installed', hint: 'npm install --include=optional' };
+  }
+  return undefined;
+}
+
+async function tryTracer(): Promise<SupportProblem | undefined> {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
+  try {
+    const summary = await runInLockstep(TRIAL_COMMAND, {
+      seed: 1,
+      folder,
+      signal: AbortSignal.timeout(TRIAL_TIMEOUT_MS),
+    });
+    const end = summary?.end;
+    if (end?.kind === 'exited' && end.code === 0) return undefined;
+    const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
+    const reason =
+      end?.kind === 'unsupported' ? end.reason : (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]);
+    return {
+      reason: `the tracer does not work here: ${reason || 'it did not finish'}`,
+      hint: 'it needs Linux 5.9 or later, iproute2, namespaces and ptrace; in a container, use --privileged',
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,205 @@
+/** A file system over a backing folder. This file holds the operations on open files, and joins the other parts. */
+import {
+  closeSync,
+  constants,
+  fchownSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readSync,
+  writeSync,
+  type BigIntStats,
+} from 'node:fs';
+import type { Losses } from '../../nemesis/host.ts';
+import { setAttributes, statOf, type Attributes, type FileOwner } from './attributes.ts';
+import { Durability, type SyncCommitCallback } from './durability.ts';
+import { throwErrno } from './errno.ts';
+import { Folders, type FolderEntry } from './folders.ts';
+import { Inodes, type Inode } from './inodes.ts';
+import { Journal } from './journal.ts';
+import type { UndoneChanges } from './losses.ts';
+import { dataPages, PAGE_BYTES, ZERO_PAGE, type Range } from './pages.ts';
+
+export interface AttributeChanges extends Attributes {
+  readonly size?: number | undefined;
+}
+
+export interface OpenedEntry extends FolderEntry {
+  readonly handle: number;
+}
+
+const { O_CREAT, O_DIRECTORY, O_EXCL, O_RDWR } = constants;
+const O_TMPFILE = 0o20000000 | O_DIRECTORY;
+
+export class Files {
+  readonly folders: Folders;
+  readonly #inodes: Inodes;
+  readonly #durability: Durability;
+  /** Open files by handle. A handle is the backing file descriptor. */
+  readonly #openFiles = new Map<number, Inode>();
+
+  constructor(root: string, { logsNames = false } = {}) {
+    const journal = new Journal();
+    this.#inodes = new Inodes(root, journal);
+    this.#durability = new Durability(this.#inodes, journal, logsNames);
+    this.folders = new Folders(this.#inodes, this.#durability);
+  }
+
+  stat(id: number): BigIntStats {
+    return statOf(this.#inodes, this.#inodes.get(id));
+  }
+
+  changeAttributes(id: number, { size, ...attributes }: AttributeChanges): void {
+    const inode = this.#inodes.get(id);
+    if (size !== undefined)
+      this.#inodes.withWritableDescriptor(inode, (file) => this.#resize(inode, file, size));
+    setAttributes(this.#inodes, inode, attributes);
+  }
+
+  /** Returns the id of the file with this inode number in the backing folder, if a power loss can affect it. */
+  findIdByBackingInode(number: bigint): number | undefined {
+    const inode = this.#inodes.findByBackingInode(number) ?? this.#durability.nameLog.findRestorable(number);
+    return inode !== undefined && this.#inodes.isReachable(inode) ? inode.id : undefined;
+  }
+
+  /** Opens a file and returns its handle. Writable files are also readable, so that old bytes can be saved. */
+  open(id: number, isWritten: boolean): number {
+    const inode = this.#inodes.get(id);
+    return this.#registerHandle(inode, openSync(this.#inodes.path(inode), isWritten ? 'r+' : 'r'));
+  }
+
+  create(folder: number, name: string, mode: number, isNew: boolean, owner: FileOwner): OpenedEntry {
+    const path = this.#inodes.childPath(this.#inodes.get(folder), name);
+    const exists = this.folders.hasEntry(folder, name);
+    const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
+    const entry = exists
+      ? this.folders.lookup(folder, name)
+      : this.folders.createEntry(folder, name, owner, () => {});
+    return { ...entry, handle: this.#registerHandle(this.#inodes.get(entry.id), file) };
+  }
+
+  /** Creates a file without a name, as `O_TMPFILE` does. */
+  createUnnamed(folder: number, mode: number, { uid, gid }: FileOwner): OpenedEntry {
+    const file = openSync(this.#inodes.path(this.#inodes.get(folder)), O_TMPFILE | O_RDWR, mode);
+    const stat = fstatSync(file);
+    if (stat.uid !== uid || stat.gid !== gid) fchownSync(file, uid, gid);
+    return this.adoptDescriptor(file);
+  }
+
+  /** Takes over a descriptor of a backing file whose name is unknown, or that may still get its first name. */
+  adoptDescriptor(file: number): OpenedEntry {
+    const stat = fstatSync(file, { bigint: true });
+    const inode = this.#inodes.findByBackingInode(stat.ino) ?? this.#inodes.add(stat.ino);
+    return { id: inode.id, stat, handle: this.#registerHandle(inode, file) };
+  }
+
+  close(handle: number): void {
+    const inode = this.#openFiles.get(handle);
+    if (inode === undefined) return;
+    this.#openFiles.delete(handle);
+    inode.openDescriptors.delete(handle);
+    if (inode.openDescriptors.size === 0 && inode.names.length === 0 && fstatSync(handle).nlink === 0) {
+      this.#inodes.markRemoved(inode);
+      this.#durability.discard(inode);
+    }
+    closeSync(handle);
+  }
+
+  read(handle: number, offset: number, size: number): Buffer {
+    const buffer = Buffer.allocUnsafe(size);
+    return buffer.subarray(0, readSync(handle, buffer, 0, size, offset));
+  }
+
+  write(handle: number, offset: number, bytes: Uint8Array): number {
+    this.beforeWrite(handle, offset, offset + bytes.length);
+    return writeSync(handle, bytes, 0, bytes.length, offset);
+  }
+
+  /** Call before the bytes in [from, to) are written through another descriptor. */
+  beforeWrite(handle: number, from: number, to: number): void {
+    this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforeWrite(handle, { from, to });
+  }
+
+  /** `perform` resizes the file through another descriptor. If it throws, nothing is recorded. */
+  resize(handle: number, size: number, perform?: () => void): void {
+    this.#resize(this.#inodeOfHandle(handle), handle, size, perform);
+  }
+
+  /** Extends a file to at least `size` bytes. */
+  extend(handle: number, size: number): void {
+    if (fstatSync(handle).size < size) this.resize(handle, size);
+  }
+
+  /** Zeroes a range without extending the file. `perform` is as for `resize`. */
+  punchHole(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
+    const record = this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
+    perform();
+    record?.();
+  }
+
+  /** Whether the file of `handle`, or by default every file, is durable. */
+  isSynced(handle?: number): boolean {
+    return handle === undefined ? this.#durability.isSynced : this.#inodeOfHandle(handle).undoLog.isEmpty;
+  }
+
+  /** Starts a sync of a file, or of the pages that `range` touches. */
+  sync(handle: number, range?: Range): SyncCommitCallback {
+    const inode = this.#inodeOfHandle(handle);
+    return this.#durability.syncFile(
+      inode,
+      range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(),
+    );
+  }
+
+  syncFolder(id: number): SyncCommitCallback {
+    return this.#durability.syncFolder(this.#inodes.get(id));
+  }
+
+  syncAll(): SyncCommitCallback {
+    return this.#durability.syncAll();
+  }
+
+  /** Makes everything durable. */
+  makeDurable(): void {
+    this.syncAll()();
+  }
+
+  /** Simulates a power loss, and returns what it undid. */
+  losePower(loses: Losses = 'unsynced', seed = 0): UndoneChanges {
+    return this.#durability.losePower(loses, seed);
+  }
+
+  /** Handles the kernel's `forget` request for an inode. */
+  forget(id: number): void {
+    this.#inodes.forget(id);
+  }
+
+  /** Invalidates everything that the kernel has cached. */
+  invalidateKernelCache(): void {
+    this.#inodes.renumber();
+  }
+
+  #registerHandle(inode: Inode, file: number): number {
+    inode.openDescriptors.add(file);
+    this.#openFiles.set(file, inode);
+    return file;
+  }
+
+  #inodeOfHandle(handle: number): Inode {
+    return this.#openFiles.get(handle) ?? throwErrno('EBADF');
+  }
+
+  #resize(inode: Inode, file: number, size: number, perform = (): void => ftruncateSync(file, size)): void {
+    const record = this.#durability.markUnsynced(inode)?.beforeResize(file, size);
+    perform();
+    record?.();
+  }
+}
+
+function writeZeros(file: number, { from, to: holeEnd }: Range): void {
+  const to = Math.min(holeEnd, fstatSync(file).size);
+  for (const page of dataPages(file, { from, to }).keys()) {
+    const start = Math.max(from, page * PAGE_BYTES);
+    writeSync(file, ZERO_PAGE, 0, Math.min(to, (page + 1) * PAGE_BYTES) - start, start);
+  }
+}

@@ -1,0 +1,56 @@
+import { execa } from 'execa';
+import { describeFailure } from '../text/failure-cause.ts';
+import { shellWord } from '../text/shell-words.ts';
+import { elideMiddle } from '../text/text.ts';
+import { killGroup, killGroupOnParentExit } from '../os/tether.ts';
+import { sandboxEnvironment } from './enter.ts';
+
+export interface CommandOptions {
+  readonly cwd?: string;
+  readonly env?: { readonly [name: string]: string };
+  readonly input?: string;
+  /** The timeout in ms. */
+  readonly timeout?: number;
+  /**
+   * Kills the command with all its processes at the timeout, or if this process ends first. What a command that has
+   * completed leaves in the background continues.
+   */
+  readonly isTethered?: boolean;
+  /** The command as an error shows it, without wrappers such as `nsenter`. Defaults to `argv`. */
+  readonly displayArgv?: readonly string[];
+}
+
+/** Runs a command and returns its stdout. Rejects with the command and the likely cause if it fails. */
+export async function runCommand(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
+  const [file = '', ...args] = argv;
+  const { env, input, cwd, timeout, isTethered = false, displayArgv = argv } = options;
+  const command = execa(file, args, {
+    detached: isTethered,
+    reject: false,
+    env: { ...sandboxEnvironment(), ...env },
+    extendEnv: false,
+    ...(cwd !== undefined && { cwd }),
+    ...(timeout !== undefined && { timeout, killSignal: 'SIGKILL' as const }),
+    ...(input === undefined ? { stdin: 'ignore' as const } : { input }),
+  });
+  if (isTethered && command.pid !== undefined) {
+    const [leader, untether] = [command.pid, killGroupOnParentExit(command.pid)];
+    command.once('exit', () => {
+      if (command.killed) killGroup(leader);
+      untether();
+    });
+  }
+  const { failed, stdout, stderr, exitCode, signal, timedOut, code } = await command;
+  if (!failed) return stdout;
+  const exitDescription = timedOut
+    ? `timed out after ${(timeout ?? 0) / 1000} s`
+    : code === 'ENOENT'
+      ? 'was not found'
+      : signal === undefined
+        ? `exited with code ${exitCode}`
+        : `was killed by ${signal}`;
+  const commandText = elideMiddle(displayArgv.map(shellWord).join(' '));
+  throw new Error(
+    describeFailure(`\`${commandText}\` ${exitDescription}`, `${stdout}\n${stderr}`.split('\n')),
+  );
+}

@@ -1,0 +1,67 @@
+/** The handlers of all system calls that stop a thread. */
+import { isKnownSyscall, syscallNumber, splitWords } from '../client/syscall-names.ts';
+import { PASS_THROUGH } from '../world/thread.ts';
+import { affinityCalls } from './affinity.ts';
+import { aioCalls } from './files/aio.ts';
+import { attributeCalls } from './files/attributes.ts';
+import { descriptorCalls } from './files/descriptors.ts';
+import { durabilityCalls } from './files/durability.ts';
+import { futexCalls } from './futex.ts';
+import { quietHandler, type Handler } from './handler.ts';
+import { POLLING_CALLS } from './lists.ts';
+import { lockCalls } from './files/locks.ts';
+import { machineCalls } from './machine.ts';
+import { directoryEntryCalls } from './files/names.ts';
+import { openCalls } from './files/open.ts';
+import { pollCalls } from './poll.ts';
+import { priorityCalls } from './priorities.ts';
+import { processCalls } from './processes.ts';
+import { ptraceCalls } from './ptrace.ts';
+import { queueCalls } from './queues.ts';
+import { readCalls } from './files/read.ts';
+import { receiveCalls } from './network/receive.ts';
+import { missingCall, refusedCalls } from './refused.ts';
+import { signalCalls } from './signals.ts';
+import { socketCalls } from './network/sockets.ts';
+import { spliceCalls } from './files/splice.ts';
+import { timeCalls } from './time.ts';
+import { timerCalls } from './timers.ts';
+import { writeCalls } from './files/write.ts';
+
+const HANDLER_TABLES = [
+  affinityCalls,
+  aioCalls,
+  attributeCalls,
+  descriptorCalls,
+  durabilityCalls,
+  futexCalls,
+  lockCalls,
+  machineCalls,
+  directoryEntryCalls,
+  openCalls,
+  pollCalls,
+  priorityCalls,
+  processCalls,
+  ptraceCalls,
+  queueCalls,
+  readCalls,
+  receiveCalls,
+  refusedCalls,
+  signalCalls,
+  socketCalls,
+  spliceCalls,
+  timeCalls,
+  timerCalls,
+  writeCalls,
+  { [POLLING_CALLS]: quietHandler(() => PASS_THROUGH) },
+];
+
+const HANDLERS = new Map(
+  HANDLER_TABLES.flatMap((family) => Object.entries(family)).flatMap(([names, handler]) =>
+    splitWords(names).map((name) => [syscallNumber(name), handler] as const),
+  ),
+);
+
+export function handlerOf(syscall: number): Handler | undefined {
+  return HANDLERS.get(syscall) ?? (isKnownSyscall(syscall) ? undefined : missingCall);
+}

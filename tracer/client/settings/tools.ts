@@ -1,0 +1,19 @@
+/** The tools that examine a run under the tracer. None of them changes the run. */
+export interface ToolOptions {
+  /** Writes a core file when a program crashes, deadlocks, spins or stalls. */
+  readonly dumps?: boolean | undefined;
+  /** The socket on which a debugger controls the run (`tracer/client/debug-protocol.ts`). */
+  readonly debugSocket?: string | undefined;
+  /** Writes `TIMELINE_FILE`. Cannot be combined with `debugSocket`. */
+  readonly timeline?: TimelineOptions | undefined;
+}
+
+export interface TimelineOptions {
+  /** Whether to list system calls. The output of a command is always listed. */
+  readonly hasCalls: boolean;
+  /** Limits the calls to these nodes. */
+  readonly nodes?: readonly string[] | undefined;
+  /** Limits the calls to a span of virtual time, in ms. */
+  readonly from?: number | undefined;
+  readonly until?: number | undefined;
+}

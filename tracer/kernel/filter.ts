@@ -1,0 +1,85 @@
+/** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
+import { syscallNumber, splitWords } from '../client/syscall-names.ts';
+import { CLONE_UNTRACED, PASS_THROUGH_CALLS, CONDITIONAL_STOPS } from '../calls/lists.ts';
+import { errno } from './libc.ts';
+
+const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
+const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
+/** Offsets in `seccomp_data`. */
+const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
+const X86_64 = 0xc000003e;
+const [MAP_SHARED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x20, 4];
+
+type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
+
+const loadWord = (offset: number): BpfInstruction => [LOAD, 0, 0, offset];
+const returnAction = (action: number): BpfInstruction => [RETURN, 0, 0, action];
+/** Returns instructions that run `body` for the system call `name`. `body` must end with a return instruction. */
+const branchOnSyscall = (name: string, ...body: BpfInstruction[]): BpfInstruction[] => [
+  [JUMP_IF_EQUAL, 0, body.length, syscallNumber(name)],
+  ...body,
+];
+
+/** Stops a call only if an argument has one of `values`. */
+const traceIfArgumentMatches = (argument: number, values: readonly number[]): BpfInstruction[] => [
+  loadWord(ARGUMENTS + argument * 8),
+  ...values.flatMap((value): BpfInstruction[] => [[JUMP_IF_EQUAL, 0, 1, value], returnAction(TRACE)]),
+  returnAction(ALLOW),
+];
+
+/** Stops a call only if an argument has a bit of `mask`. */
+const ifAnyBitSet = (argument: number, mask: number): BpfInstruction[] => [
+  loadWord(ARGUMENTS + argument * 8),
+  [JUMP_IF_SET, 0, 1, mask],
+  returnAction(TRACE),
+  returnAction(ALLOW),
+];
+
+/** Stops `mmap` for shared memory, and for the code of a library. */
+const MMAP_FILTER: readonly BpfInstruction[] = [
+  loadWord(ARGUMENTS + 3 * 8),
+  [JUMP_IF_SET, 3, 0, MAP_SHARED],
+  [JUMP_IF_SET, 3, 0, MAP_ANONYMOUS],
+  ...ifAnyBitSet(2, PROT_EXEC),
+];
+
+/** Returns the filter as an array of `sock_filter`. */
+export function seccompFilter(): Buffer {
+  return encode([
+    loadWord(ARCHITECTURE),
+    [JUMP_IF_EQUAL, 1, 0, X86_64],
+    returnAction(FAIL | errno.ENOSYS),
+    loadWord(NUMBER),
+    ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
+      branchOnSyscall(name, returnAction(TRACE)),
+    ),
+    ...branchOnSyscall('mmap', ...MMAP_FILTER),
+    ...branchOnSyscall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
+    ...branchOnSyscall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
+    ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) =>
+      branchOnSyscall(name, ...traceIfArgumentMatches(argument, values)),
+    ),
+    ...splitWords(PASS_THROUGH_CALLS).flatMap((name) => branchOnSyscall(name, returnAction(ALLOW))),
+    // The C library tries this call in every thread, and never depends on it.
+    ...branchOnSyscall('rseq', returnAction(FAIL | errno.ENOSYS)),
+    returnAction(TRACE),
+  ]);
+}
+
+/** Returns a filter that also stops `pread` on descriptor `fd`. Of all filters, the strictest one applies. */
+export function readFilter(fd: number): Buffer {
+  const calls = splitWords('pread64 preadv').flatMap((name) =>
+    branchOnSyscall(name, ...traceIfArgumentMatches(0, [fd])),
+  );
+  return encode([loadWord(NUMBER), ...calls, returnAction(ALLOW)]);
+}
+
+function encode(program: readonly BpfInstruction[]): Buffer {
+  const bytes = Buffer.alloc(program.length * 8);
+  program.forEach(([code, ifTrue, ifFalse, value], index) => {
+    bytes.writeUInt16LE(code, index * 8);
+    bytes.set([ifTrue, ifFalse], index * 8 + 2);
+    bytes.writeUInt32LE(value, index * 8 + 4);
+  });
+  return bytes;
+}

@@ -1,0 +1,134 @@
+/** The tracer's own system calls. Each returns the kernel's result: a negative error number on failure. */
+import { constants } from 'node:os';
+import koffi from 'koffi';
+import { syscallNumber } from '../client/syscall-names.ts';
+
+export const errno = constants.errno;
+export const signals = constants.signals;
+
+type Pointer = NodeJS.TypedArray | null;
+/** `n` is a number, `p` a buffer and `s` a string. */
+type ArgumentTypes<Shape extends string> = Shape extends `${infer First}${infer Rest}`
+  ? [First extends 'n' ? number : First extends 's' ? string | null : Pointer, ...ArgumentTypes<Rest>]
+  : [];
+
+const C_TYPE_BY_LETTER: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
+// The symbols of the running process, so that both glibc and musl work.
+const libc = koffi.load(null);
+
+function createSyscallBinding<Shape extends string>(
+  name: string,
+  shape: Shape,
+): (...args: ArgumentTypes<Shape>) => number {
+  const number = syscallNumber(name);
+  const call = libc.func('syscall', 'long', [
+    'long',
+    ...[...shape].map((letter) => C_TYPE_BY_LETTER[letter]!),
+  ]);
+  return (...args) => {
+    const result = call(number, ...(args as unknown[])) as number;
+    return result === -1 ? -koffi.errno() : result;
+  };
+}
+
+export const sys = {
+  archPrctl: createSyscallBinding('arch_prctl', 'nn'),
+  bind: createSyscallBinding('bind', 'npn'),
+  chroot: createSyscallBinding('chroot', 's'),
+  close: createSyscallBinding('close', 'n'),
+  connect: createSyscallBinding('connect', 'npn'),
+  dup2: createSyscallBinding('dup2', 'nn'),
+  epollCtl: createSyscallBinding('epoll_ctl', 'nnnp'),
+  fcntl: createSyscallBinding('fcntl', 'nnn'),
+  flock: createSyscallBinding('flock', 'nn'),
+  fstatat: createSyscallBinding('newfstatat', 'nppn'),
+  ftruncate: createSyscallBinding('ftruncate', 'nn'),
+  getpeername: createSyscallBinding('getpeername', 'npp'),
+  getpgid: createSyscallBinding('getpgid', 'n'),
+  getsid: createSyscallBinding('getsid', 'n'),
+  getsockname: createSyscallBinding('getsockname', 'npp'),
+  getsockopt: createSyscallBinding('getsockopt', 'nnnpp'),
+  ioctl: createSyscallBinding('ioctl', 'nnp'),
+  kill: createSyscallBinding('kill', 'nn'),
+  lseek: createSyscallBinding('lseek', 'nnn'),
+  mmap: createSyscallBinding('mmap', 'nnnnnn'),
+  mount: createSyscallBinding('mount', 'sssns'),
+  openat: createSyscallBinding('openat', 'npn'),
+  munmap: createSyscallBinding('munmap', 'nn'),
+  personality: createSyscallBinding('personality', 'n'),
+  pidfdGetfd: createSyscallBinding('pidfd_getfd', 'nnn'),
+  pidfdOpen: createSyscallBinding('pidfd_open', 'nn'),
+  pipe: createSyscallBinding('pipe2', 'pn'),
+  poll: createSyscallBinding('poll', 'pnn'),
+  prctl: createSyscallBinding('prctl', 'nn'),
+  pread: createSyscallBinding('pread64', 'npnn'),
+  prlimit: createSyscallBinding('prlimit64', 'nnpp'),
+  ptrace: createSyscallBinding('ptrace', 'nnnn'),
+  ptraceData: createSyscallBinding('ptrace', 'nnnp'),
+  pwrite: createSyscallBinding('pwrite64', 'npnn'),
+  queueToProcess: createSyscallBinding('rt_sigqueueinfo', 'nnp'),
+  queueToThread: createSyscallBinding('rt_tgsigqueueinfo', 'nnnp'),
+  read: createSyscallBinding('read', 'npn'),
+  readMemory: createSyscallBinding('process_vm_readv', 'npnpnn'),
+  recvfrom: createSyscallBinding('recvfrom', 'npnnpp'),
+  sendto: createSyscallBinding('sendto', 'npnnpn'),
+  setaffinity: createSyscallBinding('sched_setaffinity', 'nnp'),
+  sethostname: createSyscallBinding('sethostname', 'sn'),
+  setitimer: createSyscallBinding('setitimer', 'npp'),
+  setsockopt: createSyscallBinding('setsockopt', 'nnnpn'),
+  shutdown: createSyscallBinding('shutdown', 'nn'),
+  tee: createSyscallBinding('tee', 'nnnn'),
+  tgkill: createSyscallBinding('tgkill', 'nnn'),
+  umount: createSyscallBinding('umount2', 'sn'),
+  unshare: createSyscallBinding('unshare', 'n'),
+  wait4: createSyscallBinding('wait4', 'npnp'),
+  write: createSyscallBinding('write', 'npn'),
+  writeMemory: createSyscallBinding('process_vm_writev', 'npnpnn'),
+  yield: createSyscallBinding('sched_yield', ''),
+};
+
+/** Makes `signal` interrupt the tracer's blocking calls. Node.js installs its handlers with SA_RESTART. */
+export function interruptCallsWith(signal: number): void {
+  libc.func('int siginterrupt(int, int)')(signal, 1);
+}
+
+/** Returns a function of the C library that has an integer result, given its prototype. */
+export function libcFunction(prototype: string): (...args: unknown[]) => number {
+  return libc.func(prototype) as (...args: unknown[]) => number;
+}
+
+/** Returns a view of the tracer's own memory. */
+export function memoryView(address: number, length: number): ArrayBuffer {
+  return koffi.view(BigInt(address), length);
+}
+
+/** Returns a function that runs machine code in the tracer. The code takes two integers and a pointer. */
+export function loadMachineCodeFunction(
+  code: Buffer,
+): (first: number, second: number, third: Pointer) => void {
+  const address = throwIfError('mmap', sys.mmap(0, code.length, 7, 0x22, -1, 0));
+  code.copy(Buffer.from(memoryView(address, code.length)));
+  const type = koffi.proto('void', ['uint32_t', 'uint32_t', 'void *']);
+  return (...args) => void koffi.call(BigInt(address), type, ...args);
+}
+
+/** Thrown by a handler, or by what it calls, to make the program's system call fail with an error number. */
+export class CallError extends Error {
+  readonly result: number;
+
+  constructor(error: number) {
+    super(`the system call fails with error ${error}`);
+    this.result = -error;
+  }
+}
+
+/** Returns `result`, or throws if it is an error. */
+export function throwIfError(description: string, result: number): number {
+  if (result >= 0) return result;
+  const name = Object.entries(errno).find(([, number]) => number === -result)?.[0];
+  throw new Error(`${description} failed: ${name ?? result}`);
+}
+
+export const POLLIN = 1;
+export const POLLPRI = 2;
+export const POLLOUT = 4;

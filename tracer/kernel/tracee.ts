@@ -1,0 +1,300 @@
+/** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
+import { syscallNumber } from '../client/syscall-names.ts';
+import { sys } from './libc.ts';
+import type { Memory } from './memory.ts';
+import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type ThreadStopWaiter } from './stops.ts';
+import { renewTraps } from './traps.ts';
+
+const PTRACE = {
+  cont: 7,
+  singleStep: 9,
+  interrupt: 0x4207,
+  getRegs: 12,
+  setRegs: 13,
+  syscall: 24,
+  eventMessage: 0x4201,
+} as const;
+const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
+const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
+/** Indices in `user_regs_struct`. */
+export const REGISTER = {
+  rbp: 4,
+  rbx: 5,
+  rax: 10,
+  rcx: 11,
+  rdx: 12,
+  call: 15,
+  rip: 16,
+  cs: 17,
+  rsp: 19,
+} as const;
+const ARGUMENT_REGISTERS = [14, 13, 12, 7, 9, 8] as const;
+const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
+const CLONE_VM = 0x100;
+/** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
+const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
+const SYSCALL_LENGTH = 2;
+const TWO_TO_THE_32 = 2 ** 32;
+
+/** The thread ended during a system call that the tracer ran for it. */
+export class ThreadEndedError extends Error {
+  readonly status: number;
+
+  constructor(status: number) {
+    super('the thread has ended');
+    this.status = status;
+  }
+}
+
+/** Replacement arguments by position. */
+export type ArgumentChanges = Readonly<Partial<Record<0 | 1 | 2 | 3 | 4 | 5, number>>>;
+
+export class Tracee {
+  tid: number;
+  /** The number of the system call that the thread last stopped at. */
+  syscall = -1;
+  /** Whether the thread is stopped before the call in `syscall`, after that call, or elsewhere. */
+  position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
+  readonly #stopWaiter: ThreadStopWaiter;
+  readonly #registers = new Int32Array(54);
+  /** Whether `replaceCall` is in effect. */
+  #isCallReplaced = false;
+
+  constructor(tid: number, stops: ThreadStopWaiter) {
+    this.tid = tid;
+    this.#stopWaiter = stops;
+  }
+
+  /** Returns an argument of the system call as a 64-bit integer. */
+  arg(index: number): number {
+    return this.register(ARGUMENT_REGISTERS[index]!);
+  }
+
+  /** Returns an argument of type `intArg`. */
+  intArg(index: number): number {
+    return this.#registers[ARGUMENT_REGISTERS[index]! * 2]!;
+  }
+
+  register(index: number): number {
+    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * TWO_TO_THE_32;
+  }
+
+  /** Returns the low 32 bits of a register, unsigned. */
+  registerLow32(index: number): number {
+    return this.#registers[index * 2]! >>> 0;
+  }
+
+  setRegister(index: number, value: number): void {
+    this.#registers[index * 2] = value >>> 0;
+    this.#registers[index * 2 + 1] = Math.floor(value / TWO_TO_THE_32);
+  }
+
+  loadRegisters(): void {
+    sys.ptraceData(PTRACE.getRegs, this.tid, 0, this.#registers);
+  }
+
+  storeRegisters(): void {
+    sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
+  }
+
+  /** Runs the thread until its next stop, and returns the wait status. See `ThreadStopWaiter.nextStatus` for the options. */
+  resume(
+    signal = 0,
+    mayEnd = false,
+    onBusy?: (thread: this, isLong: boolean) => number | undefined,
+    request: 'cont' | 'singleStep' | 'syscall' = 'cont',
+  ): number {
+    this.position = 'elsewhere';
+    renewTraps();
+    sys.ptrace(PTRACE[request], this.tid, 0, signal);
+    const status = this.#stopWaiter.nextStatus(
+      this.tid,
+      mayEnd,
+      onBusy && ((isLong) => onBusy(this, isLong)),
+    );
+    if (stopEvent(status) === PTRACE_EVENT.seccomp) this.loadCall();
+    return status;
+  }
+
+  /** Call before `resume`, so that `onBusy` is soon called. */
+  checkSoon(): void {
+    this.#stopWaiter.checkSoon();
+  }
+
+  /** Call when the thread is stopped before a system call. */
+  loadCall(): void {
+    this.loadRegisters();
+    this.syscall = this.register(REGISTER.call);
+    this.position = 'before';
+  }
+
+  /** Waits for a stop of a thread that is already running. */
+  nextStop(): number {
+    return this.#stopWaiter.nextStatus(this.tid);
+  }
+
+  /** Stops a running thread, and returns the wait status. */
+  interrupt(): number {
+    sys.ptrace(PTRACE.interrupt, this.tid, 0, 0);
+    return this.#stopWaiter.nextStatus(this.tid, true);
+  }
+
+  /** Runs one instruction, and returns the wait status. */
+  singleStep(): number {
+    sys.ptrace(PTRACE.singleStep, this.tid, 0, 0);
+    return this.#stopWaiter.nextStatus(this.tid);
+  }
+
+  /** Returns whether the SIGTRAP at which the thread has stopped comes from `singleStep`. */
+  hasStepped(): boolean {
+    const code = this.#signalCode();
+    return code === TRAP_TRACE || code === TRAP_BRKPT;
+  }
+
+  /** Returns whether the SIGTRAP at which the thread has stopped comes from the instruction `int3`. */
+  hasTrapped(): boolean {
+    return this.#signalCode() === SI_KERNEL;
+  }
+
+  /** Returns the current registers as a string. */
+  snapshotRegisters(): string {
+    this.loadRegisters();
+    return this.#registers.join();
+  }
+
+  /** Resumes the thread without waiting for it. */
+  release(): void {
+    sys.ptrace(PTRACE.cont, this.tid, 0, 0);
+  }
+
+  /** Returns the id of the thread that this one has just created. */
+  readNewThreadId(): number {
+    const message = new Int32Array(2);
+    sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
+    return message[0]!;
+  }
+
+  /** Call when this thread has created a process. Returns whether the child shares its memory instead of a copy. */
+  sharesMemoryWithChild(memory: Memory): boolean {
+    this.loadRegisters();
+    const call = this.register(REGISTER.call);
+    if (call !== CLONE && call !== CLONE3) return call === VFORK;
+    const flags = call === CLONE ? this.intArg(0) : memory.readStruct(this.arg(0), 4).readInt32LE();
+    return (flags & CLONE_VM) !== 0;
+  }
+
+  /** Makes the system call return `result`. A call that has not run is skipped. */
+  finishSyscall(result: number): void {
+    if (this.position === 'before') this.setRegister(REGISTER.call, -1);
+    this.setRegister(REGISTER.rax, result);
+    this.storeRegisters();
+  }
+
+  /** Makes the thread issue the system call again. */
+  restart(): void {
+    this.setRegister(REGISTER.rip, this.register(REGISTER.rip) - SYSCALL_LENGTH);
+    this.finishSyscall(this.syscall);
+  }
+
+  /**
+   * Runs the pending system call, or another one in its place, and returns the result. The call must not block.
+   * `finishSyscall` or `restart` must follow, and restores the original arguments. Calls after the first one at a stop cost
+   * more, and run with all signals blocked.
+   */
+  execute(changes?: ArgumentChanges, syscall = this.syscall): number {
+    if (this.position === 'after') {
+      const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
+      return this.runWithSignalsBlocked(() => this.#runCallAt(instruction, syscall, changes ?? {}));
+    }
+    const saved = this.#registers.slice();
+    if (changes !== undefined || this.#isCallReplaced) {
+      this.#setArguments(changes ?? {});
+      this.setRegister(REGISTER.call, syscall);
+      this.storeRegisters();
+    }
+    this.runToSyscallStop();
+    this.position = 'after';
+    return this.#takeResult(saved);
+  }
+
+  /** Runs a system call through the `syscall` instruction at `instruction`. The thread must be stopped after a call. */
+  inject(instruction: number, syscall: number, args: readonly number[]): number {
+    return this.#runCallAt(instruction, syscall, { 3: 0, 4: 0, 5: 0, ...args });
+  }
+
+  /** Makes the thread appear to stand at another call, until the returned function is called. */
+  replaceCall(syscall: number, changes: ArgumentChanges): () => void {
+    const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isCallReplaced];
+    this.#setArguments(changes);
+    [this.syscall, this.#isCallReplaced] = [syscall, true];
+    return () => {
+      this.#registers.set(registers);
+      [this.syscall, this.#isCallReplaced] = [original, wasReplaced];
+    };
+  }
+
+  /** Changes an argument of the call that the kernel is about to run. The register keeps the new value. */
+  setArgument(index: number, value: number): void {
+    this.setRegister(ARGUMENT_REGISTERS[index]!, value);
+    this.storeRegisters();
+  }
+
+  /** Edits the `siginfo_t` of the signal that the thread is stopped for. */
+  editSignalInfo(edit: (info: Buffer) => void): void {
+    const info = Buffer.alloc(SIGNAL_INFO.size);
+    sys.ptraceData(SIGNAL_INFO.get, this.tid, 0, info);
+    edit(info);
+    sys.ptraceData(SIGNAL_INFO.set, this.tid, 0, info);
+  }
+
+  /** Runs `work` with all of the thread's signals blocked. */
+  runWithSignalsBlocked<Result>(work: () => Result): Result {
+    const mask = Buffer.alloc(8);
+    sys.ptraceData(SIGNAL_MASK.get, this.tid, 8, mask);
+    sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, Buffer.alloc(8, 0xff));
+    const result = work();
+    sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, mask);
+    return result;
+  }
+
+  /** Runs the thread to the next entry or exit of a system call. */
+  runToSyscallStop(): void {
+    for (;;) {
+      sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
+      const status = this.#stopWaiter.nextStatus(this.tid);
+      if (!isStop(status)) throw new ThreadEndedError(status);
+      if (stopSignal(status) === SYSCALL_STOP) return;
+    }
+  }
+
+  #runCallAt(instruction: number, syscall: number, changes: ArgumentChanges): number {
+    const saved = this.#registers.slice();
+    this.#setArguments(changes);
+    this.setRegister(REGISTER.rip, instruction);
+    this.setRegister(REGISTER.rax, syscall);
+    this.storeRegisters();
+    this.runToSyscallStop();
+    this.runToSyscallStop();
+    const result = this.#takeResult(saved);
+    this.storeRegisters();
+    return result;
+  }
+
+  #signalCode(): number {
+    const info = new Int32Array(SIGNAL_INFO.size / 4);
+    sys.ptraceData(SIGNAL_INFO.get, this.tid, 0, info);
+    return info[2]!;
+  }
+
+  #setArguments(changes: ArgumentChanges): void {
+    for (const [index, value] of Object.entries(changes))
+      this.setRegister(ARGUMENT_REGISTERS[Number(index)]!, value);
+  }
+
+  #takeResult(saved: Int32Array): number {
+    this.loadRegisters();
+    const result = this.register(REGISTER.rax);
+    this.#registers.set(saved);
+    return result;
+  }
+}

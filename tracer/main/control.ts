@@ -1,0 +1,110 @@
+/** Answers the driver's requests (`TracerControl`). */
+import type { FileOperation } from '../../nemesis/moments/moment.ts';
+import { flipStoredBit } from '../../platform/disk/flip.ts';
+import { MOMENT_SIGNAL, type TracerControl } from '../client/protocol.ts';
+import { Failpoints } from '../probes/failpoints/failpoints.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { signals, sys } from '../kernel/libc.ts';
+import { runUntraced } from './setup-command.ts';
+import type { MemoryFolders } from '../world/files/memory-folders.ts';
+import { onSignalSent } from '../world/signals.ts';
+import type { World } from '../world/world.ts';
+
+/** While one operation is held at a moment, the node's other threads have this long to send their replies. */
+const REPLY_GRACE_PERIOD_NS = 5 * MILLISECOND;
+
+/** `isDriverKept` is true for a driver that outlives the run. */
+export function createControl(
+  world: World,
+  memoryFolders: MemoryFolders,
+  isDriverKept: boolean,
+): NonNullable<World['control']> {
+  const methods = createControlMethods(world, memoryFolders, isDriverKept);
+  let unread: Buffer[] = [];
+  return {
+    request(bytes) {
+      const [name, ...args] = JSON.parse(bytes.toString()) as [keyof TracerControl, ...unknown[]];
+      let answer: Buffer;
+      try {
+        answer = Buffer.from(
+          JSON.stringify({ result: Reflect.apply(methods[name], methods, args) as unknown }),
+        );
+      } catch (error) {
+        answer = Buffer.from(
+          JSON.stringify({ error: error instanceof Error ? error.message : String(error) }),
+        );
+      }
+      unread = [Buffer.from(Uint32Array.of(answer.length).buffer), answer];
+      return bytes.length;
+    },
+    answer: () => unread.shift() ?? Buffer.alloc(0),
+  };
+}
+
+function createControlMethods(
+  world: World,
+  memoryFolders: MemoryFolders,
+  isDriverKept: boolean,
+): TracerControl {
+  const { network, disks, threads, clock } = world;
+  const moments: [number, FileOperation | null][] = [];
+  let failpoints: Failpoints | undefined;
+  const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
+    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REPLY_GRACE_PERIOD_NS), () => {
+      moments.push([id, operation]);
+      sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
+      onSignalSent(world.root!);
+    });
+  return {
+    endRun: () => (world.isOver = isDriverKept),
+    dumpNodes: () => world.dumps?.dumpStalledNodes(),
+    steps: () => world.log.steps,
+    runSetup: (argv, input) => runUntraced(argv, input, world.folder),
+    setNetwork: (layout) => network.configure(layout),
+    cut: (links, mode) => network.cut(links, mode),
+    heal: (links) => network.heal(links),
+    shape: (links, shape) => network.shape(links, shape),
+    linkCounters: (links) => network.counters(links),
+    skew(node, skew) {
+      threads.group(node).skew = skew === null ? undefined : { ...skew, since: clock.now };
+    },
+    clockError(node) {
+      const group = threads.group(node);
+      const isRunning = threads.allThreads.some(({ process }) => process.group === group);
+      return isRunning ? clock.skewOf(group) / MILLISECOND : null;
+    },
+    keepInMemory: (folder) => memoryFolders.add(folder),
+    setMounts: (root, mounts) => disks.containers.set(root, mounts),
+    restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
+    addDisk: (node, folder, settings) => disks.add(node, folder, settings),
+    trouble: (node, diskFault) => disks.get(node).diskHealth.setFault(diskFault),
+    diskCounters: (node) => disks.get(node).diskHealth.counters,
+    settle: (node) => disks.get(node).makeDurable(),
+    powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
+    powerOn: (node) => disks.get(node).diskHealth.setPower(true),
+    failWaitingSyncs: (node) => disks.get(node).abortRequests(),
+    flip: (node, relativePosition) => flipStoredBit(disks.get(node).folder, relativePosition) ?? null,
+    watch: (node, id, moment, isUrgent) =>
+      disks.get(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
+    watchThreads(node, id, moment, isUrgent) {
+      const { function: name, nth = 1 } = moment;
+      if (name === undefined)
+        return network.moments.watch(id, node, moment, () => report(id, null, isUrgent));
+      failpoints ??= new Failpoints(world.breakpoints);
+      failpoints.watch(id, threads.group(node), name, nth, () => report(id, null, isUrgent));
+    },
+    releaseThread(id) {
+      failpoints?.release(id);
+      network.moments.release(id);
+    },
+    problemWithFunction(name, nodes) {
+      failpoints ??= new Failpoints(world.breakpoints);
+      const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));
+      return failpoints.whyCannotStopInFunction(name, processes) ?? null;
+    },
+    release: (node, id) =>
+      id === null ? disks.get(node).gate.releaseAll(false) : disks.get(node).gate.release(id),
+    takeMoments: () => moments.splice(0),
+    fileTrace: (node) => disks.get(node).gate.trace,
+  };
+}

@@ -1,0 +1,111 @@
+/**
+ * Prepares a traced program after `exec`, before its first instruction. Installs the virtual clock, replaces the 16
+ * random bytes that the kernel passes at startup (`AT_RANDOM`) with seeded ones, and assigns the process to the group
+ * of processes of its node, or to that of the clients.
+ */
+import { constants, readFileSync } from 'node:fs';
+import { CLIENTS } from '../../nemesis/host.ts';
+import { vdsoSymbols } from '../../platform/os/vdso-image.ts';
+import { NODE_VARIABLE } from '../client/protocol.ts';
+import { syscallNumber } from '../client/syscall-names.ts';
+import { vdsoJumps, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import { trapCpuid } from './instructions.ts';
+import { encodeInts, readLong } from '../kernel/memory.ts';
+import type { Thread } from '../world/thread.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import { UnsupportedError, type World } from '../world/world.ts';
+
+const AT_BASE = 7;
+const AT_RANDOM = 25;
+const AT_SYSINFO_EHDR = 33;
+const CAPABILITY_VERSION = 0x20080522;
+/** The capabilities that override the owners and permissions of files. */
+const FILE_CAPABILITIES = 0x1f;
+const CODE_SEGMENT_64 = 0x33;
+const READ_WRITE_EXECUTE = 7;
+const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
+const SYSCALL_INSTRUCTION = Buffer.from('0f05', 'hex');
+
+/** Runs a system call in the new program, and returns the result. */
+export type InjectCall = (name: string, ...args: number[]) => number;
+
+const vdsoOffsets = vdsoSymbols();
+const vdsoPatches = [...vdsoJumps()].flatMap(([name, jump]) => {
+  const offset = vdsoOffsets.get(name);
+  return offset === undefined ? [] : [[offset, jump] as const];
+});
+
+/** Call when `thread` has stopped in `exec`. `setUp` can make further system calls in the program. */
+export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectCall) => void): void {
+  const { process, memory } = thread;
+  world.threads.afterExec(thread);
+  thread.runToSyscallStop();
+  thread.loadRegisters();
+  if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new UnsupportedError('is a 32-bit program');
+  const wasDriver = thread.isDriver;
+  if (process !== world.root) joinGroup(thread, world);
+  const auxiliary = auxiliaryVector(process.pid);
+  const vdso = auxiliary.get(AT_SYSINFO_EHDR);
+  if (vdso === undefined)
+    throw new UnsupportedError('has no vDSO, through which the virtual clock is provided');
+  // Injecting system calls needs a `syscall` instruction in the program. Write one over the first vDSO function in
+  // `vdsoPatches`. The jump to the virtual clock that is written there below removes the instruction again.
+  const instruction = vdso + vdsoPatches[0]![0];
+  memory.write(instruction, SYSCALL_INSTRUCTION);
+  thread.runWithSignalsBlocked(() => {
+    const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
+    mapClock(thread, inject, world.clock.file);
+    // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
+    process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
+    if (!process.awaitsCpuidTrap) trapCpuid(inject);
+    setUp?.(inject);
+    if (thread.isDriver) return;
+    if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);
+    else if (setUp !== undefined) limitCapabilities(inject, world, 0);
+  });
+  for (const [offset, jump] of vdsoPatches) memory.write(vdso + offset, jump);
+  memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
+}
+
+export function mapClock(thread: Thread, inject: InjectCall, file: string): void {
+  const path = thread.register(REGISTER.rsp) - 512;
+  thread.memory.write(path, Buffer.from(`${file}\0`));
+  const fd = inject('open', path, constants.O_RDWR, 0);
+  const address = inject(
+    'mmap',
+    SHARED_ADDRESS,
+    SHARED_SIZE,
+    READ_WRITE_EXECUTE,
+    MAP_SHARED_FIXED_NOREPLACE,
+    fd,
+  );
+  inject('close', fd);
+  if (address !== SHARED_ADDRESS) throw new UnsupportedError(`cannot map the virtual clock (${file})`);
+}
+
+/**
+ * An ordinary user has every capability in the sandbox. A command keeps none. The driver's children need most of them to
+ * enter a node's namespaces.
+ */
+function limitCapabilities(inject: InjectCall, { clock }: World, keptCapabilities: number): void {
+  if (process.getuid!() === 0) return;
+  const high = keptCapabilities === 0 ? 0 : -1;
+  const header = clock.placeInSharedPage(
+    encodeInts(CAPABILITY_VERSION, 0, keptCapabilities, keptCapabilities, keptCapabilities, high, high, high),
+  );
+  inject('capset', header, header + 8);
+}
+
+function joinGroup({ process }: Thread, { threads }: World): void {
+  const environment = readFileSync(`/proc/${process.pid}/environ`, 'utf8').split('\0');
+  const node = environment.find((entry) => entry.startsWith(`${NODE_VARIABLE}=`));
+  if (node !== undefined) process.group = threads.group(node.slice(NODE_VARIABLE.length + 1));
+  else if (process.group.isDriver) process.group = threads.group(CLIENTS);
+}
+
+function auxiliaryVector(pid: number): ReadonlyMap<number, number> {
+  const bytes = readFileSync(`/proc/${pid}/auxv`);
+  const entries = new Map<number, number>();
+  for (let at = 0; at < bytes.length; at += 16) entries.set(readLong(bytes, at), readLong(bytes, at + 8));
+  return entries;
+}

@@ -1,0 +1,91 @@
+/**
+ * A driver between two runs. It keeps its compiled code, which costs more to produce than a short run does. It may
+ * serve another run only if nothing of the last one can wake it: it has no timer, no connection and no child.
+ */
+import { readdirSync, readlinkSync } from 'node:fs';
+import { syscallNumber } from '../client/syscall-names.ts';
+import { mapClock, type InjectCall } from './exec.ts';
+import { RUN_NAMESPACES } from './isolation.ts';
+import { SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import { throwIfError } from '../kernel/libc.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import { withTraps } from '../kernel/traps.ts';
+import type { Scheduler } from '../schedule/scheduler.ts';
+import type { Group, Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+
+/** A driver that is still active after this many steps has a periodic timer. */
+const MAX_STEPS = 5000;
+/** Node.js opens a few descriptors when it first needs them. More than these are a leak. */
+const MAX_NEW_DESCRIPTORS = 8;
+const SYSCALL_LENGTH = 2;
+
+export class IdleDriver {
+  readonly pid: number;
+  /** The main thread is first. Each is stopped before the system call in which it waits. */
+  readonly #tids: readonly number[];
+  readonly #descriptors: readonly string[];
+
+  private constructor({ root, threads }: World) {
+    this.pid = root!.pid;
+    this.#tids = threads.allThreads.map(({ tid }) => tid);
+    this.#descriptors = descriptorsOf(this.pid);
+  }
+
+  /** Runs a new driver until it waits for its first plan. Returns undefined if it does not get there. */
+  static start(scheduler: Scheduler): IdleDriver | undefined {
+    return runUntilIdle(scheduler) ? new IdleDriver(scheduler.world) : undefined;
+  }
+
+  /** Lets the driver finish after a run. Returns whether it is as idle as before the run. */
+  finishRun(scheduler: Scheduler): boolean {
+    if (!runUntilIdle(scheduler)) return false;
+    const added = descriptorsOf(this.pid).filter((target) => !this.#descriptors.includes(target));
+    return (
+      scheduler.world.threads.allThreads.map(({ tid }) => tid).join() === this.#tids.join() &&
+      added.length <= MAX_NEW_DESCRIPTORS &&
+      !added.some((target) => target.startsWith('socket:'))
+    );
+  }
+
+  /** Makes the driver the root of `world`. Each of its threads then begins its wait again. */
+  becomeRootProcess(world: World, group: Group): void {
+    const main = world.threads.addProcess(this.pid, group);
+    world.root = main.process;
+    for (const tid of this.#tids.slice(1)) world.threads.addThread(tid, main.process).loadCall();
+    main.loadCall();
+    joinRun(main, world);
+  }
+}
+
+function runUntilIdle(scheduler: Scheduler): boolean {
+  const { threads } = scheduler.world;
+  return (
+    withTraps(() => scheduler.runUntilIdle(MAX_STEPS)) &&
+    threads.processes.size === 1 &&
+    threads.allThreads.every(({ position }) => position === 'before')
+  );
+}
+
+/** Gives the driver the run's clock, and its main thread the run's namespaces. Other threads only work on files. */
+function joinRun(thread: Thread, world: World): void {
+  thread.runWithSignalsBlocked(() => {
+    const tracer = throwIfError(
+      'pidfd_open',
+      thread.execute({ 0: process.pid, 1: 0 }, syscallNumber('pidfd_open')),
+    );
+    const instruction = thread.register(REGISTER.rip) - SYSCALL_LENGTH;
+    const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
+    throwIfError('setns', inject('setns', tracer, RUN_NAMESPACES));
+    inject('close', tracer);
+    inject('munmap', SHARED_ADDRESS, SHARED_SIZE);
+    mapClock(thread, inject, world.clock.file);
+  });
+  thread.restart();
+  thread.position = 'elsewhere';
+}
+
+/** Returns what each descriptor of a process refers to. */
+function descriptorsOf(pid: number): readonly string[] {
+  return readdirSync(`/proc/${pid}/fd`).map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`));
+}

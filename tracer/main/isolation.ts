@@ -1,0 +1,110 @@
+/** Removes the machine's influence on traced programs: addresses, limits, process ids and `/tmp`. */
+import {
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { setupScript } from '../../platform/sandbox/setup-script.ts';
+import { stableEnvironment } from '../client/environment.ts';
+import { TRACER_FOLDER } from '../client/protocol.ts';
+import { TCP_TUNING } from '../client/tuning.ts';
+import { throwIfError, sys } from '../kernel/libc.ts';
+import { encodeLongs, readLong } from '../kernel/memory.ts';
+import { runUntraced } from './setup-command.ts';
+
+const TMP = '/tmp';
+const SHARED_MEMORY = '/dev/shm';
+const RECURSIVE_BIND = 0x1000 | 0x4000;
+/** The maximum number of entries of the machine's `/tmp` that stay visible. Each needs a bind mount. */
+export const MAX_TMP_ENTRIES = 1000;
+const ADDR_NO_RANDOMIZE = 0x40000;
+const PR_SET_CHILD_SUBREAPER = 36;
+/** The namespaces that each run has to itself: network, IPC and host name. Its mounts are removed instead. */
+export const RUN_NAMESPACES = 0x40000000 | 0x08000000 | 0x04000000;
+const RLIMIT_NUMBERS = { stack: 3, core: 4, files: 7 } as const;
+/** The first process id of a run. The threads of a driver that is kept between runs have the ids from `root` on. */
+export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
+const LAST_PID = '/proc/sys/kernel/ns_last_pid';
+
+/** Call once, inside a sandbox. Returns false if process ids cannot be reset, so that only one run is repeatable. */
+export function isolateTracer(cpu: number): boolean {
+  // On one processor, a switch between the tracer and a thread costs least.
+  const mask = Buffer.alloc(128);
+  mask[cpu >> 3] = 1 << (cpu & 7);
+  sys.setaffinity(0, mask.length, mask);
+  throwIfError('personality', sys.personality(ADDR_NO_RANDOMIZE));
+  // Adopt orphaned processes, which the sandbox's init process would otherwise reap at unpredictable times.
+  throwIfError('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
+  setLimit(RLIMIT_NUMBERS.stack, 8 * 1024 * 1024);
+  setLimit(RLIMIT_NUMBERS.core, 0);
+  setLimit(RLIMIT_NUMBERS.files, 65_536);
+  return existsSync(LAST_PID);
+}
+
+/** Call before the first program of each run starts. Returns a private folder. */
+export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
+  throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
+  sys.sethostname('localhost', 'localhost'.length);
+  if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmptyTmpfs(SHARED_MEMORY);
+  // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
+  sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
+  mountPrivateTmp(visiblePaths);
+  const folder = TRACER_FOLDER;
+  mkdirSync(folder, { mode: 0o755, recursive: true });
+  mountEmptyTmpfs(folder);
+  const { isOk, output } = runUntraced(['sh'], setupScript(TCP_TUNING), folder);
+  if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
+  if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
+  return folder;
+}
+
+/** Returns `env` with a `HOME` that is the same for every user: a link in the run's private folder. */
+export function linkFixedHomeFolder(env: Readonly<Record<string, string>>): Record<string, string> {
+  const link = join(TRACER_FOLDER, 'home');
+  symlinkSync(env['HOME'] || '/', link);
+  return stableEnvironment({ ...env, HOME: link });
+}
+
+/** Sets the soft limit, as far as the hard limit allows. */
+function setLimit(resource: number, value: number): void {
+  const limits = Buffer.alloc(16);
+  sys.prlimit(0, resource, null, limits);
+  const hardLimit = readLong(limits, 8);
+  const softLimit = hardLimit < 0 ? value : Math.min(value, hardLimit);
+  sys.prlimit(
+    0,
+    resource,
+    encodeLongs(softLimit, resource === RLIMIT_NUMBERS.files ? softLimit : hardLimit),
+    null,
+  );
+}
+
+function mountEmptyTmpfs(folder: string): void {
+  throwIfError(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, 'mode=1777'));
+}
+
+/**
+ * Gives the run its own `/tmp`, in which the machine's entries stay visible. Every run of a seed picks the same
+ * "random" names, so a shared folder would let runs see each other's files.
+ */
+function mountPrivateTmp(visiblePaths: readonly string[]): void {
+  const original = `/proc/self/fd/${openSync(TMP, 'r')}`;
+  const isNeeded = (name: string): boolean => visiblePaths.some((path) => path.includes(`${TMP}/${name}`));
+  const entries = readdirSync(TMP, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('hsperfdata_') && !name.startsWith('.s.PGSQL'))
+    .filter(({ name }, index) => index < MAX_TMP_ENTRIES || isNeeded(name));
+  mountEmptyTmpfs(TMP);
+  for (const entry of entries) {
+    const [from, to] = [join(original, entry.name), join(TMP, entry.name)];
+    if (entry.isDirectory()) mkdirSync(to);
+    else if (entry.isFile()) writeFileSync(to, '');
+    else if (entry.isSymbolicLink() && existsSync(from)) symlinkSync(readlinkSync(from), to);
+    // The mount fails if another program has just removed the entry. The mount point then stays empty.
+    if (entry.isDirectory() || entry.isFile()) sys.mount(from, to, null, RECURSIVE_BIND, null);
+  }
+}

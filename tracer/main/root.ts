@@ -1,0 +1,48 @@
+/** Starts the first traced process. Its filter and settings pass to all of its descendants. */
+import { afterExec } from './exec.ts';
+import { seccompFilter } from '../kernel/filter.ts';
+import { throwIfError, signals, sys } from '../kernel/libc.ts';
+import { encodeLongs } from '../kernel/memory.ts';
+import { spawnShell } from '../kernel/spawn.ts';
+import { PTRACE_EVENT, isStop, stopEvent } from '../kernel/stops.ts';
+import type { Group } from '../world/thread.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import { PR_SET_TSC, PR_TSC_SIGSEGV } from '../kernel/traps.ts';
+import type { World } from '../world/world.ts';
+
+const PTRACE_SEIZE = 0x4206;
+/** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
+const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
+const WUNTRACED = 2;
+const PR_SET_NO_NEW_PRIVS = 38;
+/** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
+const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
+
+export interface RootOptions {
+  readonly argv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** The tracer's descriptors that become 0, 1, 2 and so on. */
+  readonly stdio: readonly number[];
+  readonly group: Group;
+}
+
+export function startRoot(world: World, { argv, env, stdio, group }: RootOptions): void {
+  const pid = spawnShell('kill -STOP $$; exec "$@"', argv, env, stdio);
+  while (sys.wait4(pid, null, WUNTRACED, null) !== pid);
+  throwIfError('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
+  const thread = world.threads.addProcess(pid, group);
+  world.root = thread.process;
+  sys.kill(pid, signals.SIGCONT);
+  for (let status = thread.nextStop(); stopEvent(status) !== PTRACE_EVENT.exec; status = thread.resume()) {
+    // The shell has printed why it cannot run the command.
+    if (!isStop(status)) return world.threads.processEnded(thread, status);
+  }
+  afterExec(thread, world, (inject) => {
+    const filter = seccompFilter();
+    const address = thread.register(REGISTER.rsp) - filter.length - 1024;
+    thread.memory.write(address, Buffer.concat([encodeLongs(filter.length / 8, address + 16), filter]));
+    throwIfError('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
+    throwIfError('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
+    throwIfError('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
+  });
+}

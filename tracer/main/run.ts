@@ -1,0 +1,190 @@
+/** One run: a command or the driver, and its descendants, in a world of their own. */
+import { fstatSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
+import {
+  CALLS_FILE,
+  CHANNEL_FD,
+  OUTPUT_FILE,
+  STEPS_FILE,
+  SUMMARY_FILE,
+  type TracerEnd,
+  type TracerOptions,
+  type TracerRequest,
+  type TracerSummary,
+} from '../client/protocol.ts';
+import { stableEnvironment } from '../client/environment.ts';
+import { StepLog } from '../client/step-log.ts';
+import { CallLog } from './call-log.ts';
+import { createControl } from './control.ts';
+import { Coverage } from '../probes/coverage/coverage.ts';
+import { IdleDriver } from './idle-driver.ts';
+import { InputLog } from './input-log.ts';
+import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
+import { POLLIN } from '../kernel/libc.ts';
+import { statFields, ThreadStopWaiter } from '../kernel/stops.ts';
+import { withTraps } from '../kernel/traps.ts';
+import { startRoot } from './root.ts';
+import { GoMonitors } from '../schedule/go-monitor.ts';
+import { RandomWalk } from '../schedule/policy.ts';
+import { RunQueue } from '../schedule/run-queue.ts';
+import { Scheduler } from '../schedule/scheduler.ts';
+import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
+import { attachTools } from './tools.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { Descriptor } from '../world/descriptors.ts';
+import { MemoryFolders } from '../world/files/memory-folders.ts';
+import { UnsupportedError, World } from '../world/world.ts';
+
+/** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
+const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
+const DRIVER_GROUP = 'the harness';
+
+export class Run {
+  readonly #options: TracerOptions;
+  readonly #logsCalls: boolean;
+  readonly #driver: IdleDriver | undefined;
+  #env = stableEnvironment(process.env);
+  readonly #startCpu: number;
+  readonly #memoryFolders = new MemoryFolders();
+  readonly #inputs: InputLog;
+  readonly #stopWaiter: ThreadStopWaiter;
+  readonly #world: World;
+  readonly #scheduler: Scheduler;
+  readonly #stdio: readonly number[];
+
+  /** With `driver`, the run uses that process instead of starting `options.argv`. */
+  constructor({ options, startedAt, logsCalls }: TracerRequest, driver?: IdleDriver) {
+    const { argv, seed, cpus, folder, visiblePaths, isDriver, spinLimit } = options;
+    this.#options = options;
+    this.#logsCalls = logsCalls;
+    this.#driver = driver;
+    this.#startCpu = cpuTime(driver);
+    // A command's output is always a file, because a program behaves differently on a terminal or a pipe.
+    const output = isDriver ? undefined : openSync(join(folder, OUTPUT_FILE), 'a');
+    const outputs = output === undefined ? [1, 2, CHANNEL_FD] : [output, output];
+    this.#stdio = [openSync('/dev/null', 'r'), ...outputs];
+    const queue = new RunQueue();
+    this.#stopWaiter = new ThreadStopWaiter(spinLimit);
+    this.#world = new World({
+      seed,
+      branches: options.branches,
+      cpus,
+      startedAt,
+      queue,
+      log: new StepLog(join(folder, STEPS_FILE)),
+      folder: isolateRun(
+        [...visiblePaths, ...argv, ...Object.values(this.#env)],
+        driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
+      ),
+      externalInodes: new Set(
+        outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
+      ),
+      stops: this.#stopWaiter,
+    });
+    this.#env = linkFixedHomeFolder(this.#env);
+    this.#inputs = new InputLog(startedAt);
+    // A command is usually a test, for which more schedules are worth more steps.
+    const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
+    this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
+  }
+
+  /** Runs to the end, kills the remaining programs, and writes the tracer's files. */
+  trace(): TracerSummary {
+    const world = this.#world;
+    const { log, threads, clock } = world;
+    const { folder, holds, isDriver, timeout = Infinity } = this.#options;
+    const { observers } = this.#scheduler;
+    const calls = this.#logsCalls ? new CallLog(join(folder, CALLS_FILE), log, clock) : undefined;
+    if (holds !== undefined) observers.push(world.holdThreads(holds, isDriver));
+    const coverage = this.#options.coverage && new Coverage(clock, this.#options.coverage, isDriver);
+    if (coverage !== undefined) world.breakpoints.add(coverage);
+    observers.push({
+      onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
+    });
+    observers.push(this.#inputs);
+    if (calls !== undefined) observers.push(calls);
+    observers.push(...attachTools(world, this.#options));
+    const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
+    for (const observer of observers.splice(0)) observer.onEnd?.(end);
+    this.#killAll(world.isOver);
+    log.close();
+    calls?.flush();
+    this.#inputs.close(folder);
+    coverage?.close(folder);
+    this.#memoryFolders.writeBack();
+    if (!isDriver) saveSdkOutput(folder);
+    const summary: TracerSummary = {
+      end,
+      steps: log.steps,
+      hash: log.hash,
+      cpus: world.processors.count,
+      holds: world.holds?.close(folder),
+      virtualMs: clock.now / MILLISECOND,
+      cpuMs: cpuTime(this.#driver) - this.#startCpu,
+      groups: [...threads.groups.keys()],
+      environment: Object.fromEntries(
+        Object.entries(this.#env).map(([name, value]) => [name, crc32(value) & 0xffff]),
+      ),
+    };
+    writeFileSync(join(folder, SUMMARY_FILE), `${JSON.stringify(summary, null, 2)}\n`);
+    return summary;
+  }
+
+  /** Instead of `trace`: only starts the driver, for later runs. */
+  startDriver(): IdleDriver | undefined {
+    this.#world.clock.now = -DRIVER_HEAD_START_NS;
+    this.#env = withDeferredCertificates(this.#env);
+    return this.#start(false) === undefined ? IdleDriver.start(this.#scheduler) : undefined;
+  }
+
+  /** After `trace`: returns the driver if it can serve another run. */
+  keepDriver(): IdleDriver | undefined {
+    return this.#world.isOver && this.#driver?.finishRun(this.#scheduler) === true ? this.#driver : undefined;
+  }
+
+  close(keepsDriver: boolean): void {
+    this.#killAll(keepsDriver);
+    this.#stopWaiter.close();
+    this.#world.clock.close();
+  }
+
+  /** Returns the end of the run if it could not start. */
+  #start(awaitsPlan = true): TracerEnd | undefined {
+    const world = this.#world;
+    const { argv, isDriver } = this.#options;
+    const group = world.threads.group(isDriver ? DRIVER_GROUP : 'the command', isDriver);
+    const channel = { NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' };
+    try {
+      // Otherwise virtual time would pass while the driver waits for the plan.
+      if (isDriver && awaitsPlan) while (!new Descriptor(CHANNEL_FD).isReady(POLLIN, -1));
+      if (isDriver) world.control = createControl(world, this.#memoryFolders, this.#driver !== undefined);
+      if (this.#driver !== undefined) this.#driver.becomeRootProcess(world, group);
+      else
+        startRoot(world, {
+          argv,
+          env: { ...this.#env, ...(isDriver ? channel : SDK_VARIABLES) },
+          stdio: this.#stdio,
+          group,
+        });
+      return undefined;
+    } catch (error) {
+      if (error instanceof UnsupportedError)
+        return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
+      return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
+    }
+  }
+
+  #killAll(sparesRoot: boolean): void {
+    const { threads, root } = this.#world;
+    for (const left of [...threads.processes.values()]) if (!sparesRoot || left !== root) threads.kill(left);
+  }
+}
+
+/** Returns the user and system time of the tracer and of its descendants, in ms. */
+function cpuTime(driver?: IdleDriver): number {
+  return ['self', ...(driver === undefined ? [] : [driver.pid])]
+    .flatMap((pid) => statFields(`/proc/${pid}/stat`).slice(11, 15))
+    .reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+}

@@ -1,0 +1,15 @@
+/** Attaches the tools that a run asks for. */
+import type { TracerOptions } from '../client/protocol.ts';
+import { Debuggee } from '../tools/debug/debuggee.ts';
+import { Dumps } from '../tools/dumps/dumps.ts';
+import type { Observer } from '../schedule/observer.ts';
+import { Timeline } from '../tools/timeline/timeline.ts';
+import type { World } from '../world/world.ts';
+
+/** Returns the tools, which must observe the run. */
+export function attachTools(world: World, { tools = {}, folder, isDriver }: TracerOptions): Observer[] {
+  if (tools.dumps === true) world.dumps = new Dumps(world, folder, isDriver);
+  if (tools.debugSocket !== undefined) world.tool = new Debuggee(world, tools.debugSocket);
+  else if (tools.timeline !== undefined) world.tool = new Timeline(world, folder, tools.timeline, isDriver);
+  return [world.dumps ?? [], world.tool ?? []].flat();
+}

@@ -1,0 +1,65 @@
+/**
+ * The tracer's process. Serves one `TracerRequest` at a time, until the harness closes its end. Must run in a sandbox.
+ *
+ *   node tracer-main.js PROCESSOR [FOLDER ALIAS]
+ */
+import { setImmediate } from 'node:timers/promises';
+import { restoreCertificates } from '../../platform/sandbox/certificates.ts';
+import { isInSandbox } from '../../platform/sandbox/enter.ts';
+import { REQUEST_FD, type TracerReply, type TracerRequest } from '../client/protocol.ts';
+import { mountAlias } from './alias.ts';
+import { Baseline } from './baseline.ts';
+import type { IdleDriver } from './idle-driver.ts';
+import { isolateTracer } from './isolation.ts';
+import { errno, POLLIN, POLLOUT, signals, sys } from '../kernel/libc.ts';
+import { installWatchdog } from '../kernel/stops.ts';
+import { Run } from './run.ts';
+import { Descriptor } from '../world/descriptors.ts';
+
+const WAIT_ALL = 0x40000000;
+
+if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
+restoreCertificates();
+const canReset = isolateTracer(Number(process.argv[2]));
+const [path, shownAs] = process.argv.slice(3);
+if (path !== undefined && shownAs !== undefined) mountAlias({ path, shownAs });
+installWatchdog();
+const harnessChannel = new Descriptor(REQUEST_FD);
+const baseline = new Baseline();
+let idleDriver: IdleDriver | undefined;
+
+for (let request; (request = receive()) !== undefined; await setImmediate()) {
+  const { action } = request;
+  const run = new Run(request, idleDriver);
+  const summary = action === 'trace' ? run.trace() : undefined;
+  idleDriver = action === 'trace' ? run.keepDriver() : run.startDriver();
+  run.close(idleDriver !== undefined);
+  const isClean = baseline.restore(idleDriver?.pid);
+  send({ summary, isReusable: canReset && isClean, hasDriver: idleDriver !== undefined });
+}
+// Collect the driver, so that its CPU time counts as that of the harness's descendants.
+if (idleDriver !== undefined) sys.kill(idleDriver.pid, signals.SIGKILL);
+while (idleDriver !== undefined && sys.wait4(-1, null, WAIT_ALL, null) !== -errno.ECHILD);
+process.exit();
+
+/** Reads one line. Returns undefined at the end of the input. */
+function receive(): TracerRequest | undefined {
+  const chunks: Buffer[] = [];
+  while (chunks.at(-1)?.includes('\n') !== true) {
+    while (!harnessChannel.isReady(POLLIN, -1));
+    const chunk = Buffer.allocUnsafe(4096);
+    const length = sys.read(REQUEST_FD, chunk, chunk.length);
+    if (length <= 0) return undefined;
+    chunks.push(chunk.subarray(0, length));
+  }
+  return JSON.parse(Buffer.concat(chunks).toString()) as TracerRequest;
+}
+
+function send(reply: TracerReply): void {
+  for (let rest = Buffer.from(`${JSON.stringify(reply)}\n`); rest.length > 0;) {
+    while (!harnessChannel.isReady(POLLOUT, -1));
+    const written = sys.write(REQUEST_FD, rest, rest.length);
+    if (written < 0) return;
+    rest = rest.subarray(written);
+  }
+}

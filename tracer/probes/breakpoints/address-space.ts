@@ -1,0 +1,159 @@
+/** The executable and the libraries that a process has mapped, from its `exec` on. */
+import { readFileSync, readlinkSync } from 'node:fs';
+import type { BinaryCache, Binary } from '../../binaries/binary.ts';
+import type { Process } from '../../world/thread.ts';
+import { LoadedFile } from './loaded-file.ts';
+
+const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) \S+ (\d+) +(\/.*)$/gm;
+/** Shared mappings, except for the virtual clock and the C library's tables of locales. */
+const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
+const DELETED_SUFFIX = ' (deleted)';
+const PAGE_BYTES = 4096;
+/** How many sites are compared to confirm that a file is the one in memory. */
+const SITE_SAMPLE_SIZE = 8;
+
+interface Mapping {
+  readonly start: number;
+  readonly end: number;
+  /** Undefined if the file cannot be read, or has not been asked for. */
+  file: LoadedFile | undefined;
+}
+
+export class AddressSpace {
+  /** The path of the executable, as the process sees it. */
+  readonly executable: string;
+  /** Identifies one `exec`. Forked children have their parent's value. */
+  readonly program: object;
+  /** Increases whenever the process maps code or shared memory. */
+  version = 0;
+  readonly #memoryId: object;
+  /** Several after `clone` with CLONE_VM. Some may have ended or called `exec` since. */
+  #processes: readonly Process[];
+  readonly #binaries: BinaryCache;
+  /** By the inode and the address at which the file starts. */
+  #mappings = new Map<string, Mapping>();
+  #sharesMemory: boolean | undefined = false;
+
+  constructor(process: Process, binaries: BinaryCache, parent?: AddressSpace) {
+    this.#processes = [process];
+    this.#memoryId = process.memoryId;
+    this.#binaries = binaries;
+    this.executable = parent?.executable ?? readOrEmpty(() => readlinkSync(`/proc/${process.pid}/exe`));
+    this.program = parent?.program ?? {};
+    if (parent === undefined) return;
+    this.#sharesMemory = parent.#sharesMemory;
+    for (const [key, { file, ...range }] of parent.#mappings)
+      this.#mappings.set(key, {
+        ...range,
+        file: file?.copy(file.source.replace(/^\/proc\/\d+/, `/proc/${process.pid}`)),
+      });
+  }
+
+  /** Whether the process has memory that another process may have mapped too. */
+  get sharesMemory(): boolean {
+    return (this.#sharesMemory ??= SHARED_MAPPING.test(this.#readMaps()));
+  }
+
+  /** Call when another process has started to run in the same memory. */
+  addProcess(process: Process): void {
+    this.#processes = [...this.#processes.filter((candidate) => this.#isUsedBy(candidate)), process];
+    this.#sharesMemory = true;
+    this.version++;
+  }
+
+  /** Call after the process has mapped shared memory. */
+  onSharedMemoryMapped(): void {
+    if (this.#sharesMemory === true) return;
+    this.#sharesMemory = undefined;
+    this.version++;
+  }
+
+  /** Call after the process has mapped code, which may replace a library that was unloaded. */
+  onCodeMapped(start: number, end: number): void {
+    for (const [key, mapping] of this.#mappings)
+      if (mapping.start < end && start < mapping.end) this.#mappings.delete(key);
+    this.version++;
+  }
+
+  /**
+   * Returns the mapped files whose paths are wanted, by address. Unloading a library makes no traced call, so call this
+   * before each change of breakpoints.
+   */
+  scan(isWanted: (path: string) => boolean): LoadedFile[] {
+    const mappings = new Map<string, Mapping>();
+    const files: LoadedFile[] = [];
+    for (const [, from, to, position, inode, path] of this.#readMaps().matchAll(CODE_MAPPING)) {
+      const [start, end, offset] = [parseInt(from!, 16), parseInt(to!, 16), parseInt(position!, 16)];
+      const key = `${inode} ${start - offset}`;
+      // A change of protection splits a mapping.
+      const first = mappings.get(key);
+      let file = (first ?? this.#mappings.get(key))?.file;
+      if (first === undefined && isWanted(path!) && (file ??= this.#load(path!, start, offset)) !== undefined)
+        files.push(file);
+      mappings.set(key, { start: first?.start ?? start, end, file });
+    }
+    // Code that is writable for the moment keeps its breakpoints, so they must stay known.
+    for (const [key, mapping] of this.#mappings) if (!mappings.has(key)) mappings.set(key, mapping);
+    this.#mappings = mappings;
+    return files;
+  }
+
+  /** Returns the site at an address of the process. */
+  siteAt(address: number): { readonly file: LoadedFile; readonly site: number } | undefined {
+    for (const { file } of this.#mappings.values()) {
+      const site = file?.binary.siteAt(address - file.base);
+      if (site !== undefined) return { file: file!, site };
+    }
+    return undefined;
+  }
+
+  /** A process through which the tracer can read the memory and its mappings. */
+  get #process(): Process {
+    return this.#processes.find((candidate) => this.#isUsedBy(candidate)) ?? this.#processes[0]!;
+  }
+
+  #isUsedBy({ memoryId, threads }: Process): boolean {
+    return memoryId === this.#memoryId && threads.size > 0;
+  }
+
+  #load(path: string, start: number, offset: number): LoadedFile | undefined {
+    const procFolder = `/proc/${this.#process.pid}`;
+    const isExecutable = path === this.executable || path === this.executable + DELETED_SUFFIX;
+    for (const source of isExecutable ? [`${procFolder}/exe`] : [`${procFolder}/root${path}`, path]) {
+      const binary = this.#binaries.load(source);
+      const segment = binary?.segments.find(
+        (candidate) =>
+          candidate.isExecutable &&
+          candidate.offset - (candidate.offset % PAGE_BYTES) <= offset &&
+          offset < candidate.offset + candidate.size,
+      );
+      if (binary === undefined || segment === undefined) continue;
+      const base = start - offset + segment.offset - segment.start;
+      if (this.#isInMemory(binary, base))
+        return new LoadedFile({ binary, path: isExecutable ? this.executable : path, source, base });
+    }
+    return undefined;
+  }
+
+  #isInMemory({ sites: { addresses, bytes } }: Binary, base: number): boolean {
+    return Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) =>
+      Math.floor((index * addresses.length) / SITE_SAMPLE_SIZE),
+    ).every(
+      (site) =>
+        addresses.length === 0 || this.#process.memory.read(base + addresses[site]!, 1)[0] === bytes[site],
+    );
+  }
+
+  #readMaps(): string {
+    return readOrEmpty(() => readFileSync(`/proc/${this.#process.pid}/maps`, 'utf8'));
+  }
+}
+
+/** A process that has made itself not dumpable hides its files in `/proc`. It then gets no breakpoints. */
+function readOrEmpty(read: () => string): string {
+  try {
+    return read();
+  } catch {
+    return '';
+  }
+}

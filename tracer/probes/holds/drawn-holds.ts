@@ -1,0 +1,175 @@
+/** Draws sites and durations according to the seed's policy. */
+import type { Branching } from '../../../nemesis/branching.ts';
+import type { Random } from '../../../nemesis/random.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { MILLISECOND } from '../../world/clock.ts';
+import type { Group, Thread } from '../../world/thread.ts';
+import { FrequentSites } from './frequent-sites.ts';
+import {
+  drawDuration,
+  randomFraction,
+  interpolateLogarithmically,
+  policyText,
+  armedSiteFraction,
+  eligibleSites,
+  type HoldPolicy,
+} from './hold-policy.ts';
+import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
+import type { Scope } from './scope.ts';
+
+/** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
+const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
+const MAX_ARMED_SITES = 16_384;
+/** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
+const ADJACENT_SITE_COUNT = 128;
+/** A file in which no site was passed keeps its sites for this many periods. */
+const IDLE_PERIODS_BEFORE_REDRAW = 8;
+/** Every process must be patched, so such a file keeps its sites that much longer for each this many processes. */
+const PROCESSES_PER_IDLE_EXTENSION = 3;
+/** Arming this many sites costs about as much as one step. */
+const SITES_PER_STEP = 32;
+/** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
+const MIN_PERIOD_FRACTION = 1 / 32;
+
+export class RandomHolds implements HoldSource {
+  readonly description: string;
+  readonly isFixed = false;
+  readonly pause: number | undefined;
+  readonly #policy: HoldPolicy;
+  readonly #scope: Scope;
+  readonly #exemptThreads = new WeakMap<Thread, boolean>();
+  readonly #random: Random;
+  /** The times of the run's branches, in ns. */
+  readonly #branchTimes: readonly number[];
+
+  constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
+    this.#branchTimes = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
+    [this.#policy, this.#scope, this.#random] = [policy, scope, random];
+    this.description = policyText(policy);
+    this.pause = policy.pause;
+  }
+
+  includesFile(path: string): boolean {
+    return this.#scope.includes(path);
+  }
+
+  exemptsThread(thread: Thread, file: LoadedFile): boolean {
+    const { spared } = this.#policy;
+    // Any thread of Go's runtime may create the next one, so only the first counts.
+    const isCreator = file.binary.isGo ? thread.number === 1 : thread.hasCreatedThread;
+    if (spared !== 'half') return spared === 'creators' && isCreator && thread.process.threads.size > 1;
+    if (!this.#exemptThreads.has(thread)) this.#exemptThreads.set(thread, this.#random.int(2) === 0);
+    return this.#exemptThreads.get(thread)!;
+  }
+
+  sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
+    const sites = eligibleSites(
+      this.#policy,
+      this.#scope.candidateSites(file, this.#policy),
+      file.binary.isGo,
+    );
+    if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
+    return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes);
+  }
+
+  delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
+    // The threads of a Go program are not its goroutines.
+    if (!this.#policy.delaysThreads || executable.binary.isGo || this.#scope.isLimited) return undefined;
+    return at === 'exit' || this.#random.int(2) === 0 ? drawDuration(this.#policy, this.#random) : undefined;
+  }
+}
+
+interface ArmedSite {
+  passCount: number;
+  /** The first pass at which a thread may be held. */
+  readonly firstPass: number;
+  duration: number | undefined;
+}
+
+class RandomSites implements ArmedSites {
+  readonly sites = new Map<number, ArmedSite>();
+  nextChange: number;
+  version = 0;
+  readonly #candidates: Uint32Array;
+  readonly #policy: HoldPolicy;
+  readonly #random: Random;
+  readonly #branchTimes: readonly number[];
+  #intervalStart = 0;
+  #passCount = 0;
+  /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
+  #lastDraw = { at: -Infinity, branch: Infinity, steps: 0 };
+
+  constructor(
+    candidates: Uint32Array,
+    policy: HoldPolicy,
+    random: Random,
+    now: number,
+    branches: readonly number[],
+  ) {
+    this.#branchTimes = branches;
+    [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
+    this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
+  }
+
+  advance(now: number, { processes, steps }: GroupActivity): void {
+    if (now < this.nextChange) return;
+    const period =
+      Math.ceil(Math.max(this.#policy.period, now * MIN_PERIOD_FRACTION) / MILLISECOND) * MILLISECOND;
+    const nextChange = this.nextChange;
+    // Sites that were drawn before a branch are drawn again at it.
+    const branch = this.#branchTimes.find((at) => at > now) ?? Infinity;
+    this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
+    const idleTime =
+      period * IDLE_PERIODS_BEFORE_REDRAW * Math.ceil(processes / PROCESSES_PER_IDLE_EXTENSION);
+    const cost = this.#policy.awaitsWork ? this.#passCount + this.sites.size / SITES_PER_STEP : 0;
+    const isIdle = this.#passCount === 0 || steps - this.#lastDraw.steps < cost;
+    if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
+    // No thread has run in this file since `nextChange`, so counting from then gives the same passes.
+    [this.#intervalStart, this.#passCount, this.#lastDraw] = [nextChange, 0, { at: now, branch, steps }];
+    this.version++;
+    this.sites.clear();
+    this.#draw();
+  }
+
+  onPass(site: number, hold: (request: HoldRequest) => boolean): void {
+    const armed = this.sites.get(site);
+    if (armed === undefined) return;
+    const [policy, random] = [this.#policy, this.#random];
+    const pass = ++armed.passCount;
+    let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.firstPass);
+    if (pass >= armed.firstPass && (policy.firing !== 'half' || random.int(2) === 0)) {
+      const duration = armed.duration ?? drawDuration(policy, random);
+      if (policy.hasSiteDurations) armed.duration = duration;
+      const isHeld = hold({ from: this.#intervalStart, pass, duration });
+      isSpent ||= isHeld && policy.firing !== 'half' && policy.firing !== 'every';
+    }
+    if (isSpent) this.sites.delete(site);
+    if (++this.#passCount === MAX_PASSES) this.sites.clear();
+  }
+
+  #draw(): void {
+    const [random, count] = [this.#random, this.#candidates.length];
+    const share = Math.min(armedSiteFraction(this.#policy, count), MAX_ARMED_SITES / count);
+    const runs = this.#policy.patchedPages;
+    const covered = runs * ADJACENT_SITE_COUNT;
+    if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
+    for (let run = 0; run < runs; run++) {
+      const start = random.int(count + ADJACENT_SITE_COUNT) - ADJACENT_SITE_COUNT;
+      const denser = Math.min(1 / 2, (share * count) / covered);
+      this.#drawFrom(Math.max(0, start), Math.min(count, start + ADJACENT_SITE_COUNT), denser);
+    }
+  }
+
+  /** Arms each candidate in a range with probability `share`, by drawing the gaps between them. */
+  #drawFrom(start: number, end: number, share: number): void {
+    const [{ firing }, random] = [this.#policy, this.#random];
+    const gap = (): number =>
+      share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
+    for (let index = start + gap(); index < end; index += 1 + gap()) {
+      const drawLatePass = (): number =>
+        Math.floor(interpolateLogarithmically(1, MAX_SITE_PASSES, randomFraction(random)));
+      const firstPass = firing === 'late' ? drawLatePass() : firing === 'early' ? 1 + random.int(3) : 1;
+      this.sites.set(this.#candidates[index]!, { passCount: 0, firstPass, duration: undefined });
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Preempts *endless loops*: those that change state without a system call until another thread tells them to stop.
+ *
+ * The tracer notices such a loop in real time, at an iteration that differs from run to run, so that run is lost. It
+ * only reports the loop's sites. The next run has a breakpoint at the head of the loop, and counts its iterations.
+ */
+import type { EndlessLoop } from '../../client/settings/holds.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { Breakpoints } from '../breakpoints/breakpoints.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
+import { PTRACE_EVENT, StalledThreadError, stopEvent } from '../../kernel/stops.ts';
+import { REGISTER } from '../../kernel/tracee.ts';
+import type { Thread } from '../../world/thread.ts';
+import { isRuntimeLibrary } from './scope.ts';
+
+/** The iterations in one step before a loop is first preempted. The same code may end by itself in another seed. */
+const FIRST_SLICE_ITERATIONS = 1000;
+const SLICE_ITERATIONS = 8;
+/** Each counted iteration costs two stops, so a long computation ends the run after this many. */
+const MAX_ITERATIONS = 500_000;
+
+interface LoopState extends EndlessLoop {
+  /** The address of the site that ran first, through which the loop is entered and which each iteration passes. */
+  head?: number;
+  isPreempted?: boolean;
+}
+
+export class LoopPreemption implements Probe {
+  readonly #loops: readonly LoopState[];
+  readonly #sleepEnd: (thread: Thread) => number;
+  readonly #armedVersions = new WeakMap<AddressSpace, number>();
+  #currentTimeSlice: { readonly thread: Thread; readonly turn: number; iterations: number } | undefined;
+  #totalIterations = 0;
+
+  /** `sleepEnd` returns when a preempted thread continues. */
+  constructor(loops: readonly EndlessLoop[], sleepEnd: (thread: Thread) => number) {
+    this.#loops = loops.map((loop) => ({ ...loop }));
+    this.#sleepEnd = sleepEnd;
+  }
+
+  get hasPreempted(): boolean {
+    return this.#loops.some(({ isPreempted }) => isPreempted);
+  }
+
+  prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
+    if (this.#armedVersions.get(space) === space.version) return;
+    if (process.threads.size === 1 && !space.sharesMemory) return;
+    this.#armedVersions.set(space, space.version);
+    for (const file of programFiles(space)) {
+      const addresses = this.#loopsIn(file).flatMap(({ sites }) => sites);
+      file.set(memory, owner, new Set(addresses.flatMap((address) => file.binary.siteAt(address) ?? [])));
+    }
+  }
+
+  onHit(thread: Thread, { file, site }: BreakpointHit): boolean {
+    const address = file.binary.sites.addresses[site]!;
+    const loop = this.#loopsIn(file).find(
+      (each) => each.sites.includes(address) && (each.head ??= address) === address,
+    );
+    if (loop === undefined) return false;
+    if (++this.#totalIterations > MAX_ITERATIONS) throw new StalledThreadError(true);
+    if (this.#currentTimeSlice?.thread !== thread || this.#currentTimeSlice.turn !== thread.turnCount)
+      this.#currentTimeSlice = { thread, turn: thread.turnCount, iterations: 0 };
+    const limit = loop.isPreempted === true ? SLICE_ITERATIONS : FIRST_SLICE_ITERATIONS;
+    if (++this.#currentTimeSlice.iterations < limit || thread.wait !== undefined) return true;
+    loop.isPreempted = true;
+    const deadline = this.#sleepEnd(thread);
+    thread.park({ deadline, ignoresSignals: true }, deadline);
+    return true;
+  }
+
+  #loopsIn({ binary }: LoadedFile): readonly LoopState[] {
+    return this.#loops.filter((loop) => loop.binary === binary.id);
+  }
+}
+
+/**
+ * Lets a stalled thread run on for a moment, with a one-shot breakpoint at every site. Returns the sites that it passes
+ * in its outermost frame, or undefined if there are none. The thread is left stopped, and the run cannot continue.
+ */
+export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): EndlessLoop | undefined {
+  const hits: (BreakpointHit & { readonly frame: number })[] = [];
+  breakpoints.add({
+    prepare({ memory }, space, owner) {
+      for (const file of programFiles(space))
+        file.add(memory, owner, Uint32Array.from(file.binary.sites.addresses.keys()));
+    },
+    onHit(_, hit) {
+      hits.push({ ...hit, frame: thread.register(REGISTER.rsp) });
+      return false;
+    },
+  });
+  breakpoints.beforeRun(thread);
+  let status: number;
+  try {
+    do
+      status =
+        breakpoints.stepOver(thread) ??
+        thread.resume(0, true, (_, isLong) => (isLong ? thread.interrupt() : undefined));
+    while (breakpoints.onStop(thread, status));
+  } catch (error) {
+    if (error instanceof StalledThreadError) return undefined;
+    throw error;
+  }
+  if (stopEvent(status) !== PTRACE_EVENT.stop || hits.length === 0) return undefined;
+  const { file, frame } = hits.reduce((outer, hit) => (hit.frame > outer.frame ? hit : outer));
+  const sites = hits
+    .filter((hit) => hit.frame === frame && hit.file === file)
+    .map(({ site }) => file.binary.sites.addresses[site]!);
+  return { binary: file.binary.id, sites: sites.sort((a, b) => a - b) };
+}
+
+function programFiles(space: AddressSpace): readonly LoadedFile[] {
+  return space.scan((path) => !isRuntimeLibrary(path));
+}

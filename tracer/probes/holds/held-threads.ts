@@ -1,0 +1,130 @@
+/** Parks the threads of one group for their holds, within the limits, and records what ran meanwhile. */
+import { MAX_CONCURRENT_THREADS, type Hold, type ThreadName } from '../../client/holds/hold.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { MILLISECOND, type Clock } from '../../world/clock.ts';
+import type { Thread, Wait } from '../../world/thread.ts';
+import {
+  HeldTimeCounter,
+  PROGRAM_LIMITS,
+  ObservedTimeouts,
+  UNKNOWN_TIMEOUT_HOLD_LIMIT,
+} from './hold-limits.ts';
+
+/** A hold that the limits would cut to less than this is left out, in ns. */
+const MIN_HOLD_NS = 5000;
+
+export interface HeldThreadRecord extends ThreadName {
+  readonly hold: Hold;
+  readonly file: LoadedFile;
+  /** In ns. */
+  readonly start: number;
+  end: number;
+  readonly meanwhile: ThreadName[];
+}
+
+/** What one program has used of `PROGRAM_LIMITS`. */
+export class HoldBudget {
+  readonly time = new HeldTimeCounter();
+  holds = 0;
+
+  isSpent(now: number): boolean {
+    return (
+      this.holds >= PROGRAM_LIMITS.holds || this.time.totalBefore(now) + MIN_HOLD_NS > PROGRAM_LIMITS.heldTime
+    );
+  }
+}
+
+interface ActiveHold {
+  readonly thread: Thread;
+  readonly wait: Wait;
+  readonly record: HeldThreadRecord;
+  readonly budget: HoldBudget | undefined;
+}
+
+export class HeldThreads {
+  readonly #clock: Clock;
+  readonly #cpus: number;
+  readonly #heldTime = new HeldTimeCounter();
+  readonly #timeouts = new ObservedTimeouts();
+  #activeHolds: ActiveHold[] = [];
+
+  constructor(clock: Clock, cpus: number) {
+    this.#clock = clock;
+    this.#cpus = cpus;
+  }
+
+  /** The time at which the next held thread continues, or Infinity. */
+  get nextEnd(): number {
+    const { now } = this.#clock;
+    return this.#activeHolds.reduce(
+      (next, { record: { end } }) => (end > now ? Math.min(next, end) : next),
+      Infinity,
+    );
+  }
+
+  /** Returns undefined if the limits leave no time. */
+  holdThread(
+    thread: Thread,
+    hold: Hold,
+    file: LoadedFile,
+    budget: HoldBudget | undefined,
+  ): HeldThreadRecord | undefined {
+    const { now } = this.#clock;
+    if (budget?.isSpent(now) === true) return undefined;
+    const left = budget === undefined ? Infinity : PROGRAM_LIMITS.heldTime - budget.time.totalBefore(now);
+    // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
+    const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
+    const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
+    const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
+    if (end - now < MIN_HOLD_NS) return undefined;
+    if (used !== undefined) thread.heldSinceClockRead = used + end - now;
+    const wait = { deadline: end, ignoresSignals: true };
+    const record = { ...identifyThread(thread), hold, file, start: now, end, meanwhile: [] };
+    thread.park(wait, end);
+    this.#activeHolds.push({ thread, wait, record, budget });
+    for (const time of [this.#heldTime, budget?.time]) time?.setEnd(now, Math.max(time.lastHoldEnd, end));
+    if (budget !== undefined) budget.holds++;
+    return record;
+  }
+
+  /** Call after each step of a thread of the group. */
+  afterStep(thread: Thread): void {
+    const { now } = this.#clock;
+    const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
+    const until = wait?.deadline;
+    if (wait !== undefined) thread.heldSinceClockRead = undefined;
+    if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
+    if (this.#activeHolds.length === 0) return;
+    for (const { thread: other, wait, record } of this.#activeHolds) {
+      if (other === thread || other.wait !== wait) continue;
+      const name = identifyThread(thread);
+      const isListed = record.meanwhile.some(
+        (otherThread) => otherThread.pid === name.pid && otherThread.thread === name.thread,
+      );
+      if (!isListed && record.meanwhile.length < MAX_CONCURRENT_THREADS) record.meanwhile.push(name);
+      if (other.hasEnded) record.end = Math.min(record.end, now);
+    }
+    this.#activeHolds = this.#activeHolds.filter(
+      ({ thread: other, wait }) => other.wait === wait && !other.hasEnded,
+    );
+    if (until !== undefined) this.#shortenHolds(this.#latestEnd());
+  }
+
+  #latestEnd(): number {
+    const { now } = this.#clock;
+    return now + Math.max(0, this.#timeouts.limit(now) - this.#heldTime.totalBefore(now));
+  }
+
+  #shortenHolds(end: number): void {
+    for (const { thread, wait, record, budget } of this.#activeHolds) {
+      if (record.end <= end) continue;
+      record.end = end;
+      thread.park(wait, end);
+      for (const time of [this.#heldTime, budget?.time]) time?.setEnd(this.#clock.now, end);
+    }
+  }
+}
+
+function identifyThread({ process, number }: Thread): ThreadName {
+  return { pid: process.pid, thread: number };
+}

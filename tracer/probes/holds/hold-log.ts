@@ -1,0 +1,57 @@
+/** Collects the holds of a run for its `HoldRecord`. */
+import { closeSync, openSync } from 'node:fs';
+import type { StackCopy } from '../../binaries/callers.ts';
+import { resolveSourceLocations, type Location } from '../../binaries/locate.ts';
+import type { HeldThread } from '../../client/holds/hold.ts';
+import { REGISTER } from '../../kernel/tracee.ts';
+import { MILLISECOND } from '../../world/clock.ts';
+import type { Thread } from '../../world/thread.ts';
+import type { HeldThreadRecord } from './held-threads.ts';
+
+/** Enough for the frames of the standard library, in bytes. */
+const STACK_SIZE = 8192;
+
+export class HoldLog {
+  readonly #heldRecords: HeldThreadRecord[] = [];
+  readonly #stacks = new Map<HeldThreadRecord, StackCopy>();
+  /** By binary id. The files stay open, because a run may delete them. Undefined if holds are not to be located. */
+  readonly #files: Map<string, number> | undefined;
+
+  constructor(locates: boolean) {
+    this.#files = locates ? new Map() : undefined;
+  }
+
+  add(held: HeldThreadRecord, thread: Thread): void {
+    this.#heldRecords.push(held);
+    const { binary, source, base } = held.file;
+    if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
+      const [rsp, rbp] = [thread.register(REGISTER.rsp), thread.register(REGISTER.rbp)];
+      this.#stacks.set(held, { rsp, rbp, base, bytes: thread.memory.read(rsp, STACK_SIZE) });
+    }
+    try {
+      if (this.#files?.has(binary.id) === false) this.#files.set(binary.id, openSync(source, 'r'));
+    } catch {
+      // The hold is then named by its file and address.
+    }
+  }
+
+  /** Call once, after all programs have ended, because it may start a process. */
+  close(now: number): HeldThread[] {
+    const locations = new Map<HeldThreadRecord, Location | undefined>();
+    for (const [id, fd] of this.#files ?? []) {
+      const inFile = this.#heldRecords.filter(
+        ({ hold }) => hold.binary === id && typeof hold.at === 'number',
+      );
+      const addresses = inFile.map(({ hold }) => Number(hold.at));
+      const stacks = inFile.map((record) => this.#stacks.get(record));
+      const found = resolveSourceLocations(`/proc/${process.pid}/fd/${fd}`, id, addresses, stacks);
+      inFile.forEach((record, index) => locations.set(record, found[index]));
+      closeSync(fd);
+    }
+    return this.#heldRecords.map((record) => {
+      const { file, start, end, ...rest } = record;
+      const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
+      return { ...rest, path: file.path, location: locations.get(record), time, lasted };
+    });
+  }
+}

@@ -1,0 +1,314 @@
+/** Holds threads between system calls, at the sites that a `HoldSource` arms. */
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Branching } from '../../../nemesis/branching.ts';
+import { CLIENTS } from '../../../nemesis/host.ts';
+import {
+  HOLDS_FILE,
+  type EndlessLoop,
+  type Hold,
+  type HoldOptions,
+  type HoldRecord,
+  type HoldSummary,
+} from '../../client/holds/hold.ts';
+import { syscallNumber } from '../../client/syscall-names.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { Breakpoints } from '../breakpoints/breakpoints.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
+import type { Observer, ObservedStep } from '../../schedule/observer.ts';
+import { MILLISECOND, type Clock } from '../../world/clock.ts';
+import type { RandomStreams } from '../../world/streams.ts';
+import type { Group, Thread } from '../../world/thread.ts';
+import type { Threads } from '../../world/threads.ts';
+import type { Timers } from '../../world/timers.ts';
+import { BusyLoops } from './busy-loops.ts';
+import { RandomHolds } from './drawn-holds.ts';
+import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
+import { HoldBudget, HeldThreads } from './held-threads.ts';
+import { HoldLog } from './hold-log.ts';
+import { drawPolicy } from './hold-policy.ts';
+import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import { ListedHolds } from './listed-holds.ts';
+import { isCompiler, Scope } from './scope.ts';
+
+const EXIT_GROUP = syscallNumber('exit_group');
+/** Noticing a thread that spins takes about as much real time as this many holds. */
+const HOLDS_PER_SPIN = 100;
+/** The virtual time that a loop has used when it is preempted, and when it has spent its budget of clock readings. */
+const [PREEMPTED_SLICE, POLLING_SLICE] = [MILLISECOND, MILLISECOND / 5];
+/** After this many passes, a dry run removes each breakpoint that is hit. */
+const MAX_DRY_RUN_PASSES = 1000;
+
+/** The parts of the world that holds depend on. */
+interface HoldsWorld {
+  readonly clock: Clock;
+  readonly breakpoints: Breakpoints;
+  readonly threads: Threads;
+  readonly timers: Timers;
+  readonly streams: RandomStreams;
+  readonly branching: Branching | undefined;
+  readonly processors: { readonly count: number };
+}
+
+interface GroupState {
+  readonly threads: HeldThreads;
+  /** By binary id. */
+  readonly armedSites: Map<string, ArmedSites>;
+  /** How many threads have started and how many processes have exited, by binary id. */
+  readonly events: Map<string, number>;
+  /** The end of the pause after the last hold. */
+  pausedUntil: number;
+  steps: number;
+}
+
+interface AddressSpaceState {
+  readonly isIncluded: boolean;
+  /** The breakpoints are up to date while the space has this version, and until this time. */
+  version: number;
+  validUntil: number;
+  /** The files that the space had at that version. */
+  files: readonly LoadedFile[];
+}
+
+export class Holds implements Probe, Observer {
+  readonly #world: HoldsWorld;
+  readonly #tracesNodes: boolean;
+  readonly #isDryRun: boolean;
+  readonly #scope: Scope;
+  readonly #holdSource: HoldSource | undefined;
+  readonly #log: HoldLog;
+  readonly #groups = new Map<Group, GroupState>();
+  readonly #addressSpaces = new WeakMap<AddressSpace, AddressSpaceState>();
+  /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
+  readonly #budgetsByProgram = new WeakMap<object, HoldBudget>();
+  readonly #compilers = new Set<string>();
+  readonly #exitingThreads = new WeakSet<Thread>();
+  #lastHoldBudget: HoldBudget | undefined;
+  readonly #busyLoops: BusyLoops | undefined;
+  readonly #loopOptions: HoldOptions['loops'];
+  /** A second probe, which must see each hit after this one. */
+  readonly loopPreemption: LoopPreemption | undefined;
+  #stalledLoop: EndlessLoop | undefined;
+  #hasBreakpoints = false;
+  #dryRunPasses = 0;
+
+  constructor(
+    world: HoldsWorld,
+    { list, only, isDry = false, locates = false, loops }: HoldOptions,
+    isForNodes: boolean,
+  ) {
+    [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
+    const scope = (this.#scope = new Scope(only));
+    this.#loopOptions = loops;
+    if (loops?.slowFrom !== undefined) this.#busyLoops = new BusyLoops(loops.slowFrom * MILLISECOND);
+    if (loops !== undefined && loops.endless.length > 0)
+      this.loopPreemption = new LoopPreemption(
+        loops.endless,
+        (thread) => this.endOfSlowdown(thread) ?? world.clock.deadlineAfter(PREEMPTED_SLICE),
+      );
+    this.#log = new HoldLog(locates);
+    const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
+    if (policy !== undefined)
+      this.#holdSource = new RandomHolds(policy, scope, world.streams.holds, world.branching);
+    else if (list !== undefined && list.length > 0)
+      this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
+  }
+
+  prepare(thread: Thread, space: AddressSpace, owner: number): void {
+    const { now } = this.#world.clock;
+    const [state, source] = [this.#getAddressSpaceState(space, thread), this.#holdSource];
+    if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
+    if (!this.#isConcurrent(thread, space)) return;
+    const isScanned = state.version !== space.version;
+    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.includesFile(path)));
+    [state.version, state.validUntil] = [space.version, Infinity];
+    if (this.#getHoldBudget(space)?.isSpent(now) === true) return;
+    if (isScanned) scan();
+    const { group } = thread.process;
+    const { armedSites, steps } = this.#groupOf(group);
+    const processes = [...this.#world.threads.processes.values()].filter(
+      (candidate) => candidate.group === group,
+    );
+    const outdated = state.files.filter((file) => {
+      const sites = armedSites.get(file.binary.id) ?? source.sitesOf(file, group, now);
+      armedSites.set(file.binary.id, sites);
+      sites.advance(now, { processes: processes.length, steps });
+      state.validUntil = Math.min(state.validUntil, sites.nextChange);
+      return file.versions.get(sites) !== sites.version;
+    });
+    // A library may have been unloaded since the last scan.
+    if (!isScanned && outdated.some(({ path }) => path !== space.executable)) scan();
+    for (const file of outdated.filter((candidate) => state.files.includes(candidate))) {
+      const sites = armedSites.get(file.binary.id)!;
+      file.set(thread.memory, owner, sites.sites);
+      file.versions.set(sites, sites.version);
+      this.#hasBreakpoints ||= sites.sites.size > 0;
+    }
+  }
+
+  onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
+    // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
+    if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_RUN_PASSES;
+    if (this.#getHoldBudget(space)?.isSpent(this.#world.clock.now) === true) return false;
+    const armed = this.#groupOf(thread.process.group).armedSites.get(file.binary.id);
+    if (!this.#isConcurrent(thread, space)) {
+      // The breakpoint is set again when the process has another thread.
+      this.#getAddressSpaceState(space, thread).validUntil = 0;
+      if (armed !== undefined) file.versions.delete(armed);
+      return false;
+    }
+    armed?.onPass(site, (request) =>
+      this.#tryHold(thread, space, file, file.binary.sites.addresses[site]!, request),
+    );
+    return armed?.sites.has(site) === true;
+  }
+
+  beforeTurn(thread: Thread, space: AddressSpace): void {
+    const isNew = thread.turnCount === 1 && thread.number > 1;
+    const isExit =
+      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
+    if ((!isNew && !isExit) || this.#holdSource === undefined || !this.#isConcurrent(thread, space)) return;
+    if (isExit) this.#exitingThreads.add(thread);
+    const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
+    if (executable === undefined) return;
+    const { group } = thread.process;
+    const { events } = this.#groupOf(group);
+    const at = isExit ? 'exit' : 'start';
+    const key = `${at} ${executable.binary.id}`;
+    const pass = (events.get(key) ?? 0) + 1;
+    events.set(key, pass);
+    const duration = this.#holdSource.delay(at, executable, group, pass);
+    if (duration !== undefined) this.#tryHold(thread, space, executable, at, { from: 0, pass, duration });
+  }
+
+  onStep({ thread }: ObservedStep): void {
+    this.#busyLoops?.afterStep(thread);
+    if (this.#holdSource === undefined) return;
+    const state = this.#groupOf(thread.process.group);
+    state.steps++;
+    state.threads.afterStep(thread);
+  }
+
+  onStall(thread: Thread, isSpinning: boolean): void {
+    const { breakpoints } = this.#world;
+    if (!isSpinning || this.#loopOptions === undefined) return;
+    if (this.#groupOf(thread.process.group).threads.nextEnd < Infinity) return;
+    if (this.#isConcurrent(thread, breakpoints.getAddressSpace(thread.process)))
+      this.#stalledLoop = findEndlessLoop(thread, breakpoints);
+  }
+
+  /**
+   * Call for a thread that loops without blocking. It may be waiting for a held thread, so it should sleep until the
+   * returned time. Returns undefined if it need not sleep.
+   */
+  endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
+    const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
+    if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread, POLLING_SLICE);
+    if (isSpinning && this.#lastHoldBudget !== undefined) this.#lastHoldBudget.holds += HOLDS_PER_SPIN;
+    return end;
+  }
+
+  /** Call for a thread that has looped for `duration` ns without blocking. Returns until when it sleeps, if it must. */
+  endOfSlowdown(thread: Thread, duration = PREEMPTED_SLICE): number | undefined {
+    return this.#busyLoops?.sleepDeadline(thread, this.#world.clock.now, duration);
+  }
+
+  /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
+  close(folder: string): HoldSummary {
+    const heldThreads = this.#log.close(this.#world.clock.now);
+    const record: HoldRecord = { policy: this.#holdSource?.description ?? 'none', held: heldThreads };
+    writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
+    return {
+      count: heldThreads.length,
+      hasBreakpoints: this.#hasBreakpoints,
+      loops: this.#loopOptions,
+      hasSlowedLoops: this.#busyLoops?.hasSlowed === true,
+      hasPreemptedLoops: this.loopPreemption?.hasPreempted,
+      stalledLoop: this.#stalledLoop,
+      unmatched: this.#holdSource?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
+      compilers: [...this.#compilers],
+    };
+  }
+
+  /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */
+  #tryHold(
+    thread: Thread,
+    space: AddressSpace,
+    file: LoadedFile,
+    at: Hold['at'],
+    request: HoldRequest,
+  ): boolean {
+    const { now } = this.#world.clock;
+    const { isFixed, pause } = this.#holdSource!;
+    const { group } = thread.process;
+    const state = this.#groupOf(group);
+    if (this.#isDryRun || thread.wait !== undefined || now < state.pausedUntil) return false;
+    if (typeof at === 'number' && this.#holdSource!.exemptsThread?.(thread, file) === true) return false;
+    if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
+    const hold: Hold = {
+      ...(this.#tracesNodes && { node: group.name }),
+      binary: file.binary.id,
+      at,
+      from: request.from / MILLISECOND,
+      pass: request.pass,
+      for: request.duration / MILLISECOND,
+    };
+    this.#lastHoldBudget = this.#getHoldBudget(space);
+    const held = state.threads.holdThread(thread, hold, file, this.#lastHoldBudget);
+    if (held === undefined) return false;
+    this.#log.add(held, thread);
+    if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
+    return true;
+  }
+
+  /** A hold during which nothing else happens would only use up the limits. */
+  #canAnotherRun(thread: Thread, until: number): boolean {
+    const { threads, timers } = this.#world;
+    const others = threads.allThreads.filter((other) => other !== thread && !other.process.isStopped);
+    return (
+      timers.nextDeadline < until ||
+      others.some(({ wait, deadline, isUrgent }) => wait === undefined || deadline < until || isUrgent) ||
+      others.some(({ wait }) => wait?.descriptors?.some(([descriptor, events]) => descriptor.isReady(events)))
+    );
+  }
+
+  /** Without other threads or shared memory, a process is affected by others only at system calls. */
+  #isConcurrent(thread: Thread, space: AddressSpace): boolean {
+    return (
+      this.#getAddressSpaceState(space, thread).isIncluded &&
+      (thread.process.threads.size > 1 || space.sharesMemory)
+    );
+  }
+
+  #getAddressSpaceState(space: AddressSpace, { process }: Thread): AddressSpaceState {
+    let state = this.#addressSpaces.get(space);
+    if (state === undefined) {
+      const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
+      if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
+      this.#addressSpaces.set(space, (state = { isIncluded, version: -1, validUntil: 0, files: [] }));
+    }
+    return state;
+  }
+
+  #getHoldBudget({ program }: AddressSpace): HoldBudget | undefined {
+    if (!this.#tracesNodes && !this.#budgetsByProgram.has(program))
+      this.#budgetsByProgram.set(program, new HoldBudget());
+    return this.#budgetsByProgram.get(program);
+  }
+
+  #groupOf(group: Group): GroupState {
+    let state = this.#groups.get(group);
+    if (state === undefined) {
+      state = {
+        threads: new HeldThreads(this.#world.clock, this.#world.processors.count),
+        armedSites: new Map(),
+        events: new Map(),
+        pausedUntil: 0,
+        steps: 0,
+      };
+      this.#groups.set(group, state);
+    }
+    return state;
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * Writes the core file of a stopped process, in the format of Linux. The kernel's own would go wherever the machine's
+ * `core_pattern` says, and would end the process.
+ */
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import type { Mapping } from '../../kernel/maps.ts';
+import { encodeInts, encodeLongs, readLong, type Memory } from '../../kernel/memory.ts';
+import { floatRegisters, generalRegisters, signalInfo } from '../../kernel/registers.ts';
+import { REGISTER } from '../../kernel/tracee.ts';
+import type { Thread } from '../../world/thread.ts';
+import { goroutineRegisters } from './goroutine.ts';
+import { createMasker } from './secrets.ts';
+import { PAGE_BYTES, segmentsOf, type Segment } from './segments.ts';
+
+const NOTE_TYPES = {
+  status: 1,
+  floats: 2,
+  process: 3,
+  auxiliary: 6,
+  signal: 0x53494749,
+  files: 0x46494c45,
+} as const;
+const [PT_LOAD, PT_NOTE] = [1, 4];
+const [HEADER_SIZE, PROGRAM_HEADER_SIZE, MAX_SEGMENTS] = [64, 56, 65_000];
+/** The identity of a 64-bit ELF file, then `ET_CORE`, x86-64 and the version. */
+const HEADER_START = Buffer.from('7f454c4602010100000000000000000004003e0001000000', 'hex');
+/** Offsets in `elf_prstatus` and `elf_prpsinfo`, and their sizes. */
+const PRSTATUS_LAYOUT = { signal: 12, tid: 32, registers: 112, hasFloats: 328, size: 336 } as const;
+const PRPSINFO_LAYOUT = { pid: 24, name: 40, command: 56, size: 136 } as const;
+const CHUNK_BYTES = 4 * 2 ** 20;
+/** Chunks are masked with this much of the next one, so that a secret on the boundary is found. */
+const CHUNK_OVERLAP = 16 * PAGE_BYTES;
+
+/** What the first thread of a core file is stopped for. */
+export interface CoreCause {
+  readonly signal?: number | undefined;
+  readonly isGoPanic?: boolean | undefined;
+}
+
+/** gdb selects the first of `threads`. */
+export function writeCore(
+  file: string,
+  threads: readonly Thread[],
+  mappings: readonly Mapping[],
+  { signal = 0, isGoPanic = false }: CoreCause,
+): void {
+  const { process, memory } = threads[0]!;
+  const stopped = threads.flatMap(({ tid }, index) => {
+    const registers = generalRegisters(tid);
+    if (registers === undefined) return [];
+    return { tid, registers: isGoPanic && index === 0 ? goroutineRegisters(registers, memory) : registers };
+  });
+  const notes = Buffer.concat([
+    processNote(process.pid, memory.tid),
+    encodeNote(NOTE_TYPES.auxiliary, readFileSync(`/proc/${memory.tid}/auxv`)),
+    filesNote(mappings),
+    ...stopped.flatMap(({ tid, registers }, index) => threadNotes(tid, registers, index === 0 ? signal : 0)),
+  ]);
+  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.rsp * 8));
+  const segments = segmentsOf(memory.tid, mappings, stacks).slice(-MAX_SEGMENTS);
+  const fd = openSync(file, 'w', 0o644);
+  try {
+    const mask = createMasker(memory.tid);
+    // Vector registers hold the strings that were last copied.
+    mask(notes, 0);
+    writeFileSync(fd, coreHeaders(notes, segments));
+    for (const segment of segments) copySegment(memory, segment, fd, mask);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function copySegment(
+  memory: Memory,
+  { start, size }: Segment,
+  fd: number,
+  mask: ReturnType<typeof createMasker>,
+): void {
+  let masked: Buffer = Buffer.alloc(0);
+  for (let at = 0; at < size; at += CHUNK_BYTES) {
+    const bytes = memory.readStruct(start + at, Math.min(CHUNK_BYTES + CHUNK_OVERLAP, size - at));
+    masked.copy(bytes);
+    mask(bytes, start + at);
+    writeFileSync(fd, bytes.subarray(0, CHUNK_BYTES));
+    masked = bytes.subarray(CHUNK_BYTES);
+  }
+}
+
+/** Returns everything before the memory. */
+function coreHeaders(notes: Buffer, segments: readonly Segment[]): Buffer {
+  const notesAt = HEADER_SIZE + (segments.length + 1) * PROGRAM_HEADER_SIZE;
+  const size = Math.ceil((notesAt + notes.length) / PAGE_BYTES) * PAGE_BYTES;
+  const sizes = Uint16Array.of(HEADER_SIZE, PROGRAM_HEADER_SIZE, segments.length + 1, 0, 0, 0);
+  const parts = [HEADER_START, encodeLongs(0, HEADER_SIZE, 0), encodeInts(0), Buffer.from(sizes.buffer)];
+  parts.push(encodeInts(PT_NOTE, 0), encodeLongs(notesAt, 0, 0, notes.length, 0, 4));
+  let offset = size;
+  for (const { start, size: stored, length, permissions } of segments) {
+    const flags = 4 | (permissions[1] === 'w' ? 2 : 0) | (permissions[2] === 'x' ? 1 : 0);
+    parts.push(encodeInts(PT_LOAD, flags), encodeLongs(offset, start, 0, stored, length, PAGE_BYTES));
+    offset += stored;
+  }
+  return Buffer.concat([...parts, notes], size);
+}
+
+function encodeNote(type: number, body: Buffer): Buffer {
+  const head = Buffer.concat([encodeInts(5, body.length, type), Buffer.from('CORE\0\0\0\0')]);
+  return Buffer.concat([head, body], head.length + Math.ceil(body.length / 4) * 4);
+}
+
+function threadNotes(tid: number, registers: Buffer, signal: number): Buffer[] {
+  const status = Buffer.alloc(PRSTATUS_LAYOUT.size);
+  status.writeInt32LE(signal);
+  status.writeInt16LE(signal, PRSTATUS_LAYOUT.signal);
+  status.writeInt32LE(tid, PRSTATUS_LAYOUT.tid);
+  registers.copy(status, PRSTATUS_LAYOUT.registers);
+  status.writeInt32LE(1, PRSTATUS_LAYOUT.hasFloats);
+  const info = signal === 0 ? undefined : signalInfo(tid);
+  return [
+    encodeNote(NOTE_TYPES.status, status),
+    encodeNote(NOTE_TYPES.floats, floatRegisters(tid)!),
+    ...(info === undefined ? [] : [encodeNote(NOTE_TYPES.signal, info)]),
+  ];
+}
+
+function processNote(pid: number, tid: number): Buffer {
+  const info = Buffer.alloc(PRPSINFO_LAYOUT.size);
+  const [program = ''] = readFileSync(`/proc/${tid}/cmdline`, 'utf8').split('\0');
+  info.writeInt32LE(pid, PRPSINFO_LAYOUT.pid);
+  info.write(readFileSync(`/proc/${pid}/comm`, 'utf8').trim(), PRPSINFO_LAYOUT.name, 15);
+  // The arguments may hold a password.
+  info.write(program, PRPSINFO_LAYOUT.command, 79);
+  return encodeNote(NOTE_TYPES.process, info);
+}
+
+function filesNote(mappings: readonly Mapping[]): Buffer {
+  const files = mappings.filter(({ path, permissions }) => path[0] === '/' && permissions[3] === 'p');
+  const ranges = files.map(({ start, end, offset }) => encodeLongs(start, end, offset / PAGE_BYTES));
+  const paths = Buffer.from(files.map(({ path }) => `${path}\0`).join(''));
+  return encodeNote(
+    NOTE_TYPES.files,
+    Buffer.concat([encodeLongs(files.length, PAGE_BYTES), ...ranges, paths]),
+  );
+}

@@ -1,0 +1,187 @@
+/**
+ * Replaces the fields of `stat` and `statfs` results that differ between two runs. The kernel stamps files with the real
+ * time, so the tracer keeps their virtual times.
+ */
+import { constants } from 'node:fs';
+import { EPOCH } from '../../client/protocol.ts';
+import { encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
+import type { Clock } from '../clock.ts';
+
+export const STAT_SIZE = 144;
+export const STATX_SIZE = 256;
+export const STATFS_SIZE = 120;
+export const STAT = {
+  device: 0,
+  inode: 8,
+  mode: 24,
+  user: 28,
+  group: 32,
+  special: 40,
+  accessed: 72,
+  modified: 88,
+  changed: 104,
+} as const;
+const STATX = {
+  user: 20,
+  mode: 28,
+  inode: 32,
+  accessed: 64,
+  born: 80,
+  changed: 96,
+  modified: 112,
+  major: 136,
+  minor: 140,
+  mount: 144,
+} as const;
+const STATFS = { blocks: 16, free: 24, available: 32, files: 40, freeFiles: 48, id: 56 } as const;
+/** Bits of a device number that hold its major number. File systems in memory have none. */
+const MAJOR_NUMBER_MASK = 0xfff00;
+/** File times come from a coarse clock, which can lag by this many ms. */
+const COARSE_CLOCK_LAG_MS = 20;
+/** The id that an ordinary user's sandbox shows for every other user and group. */
+const OVERFLOW_ID = 65_534;
+
+type TimestampField = 'accessed' | 'modified' | 'changed' | 'born';
+/** Virtual times. `given` stands for an access time that a program has chosen, and that the kernel holds. */
+type FileTimes = { [Name in TimestampField]?: number | undefined } & { given?: boolean };
+type TimeSetting = 'now' | 'omitted' | 'given';
+
+export class FileStatus {
+  readonly #clock: Clock;
+  readonly #realStartTime: number;
+  #latestRealTime = 0;
+  /** By inode. */
+  readonly #timesByInode = new Map<string, FileTimes>();
+  readonly #devices = new Map<number, number>();
+  readonly #endpointIdByInode = new Map<string, number>();
+  readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
+
+  /** Files that changed before the real time `startedAt` keep their real times. */
+  constructor(clock: Clock, startedAt: number) {
+    this.#realStartTime = startedAt - COARSE_CLOCK_LAG_MS;
+    this.#clock = clock;
+  }
+
+  /** Sets times of a file to the present. */
+  touch(inode: string | undefined, fields: readonly TimestampField[]): void {
+    if (inode === undefined) return;
+    const times = this.#timesOf(inode);
+    for (const field of fields) times[field] = this.#clock.now;
+  }
+
+  /** Call when the contents of a file or the entries of a folder change. */
+  onWrite(inode: string | undefined): void {
+    this.touch(inode, ['modified', 'changed']);
+  }
+
+  /** As with `relatime`, only the first read after a change of the file sets its access time. */
+  onRead(inode: string): void {
+    const times = this.#timesByInode.get(inode);
+    if (times?.changed === undefined || (times.accessed ?? 0) > times.changed) return;
+    times.accessed = this.#clock.now;
+    times.given = false;
+  }
+
+  onCreate(inode: string | undefined): void {
+    if (inode !== undefined) this.#timesByInode.delete(inode);
+    this.touch(inode, ['accessed', 'modified', 'changed', 'born']);
+  }
+
+  /** Call after `utimensat`. */
+  onSetTimes(inode: string | undefined, accessed: TimeSetting, modified: TimeSetting): void {
+    if (inode === undefined || (accessed === 'omitted' && modified === 'omitted')) return;
+    const times = this.#timesOf(inode);
+    if (accessed !== 'omitted')
+      Object.assign(times, { accessed: this.#clock.now, given: accessed === 'given' });
+    if (modified !== 'omitted') times.modified = modified === 'now' ? this.#clock.now : undefined;
+    times.changed = this.#clock.now;
+  }
+
+  /** Returns the file's virtual time of creation, if it was created in this run. */
+  normalize(stat: Buffer): number | undefined {
+    const device = readLong(stat, STAT.device);
+    const inode = inodeOf(stat);
+    const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
+    if ((device & MAJOR_NUMBER_MASK) === 0)
+      writeLong(stat, STAT.device, sequentialIdFor(this.#devices, device));
+    if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
+      writeLong(stat, STAT.inode, sequentialIdFor(this.#endpointIdByInode, inode));
+    // Most files of others belong to root, and programs such as `ssh` check that.
+    for (const [index, field] of [STAT.user, STAT.group].entries())
+      if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownUidAndGid[index]!))
+        stat.writeUInt32LE(0, field);
+    // A file that has changed without the tracer noticing counts as changed when it is first examined.
+    if (this.#isRecent(stat, STAT.modified))
+      encodeVirtualTime((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
+    const { accessed, changed, born, given = false } = this.#timesByInode.get(inode) ?? {};
+    const modified = stat.subarray(STAT.modified, STAT.modified + 16);
+    if (!given || this.#isRecent(stat, STAT.accessed))
+      (accessed === undefined ? modified : encodeVirtualTime(accessed)).copy(stat, STAT.accessed);
+    (changed === undefined ? modified : encodeVirtualTime(changed)).copy(stat, STAT.changed);
+    return born;
+  }
+
+  /** Like `normalize`, for the result of `statx`. */
+  normalizeExtended(statx: Buffer): void {
+    const [major, minor] = [statx.readUInt32LE(STATX.major), statx.readUInt32LE(STATX.minor)];
+    const stat = Buffer.alloc(STAT_SIZE);
+    writeLong(stat, STAT.device, (minor & 0xff) + major * 0x100 + (minor >>> 8) * 0x100000);
+    stat.writeUInt32LE(statx.readUInt16LE(STATX.mode), STAT.mode);
+    const shared = [
+      ['inode', 8],
+      ['user', 8],
+      ['accessed', 12],
+      ['modified', 12],
+      ['changed', 12],
+    ] as const;
+    for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
+    const born = this.normalize(stat);
+    for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
+    (born === undefined ? stat.subarray(STAT.modified) : encodeVirtualTime(born)).copy(
+      statx,
+      STATX.born,
+      0,
+      12,
+    );
+    const device = readLong(stat, STAT.device);
+    if (major === 0) statx.writeUInt32LE(device, STATX.minor);
+    writeLong(statx, STATX.mount, device);
+  }
+
+  /** Reports every file system as large and almost empty. */
+  normalizeFileSystem(statfs: Buffer): void {
+    const blocks = 2 ** 24;
+    for (const field of [STATFS.blocks, STATFS.files]) writeLong(statfs, field, blocks);
+    for (const field of [STATFS.free, STATFS.available, STATFS.freeFiles])
+      writeLong(statfs, field, blocks * 0.875);
+    writeLong(statfs, STATFS.id, 0);
+  }
+
+  #timesOf(inode: string): FileTimes {
+    if (!this.#timesByInode.has(inode)) this.#timesByInode.set(inode, {});
+    return this.#timesByInode.get(inode)!;
+  }
+
+  /** Returns whether a time lies within this run in real time. */
+  #isRecent(stat: Buffer, field: number): boolean {
+    const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
+    // Reading the real clock is slow for the tracer (`traps.ts`).
+    if (ms > this.#latestRealTime) this.#latestRealTime = Date.now() + COARSE_CLOCK_LAG_MS;
+    return ms >= this.#realStartTime && ms <= this.#latestRealTime;
+  }
+}
+
+/** Returns the same text as `Descriptor.inode`. */
+export function inodeOf(stat: Buffer): string {
+  return `${readLong(stat, STAT.device)}:${readLong(stat, STAT.inode)}`;
+}
+
+function encodeVirtualTime(time: number): Buffer {
+  return encodeLongs(EPOCH + Math.floor(time / SECOND), time % SECOND);
+}
+
+/** Numbers keys in order of their first appearance. */
+function sequentialIdFor<Key>(numbers: Map<Key, number>, key: Key): number {
+  if (!numbers.has(key)) numbers.set(key, numbers.size + 1);
+  return numbers.get(key)!;
+}

@@ -1,0 +1,32 @@
+/**
+ * Keeps data folders in memory during a run. A new file system numbers and lists its files in the same way every time,
+ * which a disk's does not.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, openSync } from 'node:fs';
+import { throwIfError, sys } from '../../kernel/libc.ts';
+
+/** The capacity of one folder. */
+const FOLDER_CAPACITY = '4g';
+
+export class MemoryFolders {
+  /** The path of each covered folder, and a path that still leads to the original. */
+  readonly #folders = new Map<string, string>();
+
+  add(folder: string): void {
+    const original = `/proc/${process.pid}/fd/${openSync(folder, 'r')}/.`;
+    throwIfError(
+      `mounting ${folder}`,
+      sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${FOLDER_CAPACITY}`),
+    );
+    cpSync(original, folder, { recursive: true, verbatimSymlinks: true });
+    this.#folders.set(folder, original);
+  }
+
+  /** Call after all programs have ended. */
+  writeBack(): void {
+    const copy = 'find "$1" -mindepth 1 -delete && cp -a --sparse=always "$0/." "$1"';
+    for (const [folder, original] of this.#folders)
+      spawnSync('sh', ['-c', copy, folder, original], { stdio: 'inherit' });
+  }
+}

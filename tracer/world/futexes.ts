@@ -1,0 +1,87 @@
+/** The queue of threads that wait on futexes. */
+import { readSharedMappings, type MappedRange } from './files/mappings.ts';
+import type { Process, Thread } from './thread.ts';
+
+export const ANY_BITS = -1;
+
+/** A futex as a system call names it. */
+export interface Futex {
+  readonly process: Process;
+  readonly address: number;
+  readonly isPrivate: boolean;
+}
+
+export interface Waiter {
+  readonly thread: Thread;
+  readonly expected: number;
+  readonly bits: number;
+  futex: Futex;
+}
+
+export class Futexes {
+  /** Oldest first. */
+  readonly #waiters = new Set<Waiter>();
+
+  add(waiter: Waiter): void {
+    this.#waiters.add(waiter);
+  }
+
+  remove(waiter: Waiter): void {
+    this.#waiters.delete(waiter);
+  }
+
+  /** Wakes up to `count` waiters, and returns their number. */
+  wake(futex: Futex, count: number, bits = ANY_BITS): number {
+    const woken = this.#waitingOn(futex, count, bits);
+    for (const { thread } of woken) thread.wake('ready');
+    return woken.length;
+  }
+
+  requeue(from: Futex, to: Futex, count: number): number {
+    const moved = this.#waitingOn(from, count, ANY_BITS);
+    for (const waiter of moved) waiter.futex = to;
+    return moved.length;
+  }
+
+  /** Call after a thread of `process` has ended. The kernel then changes the words for joins and robust mutexes. */
+  wakeChanged(process: Process): void {
+    for (const { thread, futex, expected } of this.#waiters) {
+      if (thread.wait === undefined || (futex.isPrivate && futex.process.memoryId !== process.memoryId))
+        continue;
+      if (futex.process.group !== process.group) continue;
+      if (thread.memory.readStruct(futex.address, 4).readInt32LE() !== expected) thread.wake('ready');
+    }
+  }
+
+  #waitingOn(futex: Futex, count: number, bits: number): Waiter[] {
+    const waiters: Waiter[] = [];
+    for (const waiter of this.#waiters) {
+      if (waiters.length >= count) break;
+      if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSameFutex(waiter.futex, futex))
+        waiters.push(waiter);
+    }
+    return waiters;
+  }
+}
+
+const PAGE_BYTES = 4096;
+const sharedRangeCache = new WeakMap<Futex, MappedRange | undefined>();
+
+function isSameFutex(one: Futex, other: Futex): boolean {
+  if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
+  if (one.isPrivate || other.isPrivate || one.address % PAGE_BYTES !== other.address % PAGE_BYTES)
+    return false;
+  const [a, b] = [sharedRangeOf(one), sharedRangeOf(other)];
+  return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
+}
+
+/** Returns the position of a futex in shared memory. As in the kernel, it is looked up once for each call. */
+function sharedRangeOf(futex: Futex): MappedRange | undefined {
+  const { process, address } = futex;
+  if (!sharedRangeCache.has(futex))
+    sharedRangeCache.set(
+      futex,
+      readSharedMappings(process.memory.tid, { from: address, to: address + 1 })[0],
+    );
+  return sharedRangeCache.get(futex);
+}

@@ -1,0 +1,102 @@
+/** Holds a thread after it has connected to or accepted another node, or in the middle of a transfer to one. */
+import { CLIENTS } from '../../../nemesis/host.ts';
+import { TRANSFER_BYTES, type Moment } from '../../../nemesis/moments/moment.ts';
+import { MILLISECOND } from '../clock.ts';
+import type { Descriptor } from '../descriptors.ts';
+import type { Links } from './links.ts';
+import type { Task, Thread } from '../thread.ts';
+
+/** Writes to a connection belong to one transfer if they are at most this far apart. */
+const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
+/** Shorter writes are never split, because threads may rely on them not being interleaved. */
+const ATOMIC_WRITE = 4096;
+
+interface MomentWatch {
+  readonly node: string;
+  readonly moment: Moment;
+  /** How many more occurrences it takes to reach the moment. */
+  remainingCount: number;
+  readonly onReached: () => void;
+  /** The latest transfer on each connection: its size so far, and the time of its last write. */
+  readonly transfers: WeakMap<Descriptor, { readonly bytes: number; readonly at: number }>;
+  thread?: Thread;
+}
+
+export class NetworkMoments {
+  readonly #links: Links;
+  readonly #watches = new Map<number, MomentWatch>();
+
+  constructor(links: Links) {
+    this.#links = links;
+  }
+
+  watch(id: number, node: string, moment: Moment, onReached: () => void): void {
+    this.#watches.set(id, {
+      node,
+      moment,
+      remainingCount: moment.nth ?? 1,
+      onReached,
+      transfers: new WeakMap(),
+    });
+  }
+
+  /** Ends a watch, and lets its thread continue. */
+  release(id: number): void {
+    const watch = this.#watches.get(id);
+    this.#watches.delete(id);
+    if (watch !== undefined && watch.thread?.wait?.channel === watch) watch.thread.wake('ready');
+  }
+
+  isWatched(thread: Thread, operation: Moment['operation']): boolean {
+    return this.#watches.size > 0 && this.#watchesOf(thread, operation).length > 0;
+  }
+
+  /** Call after `socket` was connected or accepted. Waits if that reaches a moment. */
+  *onEstablished(thread: Thread, socket: Descriptor, operation: 'connect' | 'accept'): Task<void> {
+    if (!this.#leadsToNode(socket)) return;
+    for (const watch of this.#watchesOf(thread, operation)) yield* this.#reachMoment(watch, thread);
+  }
+
+  /**
+   * Call before a write of `length` bytes. If a transfer becomes large with it, returns how many of the bytes to write
+   * first, and the task to run before the rest.
+   */
+  writeInterruption(
+    thread: Thread,
+    socket: Descriptor,
+    length: number,
+    now: number,
+  ): { readonly after: number; readonly task: Task<void> } | undefined {
+    if (!this.#leadsToNode(socket)) return undefined;
+    for (const watch of this.#watchesOf(thread, 'transfer')) {
+      const { bytes: limit = TRANSFER_BYTES } = watch.moment;
+      const last = watch.transfers.get(socket);
+      const sent = last !== undefined && now - last.at <= MAX_WRITE_GAP_NS ? last.bytes : 0;
+      const isSplit = length > ATOMIC_WRITE && sent + length > limit;
+      const isReached = isSplit || sent >= limit;
+      // A transfer counts once, however long it continues.
+      watch.transfers.set(socket, { bytes: isReached ? -Infinity : sent + length, at: now });
+      if (isReached) return { after: Math.max(0, limit - sent), task: this.#reachMoment(watch, thread) };
+    }
+    return undefined;
+  }
+
+  *#reachMoment(watch: MomentWatch, thread: Thread): Task<void> {
+    // The watch may have ended, or another thread may have reached the moment, while this thread waited.
+    if (![...this.#watches.values()].includes(watch) || --watch.remainingCount !== 0) return;
+    watch.thread = thread;
+    watch.onReached();
+    yield { channel: watch, ignoresSignals: true };
+  }
+
+  #leadsToNode(socket: Descriptor): boolean {
+    return (this.#links.linkOfConnection(socket)?.to ?? CLIENTS) !== CLIENTS;
+  }
+
+  #watchesOf({ process }: Thread, operation: Moment['operation']): MomentWatch[] {
+    return [...this.#watches.values()].filter(
+      ({ node, moment, remainingCount }) =>
+        node === process.group.name && moment.operation === operation && remainingCount > 0,
+    );
+  }
+}

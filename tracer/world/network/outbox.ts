@@ -1,0 +1,71 @@
+/** The data that a socket has sent over a cut or slow link, and that has not arrived yet. */
+import { MILLISECOND, type Clock } from '../clock.ts';
+import type { Descriptor } from '../descriptors.ts';
+import { errno, sys } from '../../kernel/libc.ts';
+import type { LinkState } from './links.ts';
+import { disconnect, send } from './sockets.ts';
+import type { Timers } from '../timers.ts';
+
+interface OutboxItem {
+  readonly at: number;
+  /** A number is the argument of `shutdown`. Empty bytes only keep the socket open, which delays its FIN. */
+  content: Buffer | number;
+}
+
+export class Outbox {
+  readonly #socket: Descriptor;
+  readonly #link: LinkState;
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #onEmpty: () => void;
+  readonly #items: OutboxItem[] = [];
+  #cancelTimer: (() => void) | undefined;
+
+  /** Keeps its own copy of `socket`, so that the data still arrives if the sender closes it or crashes. */
+  constructor(socket: Descriptor, link: LinkState, clock: Clock, timers: Timers, onEmpty: () => void) {
+    this.#socket = socket.duplicate();
+    this.#link = link;
+    this.#clock = clock;
+    this.#timers = timers;
+    this.#onEmpty = onEmpty;
+  }
+
+  add(content: Buffer | number, at: number): void {
+    if (this.#items.push({ at, content }) === 1) this.#flushAt(at);
+  }
+
+  /** Delivers what is due, in order. Call again when the link changes. */
+  flush(): void {
+    const link = this.#link;
+    if (link.cutMode === 'stall') return;
+    if (link.cutMode === 'reset') disconnect(this.#socket);
+    let delivered = 0;
+    for (const item of link.cutMode === 'reset' ? [] : this.#items) {
+      if (item.at > this.#clock.now || !this.#deliver(item)) {
+        this.#items.splice(0, delivered);
+        return this.#flushAt(item.at > this.#clock.now ? item.at : this.#clock.now + MILLISECOND);
+      }
+      delivered++;
+    }
+    this.#cancelTimer?.();
+    this.#socket.close();
+    this.#onEmpty();
+  }
+
+  /** Returns false if the receiver's buffer is full. Data for a broken connection is dropped. */
+  #deliver(item: OutboxItem): boolean {
+    const { content } = item;
+    if (typeof content === 'number') sys.shutdown(this.#socket.fd, content);
+    if (typeof content === 'number' || content.length === 0) return true;
+    const sent = send(this.#socket, content);
+    if (sent < 0) return sent !== -errno.EAGAIN;
+    this.#link.deliveredBytes += sent;
+    item.content = content.subarray(sent);
+    return sent === content.length;
+  }
+
+  #flushAt(at: number): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#timers.set(at, () => this.flush());
+  }
+}
