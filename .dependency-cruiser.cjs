@@ -13,54 +13,27 @@ const only = (folder, ...allowed) => ({
   severity: 'error',
   from: { path: `^${folder}/`, pathNot: [tests, testingWorkloads, ...testingSystems] },
   to: {
-    path: '^(history|harness|systems|checkers|nemesis|workloads|bench|plans|results)/',
+    path: '^(history|platform|tracer|harness|systems|checkers|nemesis|workloads|bench|plans|results)/',
     pathNot: [`^${folder}/`, ...allowed],
   },
 });
 
-/** The folders of `harness/`, lowest first. A folder may import only the folders before it, so they form no cycle. */
-const LAYERS = `
-  words findings fields hosts store coverage compose programs faults plan messages interpret explain judge sql runner report
-  trial explore shrink campaigns campaign-page queue seeds debug why go-test tui doctor assert cli matrix installed
-`
-  .trim()
-  .split(/\s+/);
+/** The layers, lowest first. Each imports only the layers before it, and the folders that know nothing of the harness. */
+const LAYERS = [
+  'platform',
+  'tracer',
+  ...'hosts store plan judge run diagnose campaign views assert cli'
+    .split(' ')
+    .map((name) => `harness/${name}`),
+];
 const testSupport = [tests, '/(testing|fixtures)/'];
 
-/** The files directly in `harness/` are below every folder. */
-const layerRules = [
-  { name: 'harness-layers', from: '^harness/[^/]+$', allowed: [] },
-  ...LAYERS.map((folder, at) => ({
-    name: `harness-layers-${folder}`,
-    from: `^harness/${folder}/`,
-    allowed: LAYERS.slice(0, at + 1),
-  })),
-].map(({ name, from, allowed }) => ({
-  name,
+const layerRules = LAYERS.map((layer, at) => ({
+  name: `layer-${layer.replace('harness/', '')}`,
   severity: 'error',
-  comment: 'import only from lower layers; add a new folder of harness/ to LAYERS',
-  from: { path: from, pathNot: testSupport },
-  to: { path: '^harness/[^/]+/', pathNot: `^harness/(${allowed.join('|')})/` },
-}));
-
-/**
- * The parts of `harness/hosts/`, lowest first: what hosts share, their interface, the hosts, and their registry. The other
- * files directly in `hosts/` are below all of them.
- */
-const HOST_LAYERS = `
-  settings/ os/ sandbox/ containers/ proxy/ program/ definition.ts
-  sim/ process/ netns/ proxies/ lockstep/ stdio/ attached/ ssh/ registry.ts execution.ts probe/
-`
-  .trim()
-  .split(/\s+/);
-const inHosts = (parts) => `^harness/hosts/(${parts.join('|')})`;
-const LOWEST_IN_HOSTS = `(?!${HOST_LAYERS.join('|')})[^/]+$`;
-const hostLayerRules = [LOWEST_IN_HOSTS, ...HOST_LAYERS].map((part, at, parts) => ({
-  name: `host-layers-${at === 0 ? 'files' : part.replace(/\W.*/, '')}`,
-  severity: 'error',
-  comment: 'import only from lower layers; add a new folder of harness/hosts/ to HOST_LAYERS',
-  from: { path: inHosts([part]), pathNot: testSupport },
-  to: { path: '^harness/hosts/', pathNot: inHosts(parts.slice(0, at + 1)) },
+  comment: 'import only from lower layers',
+  from: { path: `^${layer}/`, pathNot: testSupport },
+  to: { path: '^(platform|tracer|harness|bench)/', pathNot: `^(${LAYERS.slice(0, at + 1).join('|')})/` },
 }));
 
 module.exports = {
@@ -68,7 +41,7 @@ module.exports = {
     only('history'),
     only('systems', HISTORY),
     {
-      ...only('systems', HISTORY, '^harness/hosts/sim/', '^nemesis/host\\.ts$'),
+      ...only('systems', HISTORY, '^harness/hosts/javascript/sim/', '^nemesis/host\\.ts$'),
       name: 'arrows-of-testing-systems',
       from: { path: testingSystems, pathNot: tests },
     },
@@ -95,7 +68,13 @@ module.exports = {
       to: { pathNot: '^checkers/porcupine/' },
     },
     ...layerRules,
-    ...hostLayerRules,
+    {
+      name: 'harness-has-only-layers',
+      severity: 'error',
+      comment: 'a module of harness/ belongs to one of LAYERS',
+      from: {},
+      to: { path: '^harness/', pathNot: `^(${LAYERS.join('|')})/` },
+    },
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     { name: 'nothing-imports-results', severity: 'error', from: {}, to: { path: '^results/' } },
   ],

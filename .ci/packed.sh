@@ -8,7 +8,7 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/home"
 git clone --quiet --bare "file://$checkout" "$scratch/home/faultline.git"
-FAULTLINE_TESTS=deep npx vitest run harness/installed/package.test.ts
+FAULTLINE_TESTS=deep npx vitest run testing/installed/package.test.ts
 tarball=$scratch/home/$(npm pack --ignore-scripts --silent --pack-destination "$scratch/home")
 npx publint run --strict "$tarball"
 npx attw --profile esm-only --no-definitely-typed "$tarball"

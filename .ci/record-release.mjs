@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * Records what a release offers and writes, for `harness/installed/releases.test.ts`. Run it once for each release:
+ * Records what a release offers and writes, for `testing/installed/releases.test.ts`. Run it once for each release:
  *
  *   node .ci/record-release.mjs NAME [BUILT-CHECKOUT]
  */
@@ -90,7 +90,7 @@ const exports = {
 const text = JSON.stringify({ options, outputs, exports });
 writeFileSync(join(folder, 'release.json'), text.replaceAll(folder, '.').replaceAll(resolve(checkout), '.'));
 
-const archive = join(root, 'harness/installed/releases', `${name}.tar.gz`);
+const archive = join(root, 'testing/installed/releases', `${name}.tar.gz`);
 const contents = ['release.json', 'plans', 'templates', 'demo', 'runs'];
 execFileSync('tar', ['--sort=name', '--owner=0', '--group=0', '-czf', archive, '-C', folder, ...contents]);
 console.log(`wrote ${archive}`);

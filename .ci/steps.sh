@@ -135,7 +135,7 @@ step computes lint "lint rules, formatting, import rules and unused exports" npm
 step computes deep 'slow tests, and property tests with all their cases' deep_tests
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
 step computes releases 'the fixtures of each release still work' \
-  env FAULTLINE_TESTS=deep npx vitest run harness/installed/releases.test.ts
+  env FAULTLINE_TESTS=deep npx vitest run testing/installed/releases.test.ts
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
 step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep

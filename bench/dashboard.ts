@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Op } from '../history/op.ts';
 import { runVerdictSchema } from '../harness/store/verdict.ts';
-import { Terminal } from '../harness/tui/testing/terminal.ts';
+import { Terminal } from '../harness/views/tui/testing/terminal.ts';
 
 const resolveBuiltPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const selectedBenchmarkName = process.argv[process.argv.indexOf('--only') + 1] ?? '';
@@ -38,7 +38,7 @@ try {
 
 /** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
 async function measureDashboardCost(columns: number, rows: number): Promise<void> {
-  const stage = resolveBuiltPath('../harness/tui/dashboard/fixtures/stage.js');
+  const stage = resolveBuiltPath('../harness/views/tui/dashboard/fixtures/stage.js');
   const terminal = new Terminal(process.execPath, [stage, 'storm', resultsFolder, String(RUN_SECONDS)], {
     columns,
     rows,

@@ -20,7 +20,7 @@ import { connect, createServer } from 'node:net';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startProcessHost } from '../harness/hosts/process/index.ts';
+import { startProcessHost } from '../harness/hosts/javascript/process/index.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import type { Completion } from '../systems/contract.ts';
 import { bugsNamed } from '../systems/gfs/bugs.ts';

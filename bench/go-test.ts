@@ -6,12 +6,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { openPackage } from '../harness/go-test/go-package.ts';
-import { runSeeds } from '../harness/seeds/seed-loop.ts';
-import { wasmEngine } from '../harness/go-test/wasm/engine.ts';
+import { openPackage } from '../harness/run/go/go-package.ts';
+import { runSeeds } from '../harness/run/command/seed-loop.ts';
+import { wasmEngine } from '../harness/run/go/wasm/engine.ts';
 
 const TARGET_SPEED = 20;
-const RAFT_FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft', import.meta.url));
+const RAFT_FIXTURE = fileURLToPath(new URL('../../harness/run/go/fixtures/lab/raft', import.meta.url));
 
 const [path = RAFT_FIXTURE, seeds = '20'] = process.argv.slice(2);
 const scratchFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));

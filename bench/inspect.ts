@@ -7,9 +7,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadCatalogue, loadPlan } from '../harness/plan/index.ts';
-import { runPlan } from '../harness/runner/run.ts';
+import { runPlan } from '../harness/run/plan/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
-import { Terminal } from '../harness/tui/testing/terminal.ts';
+import { Terminal } from '../harness/views/tui/testing/terminal.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
 const PLAN_PATH = 'plans/bugs/raft-kv/stale-read.yaml';

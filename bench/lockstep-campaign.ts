@@ -9,12 +9,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
-import { loadCampaign } from '../harness/cli/explore/campaign.ts';
-import type { ExploreCliOptions } from '../harness/cli/explore/options.ts';
-import { freshCandidate } from '../harness/explore/strategy.ts';
+import { loadCampaign } from '../harness/cli/search/explore/campaign.ts';
+import type { ExploreCliOptions } from '../harness/cli/search/explore/options.ts';
+import { freshCandidate } from '../harness/campaign/strategy.ts';
 import { compareRuns, enableTracerReuse, readSummary } from '../tracer/index.ts';
 import type { Plan } from '../harness/plan/index.ts';
-import { runPlan } from '../harness/runner/run.ts';
+import { runPlan } from '../harness/run/plan/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 
 const { values, positionals } = parseArgs({

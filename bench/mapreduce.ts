@@ -11,7 +11,7 @@ import { loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { startProcessHost } from '../harness/hosts/process/index.ts';
+import { startProcessHost } from '../harness/hosts/javascript/process/index.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import type { Json } from '../systems/contract.ts';
 import { systems } from '../systems/index.ts';

@@ -7,8 +7,8 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { renderSvg } from '../harness/tui/testing/svg.ts';
-import { Terminal } from '../harness/tui/testing/terminal.ts';
+import { renderSvg } from '../harness/views/tui/testing/svg.ts';
+import { Terminal } from '../harness/views/tui/testing/terminal.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
 const PICTURES_FOLDER = join('docs', 'pictures');

@@ -1,10 +1,10 @@
 /** Put throughput of a system under the harness's own client loop: 50 clients, as fast as possible. */
 import { join } from 'node:path';
 import { HistoryWriter } from '../history/writer.ts';
-import { GeneratedSource } from '../harness/runner/generated-source.ts';
-import { Load } from '../harness/runner/load.ts';
-import { RealTime } from '../harness/runner/real-time.ts';
-import { PerSecondStats } from '../harness/runner/per-second-stats.ts';
+import { GeneratedSource } from '../harness/run/plan/load/generated-source.ts';
+import { Load } from '../harness/run/plan/load/load.ts';
+import { RealTime } from '../harness/run/plan/real-time.ts';
+import { PerSecondStats } from '../harness/run/plan/load/per-second-stats.ts';
 import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';

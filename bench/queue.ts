@@ -13,20 +13,20 @@ import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
 import { loadPlans } from '../harness/cli/shared/plans.ts';
-import { mergedReport } from '../harness/explore/merged-report.ts';
-import type { SeedOutcome } from '../harness/explore/outcome.ts';
-import type { ExplorationReport } from '../harness/explore/report.ts';
-import { buildSpace } from '../harness/explore/space.ts';
+import { mergedReport } from '../harness/campaign/results/merged-report.ts';
+import type { SeedOutcome } from '../harness/campaign/outcome.ts';
+import type { ExplorationReport } from '../harness/campaign/results/report.ts';
+import { buildSpace } from '../harness/campaign/space/space.ts';
 import {
   createSeedThreadPool,
   THREAD_MEMORY_BYTES,
   type SeedRunnerPool,
-} from '../harness/explore/threads.ts';
-import { drawVariation, planForVariation } from '../harness/explore/variation.ts';
-import { programVersion } from '../harness/queue/identity.ts';
-import { openServer } from '../harness/queue/redis.ts';
-import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
-import { runWorker } from '../harness/queue/worker.ts';
+} from '../harness/campaign/workers/threads.ts';
+import { drawVariation, planForVariation } from '../harness/campaign/space/variation.ts';
+import { programVersion } from '../harness/campaign/workers/queue/identity.ts';
+import { openServer } from '../harness/campaign/workers/queue/redis.ts';
+import { hasRedis, startRedis } from '../harness/campaign/workers/queue/testing/redis-server.ts';
+import { runWorker } from '../harness/campaign/workers/queue/worker.ts';
 import { startCli, PLAN_PATH } from './explore/campaigns.ts';
 
 const SAMPLE_COUNT = 300;

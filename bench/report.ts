@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import { loadCatalogue, loadPlan } from '../harness/plan/index.ts';
-import { renderRunReport } from '../harness/report/run-report.ts';
-import { runPlan } from '../harness/runner/run.ts';
+import { renderRunReport } from '../harness/views/report/run-report.ts';
+import { runPlan } from '../harness/run/plan/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 
 const PLAN_PATH = 'plans/bugs/raft-kv/stale-read.yaml';

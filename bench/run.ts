@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startProcessHost } from '../harness/hosts/process/index.ts';
+import { startProcessHost } from '../harness/hosts/javascript/process/index.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import { systems } from '../systems/index.ts';
 import { startEtcd } from './etcd.ts';

@@ -13,11 +13,11 @@ import {
   parseDuration,
   type Catalogue,
 } from '../harness/plan/index.ts';
-import { simulate } from '../harness/runner/run-in-memory.ts';
-import { measurePlanSize, type FailingRun, type PlanSize } from '../harness/shrink/failing.ts';
-import { shrinkRun } from '../harness/shrink/shrink.ts';
+import { simulate } from '../harness/run/plan/run-in-memory.ts';
+import { measurePlanSize, type FailingRun, type PlanSize } from '../harness/diagnose/shrink/failing.ts';
+import { shrinkRun } from '../harness/diagnose/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
-import { violationText } from '../harness/shrink/violation.ts';
+import { violationText } from '../harness/diagnose/shrink/violation.ts';
 
 const MAX_SEEDS = 200;
 

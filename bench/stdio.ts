@@ -9,8 +9,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { startStdioHost } from '../harness/hosts/stdio/host.ts';
 import { PERFECT_NETWORK } from '../harness/hosts/stdio/settings.ts';
-import { LineFile } from '../harness/runner/line-file.ts';
-import { messageLine } from '../harness/runner/message-line.ts';
+import { LineFile } from '../harness/run/plan/recorders/line-file.ts';
+import { messageLine } from '../harness/run/plan/recorders/message-line.ts';
 
 const NODE_COUNT = 25;
 /** Messages in flight per node. */

@@ -11,9 +11,9 @@ import { fileURLToPath } from 'node:url';
 import { openPlanRun } from '../harness/cli/shared/recording.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 import type { WhyReport } from '../harness/store/why.ts';
-import { analyze } from '../harness/why/analysis.ts';
-import { startedFaults } from '../harness/why/fault-factors.ts';
-import { planSubject } from '../harness/why/plan-subject.ts';
+import { analyze } from '../harness/diagnose/why/analysis.ts';
+import { startedFaults } from '../harness/diagnose/why/fault-factors.ts';
+import { planSubject } from '../harness/diagnose/why/plan-subject.ts';
 import { readHistory } from '../history/reader.ts';
 
 /** For each plan, the fault that its comment names as the trigger. The cause is the last such fault before the failure. */

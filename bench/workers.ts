@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
+import { hasRedis, startRedis } from '../harness/campaign/workers/queue/testing/redis-server.ts';
 import { compareCampaignTimes, startCli, PLAN_PATH } from './explore/campaigns.ts';
 
 const PLAN_OVERRIDES = ['system.bugs=[vote-not-persisted]', 'checks=[linearizable]', 'expect=invalid'];

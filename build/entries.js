@@ -13,8 +13,8 @@ export const EXPORTS = {
 /** Programs that only tests and benchmarks start. They are not published. */
 const UNPUBLISHED = {
   'bench/sim': 'dist/bench/sim.js',
-  'fixtures/stage': 'dist/harness/tui/dashboard/fixtures/stage.js',
-  'testing/fingerprints': 'dist/harness/runner/testing/fingerprints.js',
+  'fixtures/stage': 'dist/harness/views/tui/dashboard/fixtures/stage.js',
+  'testing/fingerprints': 'dist/harness/run/plan/testing/fingerprints.js',
 };
 
 /** The `bin` of the package, which is published as compiled. */

@@ -1,13 +1,13 @@
-/** Builds the script and the stylesheet that every page embeds, from `harness/report/page` and the chart library. */
+/** Builds the script and the stylesheet that every page embeds, from `harness/views/page` and the chart library. */
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DIST, ROOT } from './paths.js';
 
-const COMPILED = join(DIST, 'harness/report/page');
-const STYLES = join(ROOT, 'harness/report/page/styles');
+const COMPILED = join(DIST, 'harness/views/page');
+const STYLES = join(ROOT, 'harness/views/page/styles');
 const LIBRARY = join(ROOT, 'node_modules/uplot');
-const SCRIPT = join(DIST, 'harness/report/html/page.min.js');
-const STYLESHEET = join(DIST, 'harness/report/html/page.min.css');
+const SCRIPT = join(DIST, 'harness/views/html/page.min.js');
+const STYLESHEET = join(DIST, 'harness/views/html/page.min.css');
 
 const read = (file) => readFileSync(file, 'utf8');
 const modified = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;

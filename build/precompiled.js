@@ -9,13 +9,13 @@ import { DIST } from './paths.js';
 
 /** The entry points and lazily imported modules that a check loads, whatever its input. */
 export const CHECK_MODULES = [
-  'start',
-  'program',
-  'options/interpretation-names',
-  'check/command',
-  'check/check',
-  'check/serve',
-].map((name) => join(DIST, 'harness/cli', `${name}.js`));
+  'cli/start',
+  'cli/program',
+  'cli/options/interpretation-names',
+  'cli/results/check/command',
+  'cli/results/check/check',
+  'judge/check/serve',
+].map((name) => join(DIST, 'harness', `${name}.js`));
 
 /** Returns the content of `precompiled.json`. Throws if a chunk would behave differently as a script. */
 export function precompiledManifest(output) {

@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { loadTestCatalogue, createTestPlan } from './testing/plans.ts';
-import { simulate } from '../harness/runner/run-in-memory.ts';
+import { simulate } from '../harness/run/plan/run-in-memory.ts';
 
 const catalogue = await loadTestCatalogue(
   fileURLToPath(new URL('../dist/workloads/testing/one-server.js', import.meta.url)),

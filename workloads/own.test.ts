@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { formatProblems, type Plan } from '../harness/plan/index.ts';
 import { resolvePlan } from '../harness/plan/resolve.ts';
 import { stringifyPlan } from '../harness/plan/stringify.ts';
-import { simulate } from '../harness/runner/run-in-memory.ts';
+import { simulate } from '../harness/run/plan/run-in-memory.ts';
 import { createRandom } from '../nemesis/random.ts';
 import { loadTestCatalogue } from './testing/plans.ts';
 import { needsExplicitValues, ownWorkload, defaultFunctions, type OwnWorkload } from './own.ts';

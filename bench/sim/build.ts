@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { formatProblems, loadCatalogue, nemesisEntry, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
-import { simulate } from '../../harness/runner/run-in-memory.ts';
+import { simulate } from '../../harness/run/plan/run-in-memory.ts';
 
 const OUR_BUILD = { formatProblems, loadCatalogue, nemesisEntry, resolvePlan, simulate };
 type Build = typeof OUR_BUILD;

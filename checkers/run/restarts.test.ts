@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { explainFailedRestart } from '../../harness/explain/failed-restart.ts';
+import { explainFailedRestart } from '../../harness/judge/explain/failed-restart.ts';
 import { NodeCrashChecker } from './nodes.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { historyOf } from '../../harness/explain/testing/explained.ts';
+import { historyOf } from '../../harness/judge/explain/testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { createRandom } from '../../nemesis/random.ts';
 import type { Completion, Invocation } from '../../systems/contract.ts';

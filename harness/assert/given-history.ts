@@ -3,7 +3,7 @@
  * the array.
  */
 import { z } from 'zod';
-import { ownProperty } from '../fields/diagnostic.ts';
+import { ownProperty } from '../plan/fields/diagnostic.ts';
 import { toHistoryJson, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';

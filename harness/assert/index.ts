@@ -20,7 +20,7 @@ export {
   type LinearizableOptions,
 } from './linearizable.ts';
 export { PlanMistake, runPlan, type PlanFields, type RunPlanOptions } from './run.ts';
-export type { RunOutcome } from '../runner/run.ts';
+export type { RunOutcome } from '../run/plan/run.ts';
 export type { RunVerdict } from '../store/verdict.ts';
 export { ILLEGAL, type Model } from 'porcupine-ts';
 export type * from '../../systems/contract.ts';
@@ -31,9 +31,9 @@ export type {
   NodeContext,
   OperationContext,
   OperationFunction,
-} from '../programs/clients/function-client.ts';
+} from '../plan/system/clients/function-client.ts';
 export type { CheckedOperation, HistoryCheck, HistoryCheckResult } from '../../checkers/workload-check.ts';
-export type { UserWorkload as Workload } from '../plan/user-workload.ts';
+export type { UserWorkload as Workload } from '../plan/catalogue/user-workload.ts';
 
 /**
  * Rejects with `Failed`, whose message is the explanation, if the history is not linearizable or the check is

@@ -1,6 +1,6 @@
 /** Validates the options of the assertions. Types do not protect a JavaScript test, and a dropped option weakens it. */
 import { inspect } from 'node:util';
-import { didYouMean } from '../fields/diagnostic.ts';
+import { didYouMean } from '../plan/fields/diagnostic.ts';
 
 export interface OptionRule {
   readonly expected: string;

@@ -3,10 +3,10 @@ import { relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
 import { shellWord } from '../../platform/text/shell-words.ts';
-import { fullVerdictLines } from '../report/terminal/verdict.ts';
+import { fullVerdictLines } from '../views/terminal/verdict.ts';
 import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } from '../plan/index.ts';
-import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
-import type { RunEvent } from '../runner/events.ts';
+import { runPlan as runResolved, type RunOutcome } from '../run/plan/run.ts';
+import type { RunEvent } from '../run/plan/events.ts';
 import { Failed } from './failed.ts';
 import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { compressBlock } from '../../history/blocks.ts';
-import { packFolder, unpackFolder } from '../queue/packed-folder.ts';
+import { packFolder, unpackFolder } from '../campaign/workers/queue/packed-folder.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
 const PLAN = `name: short

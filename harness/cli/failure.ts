@@ -4,7 +4,7 @@
  */
 import { relative } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import type { RunEvent } from '../runner/events.ts';
+import type { RunEvent } from '../run/plan/events.ts';
 import { userErrorText } from '../../platform/node/user-error.ts';
 import { sourceLocationOf } from './place.ts';
 import { printableLine } from '../../platform/text/printable.ts';
@@ -124,7 +124,7 @@ function toSingleLine(text: string): string {
   return `${printableLine(errorMessage.replace(/\s*\n\s*/g, '; '))} (${place})`;
 }
 
-/** Returns stack locations such as `harness/runner/load.js:12:5`, innermost first, without Node's internal frames. */
+/** Returns stack locations such as `harness/run/plan/load/load.js:12:5`, innermost first, without Node's internal frames. */
 function stackLocationsOf(stack: string): readonly string[] {
   const places = [
     ...stack.matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+):(\d+):(\d+)\)?$/gm),

@@ -30,7 +30,7 @@ export interface Output {
   columns(rows: readonly (readonly string[])[]): void;
   /** Prints a status line that the next one overwrites. An empty string erases it. For terminals only. */
   status(text: string): void;
-  /** Prints GitHub workflow commands without escaping them. See `harness/report/github.ts`. */
+  /** Prints GitHub workflow commands without escaping them. See `harness/views/ci/github.ts`. */
   printWorkflowCommands(lines: readonly string[]): void;
 }
 

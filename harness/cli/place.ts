@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 /** Matches the comment that marks the start of a module in a bundle. */
 const MODULE_COMMENT = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
 
-/** Returns a location such as `harness/runner/load.js:12:5`. For a bundle, also names the original module. */
+/** Returns a location such as `harness/run/plan/load/load.js:12:5`. For a bundle, also names the original module. */
 export function sourceLocationOf(file: string, line: number, column: number): string {
   const short = `${file.replace(/^.*\/dist\//, '')}:${line}:${column}`;
   if (!short.startsWith('bundled/')) return short;

@@ -1,6 +1,6 @@
 /** The top-level command. Each subcommand is defined in `command.ts` of its own folder. */
 import { Command, CommanderError } from 'commander';
-import { packageVersion } from '../runner/environment.ts';
+import { packageVersion } from '../run/plan/environment.ts';
 import { respectNoColour } from '../../platform/text/colours.ts';
 import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
@@ -43,31 +43,31 @@ type InterpretationNamesLoader = () => Promise<InterpretationNames>;
  * implementation lazily, which keeps `--help` and tab completion fast.
  */
 const COMMANDS: { readonly [name: string]: (names: InterpretationNamesLoader) => Promise<Command> } = {
-  run: async () => (await import('./run/command.ts')).runCommand(),
-  maelstrom: async () => (await import('./maelstrom/command.ts')).maelstromCommand(),
-  'go-test': async () => (await import('./go-test/command.ts')).goTestCommand(),
-  exec: async () => (await import('./exec/command.ts')).execCommand(),
-  check: async (names) => (await import('./check/command.ts')).checkCommand(await names()),
-  explore: async () => (await import('./explore/command.ts')).exploreCommand(),
-  worker: async () => (await import('./worker/command.ts')).workerCommand(),
-  merge: async () => (await import('./merge/command.ts')).mergeCommand(),
-  replay: async () => (await import('./replay/command.ts')).replayCommand(),
-  trace: async () => (await import('./trace/command.ts')).traceCommand(),
-  debug: async () => (await import('./debug/command.ts')).debugCommand(),
-  inspect: async (names) => (await import('./inspect/command.ts')).inspectCommand(await names()),
-  report: async (names) => (await import('./report/command.ts')).reportCommand(await names()),
-  serve: async () => (await import('./serve/command.ts')).serveCommand(),
-  repeat: async () => (await import('./repeat/command.ts')).repeatCommand(),
-  shrink: async () => (await import('./shrink/command.ts')).shrinkCommand(),
-  why: async () => (await import('./why/command.ts')).whyCommand(),
-  isolation: async () => (await import('./sql/command.ts')).isolationCommand(),
-  script: async () => (await import('./sql/command.ts')).scriptCommand(),
-  validate: async () => (await import('./validate/command.ts')).validateCommand(),
-  list: async () => (await import('./list/command.ts')).listCommand(),
-  schema: async () => (await import('./schema/command.ts')).schemaCommand(),
-  init: async () => (await import('./init/command.ts')).initCommand(),
-  doctor: async () => (await import('./doctor/command.ts')).doctorCommand(),
-  complete: async () => (await import('./complete/command.ts')).completeCommand(loadCommandStubsByName),
+  run: async () => (await import('./run/run/command.ts')).runCommand(),
+  maelstrom: async () => (await import('./run/maelstrom/command.ts')).maelstromCommand(),
+  'go-test': async () => (await import('./search/go-test/command.ts')).goTestCommand(),
+  exec: async () => (await import('./search/exec/command.ts')).execCommand(),
+  check: async (names) => (await import('./results/check/command.ts')).checkCommand(await names()),
+  explore: async () => (await import('./search/explore/command.ts')).exploreCommand(),
+  worker: async () => (await import('./search/worker/command.ts')).workerCommand(),
+  merge: async () => (await import('./search/merge/command.ts')).mergeCommand(),
+  replay: async () => (await import('./diagnose/replay/command.ts')).replayCommand(),
+  trace: async () => (await import('./diagnose/trace/command.ts')).traceCommand(),
+  debug: async () => (await import('./diagnose/debug/command.ts')).debugCommand(),
+  inspect: async (names) => (await import('./results/inspect/command.ts')).inspectCommand(await names()),
+  report: async (names) => (await import('./results/report/command.ts')).reportCommand(await names()),
+  serve: async () => (await import('./results/serve/command.ts')).serveCommand(),
+  repeat: async () => (await import('./run/repeat/command.ts')).repeatCommand(),
+  shrink: async () => (await import('./diagnose/shrink/command.ts')).shrinkCommand(),
+  why: async () => (await import('./diagnose/why/command.ts')).whyCommand(),
+  isolation: async () => (await import('./run/sql/command.ts')).isolationCommand(),
+  script: async () => (await import('./run/sql/command.ts')).scriptCommand(),
+  validate: async () => (await import('./setup/validate/command.ts')).validateCommand(),
+  list: async () => (await import('./setup/list/command.ts')).listCommand(),
+  schema: async () => (await import('./setup/schema/command.ts')).schemaCommand(),
+  init: async () => (await import('./setup/init/command.ts')).initCommand(),
+  doctor: async () => (await import('./setup/doctor/command.ts')).doctorCommand(),
+  complete: async () => (await import('./setup/complete/command.ts')).completeCommand(loadCommandStubsByName),
 };
 
 const loadInterpretationNames: InterpretationNamesLoader = async () =>

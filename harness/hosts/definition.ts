@@ -8,12 +8,12 @@ import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';
-import type { Topology } from '../fields/topology.ts';
+import type { Topology } from './topology.ts';
 import type { Channel } from '../../platform/node/rpc.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../platform/os/availability.ts';
 import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from '../../platform/sandbox/addresses.ts';
-import type { Backend } from './program/backend.ts';
+import type { Backend } from './programs/nodes/backend.ts';
 import type { AttachSettings } from './settings/attach.ts';
 import type { CoverageOptions } from '../../tracer/client/settings/coverage.ts';
 import type { HoldOptions } from '../../tracer/client/settings/holds.ts';
@@ -32,7 +32,7 @@ export interface HostDefinition {
   readonly needsMachines?: true;
   /** Set if all runs of a plan use the same nodes or ports, so that only one may run at a time. */
   readonly isExclusive?: true;
-  /** Whether nodes can run from container images, and the sandbox inside a container (`containers/place.ts`). */
+  /** Whether nodes can run from container images, and the sandbox inside a container (`programs/containers/place.ts`). */
   readonly runsImages?: true;
   /** Set if the host runs fewer nodes than a system may have. */
   readonly maxNodes?: number;
@@ -51,7 +51,7 @@ export interface HostDefinition {
 
 export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
 
-/** How a run starts. `runner/run.ts` has one executor for each `kind`. */
+/** How a run starts. `harness/run/plan/run.ts` has one executor for each `kind`. */
 export type HostStart =
   /** The simulator runs the nodes in the harness's thread. */
   | { readonly kind: 'simulation' }

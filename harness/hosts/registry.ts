@@ -1,12 +1,12 @@
 /** The hosts on which nodes can run. Other code asks a host's definition what it can do, and never compares names. */
-import { attached } from './attached/definition.ts';
+import { attached } from './programs/attached/definition.ts';
 import type { HostDefinition } from './definition.ts';
 import { lockstep } from './programs/lockstep/definition.ts';
-import { netns } from './netns/definition.ts';
-import { processHost } from './process/definition.ts';
-import { proxies } from './proxies/definition.ts';
-import { sim } from './sim/definition.ts';
-import { ssh } from './ssh/definition.ts';
+import { netns } from './programs/netns/definition.ts';
+import { processHost } from './javascript/process/definition.ts';
+import { proxies } from './programs/proxies/definition.ts';
+import { sim } from './javascript/sim/definition.ts';
+import { ssh } from './programs/ssh/definition.ts';
 import { stdio } from './stdio/definition.ts';
 
 /** A plan without `host` gets the first host that is available and can run its system. */

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { CHECKER_NAMES, checkersByName } from '../../checkers/catalogue.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 import { workloads } from '../../workloads/index.ts';
-import { MODELS } from './models.ts';
+import { MODELS } from './interpret/models.ts';
 import { checkText, type TextOptions } from './testing/check-text.ts';
 
 const SCALARS = [

@@ -3,7 +3,7 @@ import { DurabilityChecker } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { JudgeResult } from './judge.ts';
-import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
 export async function addDurabilityCheck(

@@ -3,8 +3,8 @@ import { resultForBreaches } from '../../checkers/breaches.ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
-import { withLinearizableAnomalies } from '../explain/anomalies.ts';
-import { matchesAnySignature, signatureOf } from '../findings/finding.ts';
+import { withLinearizableAnomalies } from './explain/anomalies.ts';
+import { matchesAnySignature, signatureOf } from './findings/finding.ts';
 import { findingsOf, meetsExpectation } from './findings.ts';
 import { RunningCheck } from './judge.ts';
 

@@ -2,7 +2,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { formatWithCommas } from '../../platform/text/text.ts';
-import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 
 export interface Heap {
   /** The heap limit in bytes. */

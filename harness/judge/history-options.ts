@@ -7,13 +7,19 @@ import { DEFAULT_KEY_SOURCE } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
-import { incDecToAdd, conversionFor, nilAsZero, withoutNilReads, type OpConversion } from './edn-words.ts';
+import {
+  incDecToAdd,
+  conversionFor,
+  nilAsZero,
+  withoutNilReads,
+  type OpConversion,
+} from './interpret/edn-words.ts';
 import type { JudgeOptions } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-options.ts';
-import type { FailedCas, Interpretation } from './interpretation.ts';
-import { MODELS, unsupportedOpDetector } from './models.ts';
-import type { TranslationSettings } from '../interpret/translator.ts';
-import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+import type { FailedCas, Interpretation } from './interpret/interpretation.ts';
+import { MODELS, unsupportedOpDetector } from './interpret/models.ts';
+import type { TranslationSettings } from './interpret/operations/translator.ts';
+import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 
 /** `customModel` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
 export function historyJudgeOptions(

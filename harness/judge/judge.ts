@@ -33,7 +33,7 @@ import type { Workload } from '../../workloads/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 

@@ -2,7 +2,7 @@
 import { timeLeft } from '../../checkers/limits.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
-import { explainFile, type Explanation } from '../explain/index.ts';
+import { explainFile, type Explanation } from './explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { addDurabilityCheck } from './durability.ts';
 import { prepareHistory, type PreparedHistory, type CheckRequest } from './prepare.ts';

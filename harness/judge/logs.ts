@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/log-lines.ts';
-import { SDK_OUTPUT_FOLDER } from '../hosts/program/sdk-output.ts';
+import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
 

@@ -7,7 +7,7 @@ import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts'
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { Op } from '../../history/op.ts';
-import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 
 /** Whether `linearizable` is among the checks and can work in segments with this model. */
 export function canSegment(checks: readonly CheckerName[], model: Model | undefined): boolean {

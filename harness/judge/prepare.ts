@@ -1,5 +1,5 @@
 /**
- * Prepares the check of a history file: samples its ops, reads the plan next to it, and lets `interpret.ts` interpret
+ * Prepares the check of a history file: samples its ops, reads the plan next to it, and lets `interpret/interpret.ts` interpret
  * both.
  */
 import { existsSync } from 'node:fs';
@@ -12,14 +12,14 @@ import { findRunFolder } from '../store/run-folder.ts';
 import { historyJudgeOptions } from './history-options.ts';
 import type { Progress } from './check-progress.ts';
 import type { JudgeOptions } from './judge.ts';
-import { describeInterpretation } from './interpretation-text.ts';
-import type { Interpretation, UserOptions } from './interpretation.ts';
-import { keySourceOf } from './interpret-keys.ts';
-import { interpretHistory } from './interpret.ts';
-import { readTranslatedOps } from '../interpret/read-translated.ts';
+import { describeInterpretation } from './interpret/interpretation-text.ts';
+import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
+import { keySourceOf } from './interpret/interpret-keys.ts';
+import { interpretHistory } from './interpret/interpret.ts';
+import { readTranslatedOps } from './interpret/operations/read-translated.ts';
 import { HeapMonitor } from './heap-monitor.ts';
-import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
-import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+import { HistoryProfiler, type HistoryProfile } from './interpret/history-profile.ts';
+import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 
 /** The user's options. */
 export interface CheckRequest extends UserOptions {

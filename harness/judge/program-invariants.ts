@@ -12,9 +12,9 @@ import {
   consensusInvariantsOf,
   statusHasField,
   type ConsensusName,
-} from '../programs/chosen-invariants.ts';
-import type { PlanProgramFields } from '../programs/extended.ts';
-import { declaredRules, type RuleFields } from '../programs/invariant-fields.ts';
+} from '../plan/system/chosen-invariants.ts';
+import type { PlanProgramFields } from '../plan/system/extended.ts';
+import { declaredRules, type RuleFields } from '../plan/system/fields/invariant-fields.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { isUserModule, loadRuleFromModule } from './rule-module.ts';
 

@@ -8,7 +8,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import type { JudgeResult } from './judge.ts';
-import type { Interpretation, UserOptions } from './interpretation.ts';
+import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
 
 export interface RecheckSuggestion {
   /** The option as typed on the command line. */

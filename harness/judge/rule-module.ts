@@ -4,10 +4,10 @@ import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import { FunctionRule, type StatusFunction } from '../../checkers/invariants/status/function-rule.ts';
 import type { GroupRule } from '../../checkers/invariants/status/observation.ts';
 import { systems } from '../../systems/index.ts';
-import { ownProperty } from '../fields/diagnostic.ts';
+import { ownProperty } from '../plan/fields/diagnostic.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { importUserModule, loadSystem } from '../hosts/system.ts';
-import { userError } from '../programs/user-code.ts';
+import { userError } from '../plan/system/user-code.ts';
 
 export function isUserModule(module: string): boolean {
   return !Object.hasOwn(systems, module);

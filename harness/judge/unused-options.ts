@@ -4,11 +4,11 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Interpretation, UserOptions } from './interpretation.ts';
-import { acceptsInitialValue } from './models.ts';
-import { KEYLESS_CHECKS } from './suggestions.ts';
-import type { HistoryProfile } from './history-profile.ts';
-import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
+import { acceptsInitialValue } from './interpret/models.ts';
+import { KEYLESS_CHECKS } from './interpret/suggestions.ts';
+import type { HistoryProfile } from './interpret/history-profile.ts';
+import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
 export interface SearchOptions {

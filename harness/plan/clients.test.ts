@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadCatalogue } from './load-catalogue.ts';
+import { loadCatalogue } from './catalogue/load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plans-'));

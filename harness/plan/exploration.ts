@@ -3,11 +3,11 @@
  * list, and duration options become milliseconds.
  */
 import type { OptionSpec } from '../../systems/contract.ts';
-import { convertOptionValue } from './option-value.ts';
+import { convertOptionValue } from './schema/option-value.ts';
 import type { Choice, Exploration } from './plan.ts';
-import type { SchemaValidExploration } from './schema.ts';
-import type { SwarmFields } from './swarm-fields.ts';
-import { formatDuration } from '../fields/units.ts';
+import type { SchemaValidExploration } from './schema/schema.ts';
+import type { SwarmFields } from './schema/swarm-fields.ts';
+import { formatDuration } from './fields/units.ts';
 
 /** The fields whose choices are plain numbers once parsed. */
 const NUMBER_FIELDS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 'lanes'] as const;

@@ -5,9 +5,9 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isAlias, isMap, isScalar, type Document, type YAMLMap } from 'yaml';
-import { ownProperty, inBackticks } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks } from './fields/diagnostic.ts';
 import { isMapping, rebasePaths } from './paths.ts';
-import { planNames } from './plan-names.ts';
+import { planNames } from './catalogue/plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
 import { locateField, parseYaml, toLineAndColumn, documentToPlainData, type YamlSource } from './source.ts';

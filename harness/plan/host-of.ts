@@ -1,9 +1,9 @@
 /** Selects the default host for a system and tests whether a host can run it. */
-import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
-import { ownProperty } from '../fields/diagnostic.ts';
+import type { Catalogue, SystemEntry } from './fields/catalogue.ts';
+import { ownProperty } from './fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { findHost, HOST_NAMES, hosts as definitions, type HostName } from '../hosts/registry.ts';
-import { threadHoldingHost, needsHoldingHost } from './holds-field.ts';
+import { threadHoldingHost, needsHoldingHost } from './schema/holds-field.ts';
 
 type SystemHostTraits =
   | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines' | 'hasImages'>

@@ -1,7 +1,7 @@
 /** Reads plan files. */
 import { dirname } from 'node:path';
-import type { Catalogue } from '../fields/catalogue.ts';
-import { ownProperty } from '../fields/diagnostic.ts';
+import type { Catalogue } from './fields/catalogue.ts';
+import { ownProperty } from './fields/diagnostic.ts';
 import { resolveSystemPath, isSystemPath } from '../hosts/system-path.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';

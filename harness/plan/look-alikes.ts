@@ -3,7 +3,7 @@
  * processor, and merge keys, which YAML 1.2 removed.
  */
 import { isPair, isScalar, visit, type Document, type ParsedNode } from 'yaml';
-import type { SyntaxDiagnostic } from '../fields/diagnostic.ts';
+import type { SyntaxDiagnostic } from './fields/diagnostic.ts';
 
 const UNICODE_SPACES = '\u0085\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff';
 const TYPOGRAPHIC_QUOTES = '\u2018-\u201f\u00ab\u00bb';

@@ -1,7 +1,7 @@
 /** Validation refuses settings that a run could not honor. */
 import { expect, test } from 'vitest';
-import type { Catalogue } from '../fields/catalogue.ts';
-import { loadCatalogue } from './load-catalogue.ts';
+import type { Catalogue } from './fields/catalogue.ts';
+import { loadCatalogue } from './catalogue/load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
 const componentCatalogue = await loadCatalogue();

@@ -1,8 +1,8 @@
 /** Determines the nodes of a run: `n1`, `n2`, …, unless the plan has kinds or names. Maelstrom nodes start at `n0`. */
 import type { NodeId } from '../../systems/contract.ts';
-import type { SystemEntry } from '../fields/catalogue.ts';
-import { ownProperty } from '../fields/diagnostic.ts';
-import { MAX_NODES, topologyOf, type Layout, type Topology } from '../fields/topology.ts';
+import type { SystemEntry } from './fields/catalogue.ts';
+import { ownProperty } from './fields/diagnostic.ts';
+import { MAX_NODES, topologyOf, type Layout, type Topology } from '../hosts/topology.ts';
 import { mappingEntries } from './placeholders.ts';
 import type { Plan } from './plan.ts';
 

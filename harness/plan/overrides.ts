@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
-import { inBackticks, describeFoundValue, type Path } from '../fields/diagnostic.ts';
+import { inBackticks, describeFoundValue, type Path } from './fields/diagnostic.ts';
 import { parseYaml, documentToPlainData } from './source.ts';
 
 /** Raw command-line values. A later `set` entry overrides an earlier one; the other fields override `set`. */

@@ -1,11 +1,11 @@
 /** Makes the paths in a raw plan absolute, so that the plan can be used from any directory. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ownProperty } from '../fields/diagnostic.ts';
+import { ownProperty } from './fields/diagnostic.ts';
 import { withAbsoluteFiles } from '../../platform/os/executables.ts';
 import { resolveSystemPath, isSystemPath } from '../hosts/system-path.ts';
-import { commandLineSchema } from '../programs/command-line.ts';
-import { hasProgramFields } from './program.ts';
+import { commandLineSchema } from './system/command-line.ts';
+import { hasProgramFields } from './catalogue/program.ts';
 import { readText } from './read-text.ts';
 
 const COMMAND_FIELD =

@@ -1,6 +1,6 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
-import { findPlaceholders } from '../programs/template-vars.ts';
-import { didYouMean, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
+import { findPlaceholders } from './system/template-vars.ts';
+import { didYouMean, inBackticks, type Diagnostic, type Path } from './fields/diagnostic.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 export function checkPlaceholders(path: Path, value: unknown, knownNames: readonly string[]): Diagnostic[] {

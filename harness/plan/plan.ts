@@ -13,18 +13,18 @@ import type { Span } from '../../nemesis/entry.ts';
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
-import type { PlanHolds } from './holds-field.ts';
-import type { LaunchSpecs } from '../compose/launches.ts';
-import type { ProgramSpec } from '../programs/described.ts';
-import type { PlanProgramFields } from '../programs/extended.ts';
-import type { Layout } from '../fields/topology.ts';
-import type { SimSettings } from '../hosts/sim/settings.ts';
+import type { PlanHolds } from './schema/holds-field.ts';
+import type { LaunchSpecs } from './system/compose/launches.ts';
+import type { ProgramSpec } from './system/described.ts';
+import type { PlanProgramFields } from './system/extended.ts';
+import type { Layout } from '../hosts/topology.ts';
+import type { SimSettings } from '../hosts/javascript/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
-import type { StartupFaults } from './startup-field.ts';
-import type { SwarmFields } from './swarm-fields.ts';
-import type { PlanOperation } from './operation-fields.ts';
-import type { Choice } from '../faults/draw.ts';
+import type { StartupFaults } from './schema/startup-field.ts';
+import type { SwarmFields } from './schema/swarm-fields.ts';
+import type { PlanOperation } from './schema/operation-fields.ts';
+import type { Choice } from './faults/draw.ts';
 
 /** The checks that a plan can select. Excludes the checks that every run gets. */
 export const SELECTABLE_CHECKS = CHECKER_NAMES;
@@ -103,7 +103,7 @@ export interface Plan {
   readonly onUnknown?: 'fail' | 'pass' | undefined;
   /** Whether the run stops or continues when a violation is found. */
   readonly onViolation: 'stop' | 'continue';
-  /** What `faultline explore` may vary. See `harness/explore/space.ts` for the defaults. */
+  /** What `faultline explore` may vary. See `harness/campaign/space/space.ts` for the defaults. */
   readonly explore?: Exploration;
 }
 

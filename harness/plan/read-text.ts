@@ -3,7 +3,7 @@ import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, 
 import { basename, dirname, join } from 'node:path';
 import { findClosestWord } from '../../platform/text/nearest.ts';
 import { decodeText, TextEncodingError } from '../../platform/node/text-file.ts';
-import { planNames } from './plan-names.ts';
+import { planNames } from './catalogue/plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { MAX_CHARS, toLineAndColumn } from './source.ts';
 

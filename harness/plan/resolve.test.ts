@@ -1,13 +1,13 @@
 /** @module-tag drawn */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Catalogue } from '../fields/catalogue.ts';
+import type { Catalogue } from './fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Plan } from './plan.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
-import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import { componentCatalogue } from './test-catalogue.ts';
+import { HEALTHY_SETTINGS } from '../hosts/javascript/sim/settings.ts';
+import { componentCatalogue } from './catalogue/test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 

@@ -1,18 +1,18 @@
 /** Parses and validates plan text, returning either the resolved plan or all of its errors. */
 import { dirname } from 'node:path';
-import type { Catalogue } from '../fields/catalogue.ts';
+import type { Catalogue } from './fields/catalogue.ts';
 import { applyBases } from './extends.ts';
-import { canHoldThreads, threadHoldingHost } from './holds-field.ts';
+import { canHoldThreads, threadHoldingHost } from './schema/holds-field.ts';
 import { fillInDefaults } from './fill-in.ts';
 import { applyTriggerTargetDefaults } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
-import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from './fields/diagnostic.ts';
 import { applyOverrides, type Overrides, type OverriddenField } from './overrides.ts';
 import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';
-import { DEFAULTS } from './schema.ts';
-import { expandComposeServices } from './services.ts';
+import { DEFAULTS } from './schema/schema.ts';
+import { expandComposeServices } from './catalogue/services.ts';
 import { checkShape } from './shape.ts';
 import { scaleFaultStarts, scaleRequiredOperations } from './shorter-time.ts';
 import {

@@ -1,6 +1,6 @@
 /** The first validation pass: runs the schema and converts its issues to readable errors. */
 import type { z } from 'zod';
-import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
+import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from './faults/index.ts';
 import {
   didYouMean,
   missingField,
@@ -11,9 +11,9 @@ import {
   wrongValue,
   type Diagnostic,
   type Path,
-} from '../fields/diagnostic.ts';
+} from './fields/diagnostic.ts';
 import { findClosestWord } from '../../platform/text/nearest.ts';
-import { planSchema, type SchemaValidPlan } from './schema.ts';
+import { planSchema, type SchemaValidPlan } from './schema/schema.ts';
 
 type Issue = z.core.$ZodIssue;
 

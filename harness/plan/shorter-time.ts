@@ -2,10 +2,10 @@
  * Adapts a plan to a shorter `--time`. The required operation count and the start times of faults are scaled down in
  * proportion. Nemesis durations are kept, because a shorter fault might have no effect.
  */
-import { ownProperty } from '../fields/diagnostic.ts';
+import { ownProperty } from './fields/diagnostic.ts';
 import { firstStart, parseDurationMs } from './validate/timing.ts';
 import type { Plan } from './plan.ts';
-import { formatDuration, parseDuration } from '../fields/units.ts';
+import { formatDuration, parseDuration } from './fields/units.ts';
 
 export interface RescheduledPlan {
   /** The raw plan with its faults rescheduled. */

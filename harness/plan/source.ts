@@ -21,7 +21,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { findLookAlike, diagnoseLookAlikes } from './look-alikes.ts';
-import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
+import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from './fields/diagnostic.ts';
 
 /** The maximum length of a plan, enough to list about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;

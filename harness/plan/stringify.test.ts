@@ -3,15 +3,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LINK_SETS, CUT_MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/index.ts';
-import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import type { Catalogue } from '../fields/catalogue.ts';
+import { HEALTHY_SETTINGS } from '../hosts/javascript/sim/settings.ts';
+import type { Catalogue } from './fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Exploration, NemesisEntry, Plan } from './index.ts';
-import type { PlanOperation } from './operation-fields.ts';
+import type { PlanOperation } from './schema/operation-fields.ts';
 import { resolvePlan } from './resolve.ts';
-import { normalizeScheduledFault } from './schedule-fields.ts';
+import { normalizeScheduledFault } from './schema/schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
-import { componentCatalogue as small } from './test-catalogue.ts';
+import { componentCatalogue as small } from './catalogue/test-catalogue.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 /** A catalogue whose `process` host supports every fault. */

@@ -4,17 +4,17 @@ import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
-import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/javascript/sim/settings.ts';
 import { systemPathFor } from '../hosts/system-path.ts';
-import { hasImages } from '../programs/container-fields.ts';
+import { hasImages } from './system/fields/container-fields.ts';
 import { toWrittenExploration } from './exploration.ts';
-import { entryToFields } from './fault-fields.ts';
-import { serializeHolds } from './holds-field.ts';
+import { entryToFields } from './schema/fault-fields.ts';
+import { serializeHolds } from './schema/holds-field.ts';
 import type { Plan } from './plan.ts';
-import { faultToScheduleEntry } from './schedule-fields.ts';
-import { planSchema, type SchemaValidPlan } from './schema.ts';
-import { mapStartupFaults } from './startup-field.ts';
-import { formatDuration } from '../fields/units.ts';
+import { faultToScheduleEntry } from './schema/schedule-fields.ts';
+import { planSchema, type SchemaValidPlan } from './schema/schema.ts';
+import { mapStartupFaults } from './schema/startup-field.ts';
+import { formatDuration } from './fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
 const FLOW_STYLE_FIELDS = [

@@ -2,7 +2,7 @@
  * Tests the plan fields for transactions: the isolation level, and the workloads that a transactional client can run.
  */
 import { expect, test } from 'vitest';
-import { loadCatalogue } from './load-catalogue.ts';
+import { loadCatalogue } from './catalogue/load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
 const componentCatalogue = await loadCatalogue();

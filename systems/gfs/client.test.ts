@@ -3,8 +3,8 @@
  * effect, `info` in any doubt, and `done` is called once.
  */
 import { describe, expect, test } from 'vitest';
-import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
-import { VirtualTimeline } from '../../harness/hosts/sim/timeline.ts';
+import { EventQueue } from '../../harness/hosts/javascript/sim/event-queue.ts';
+import { VirtualTimeline } from '../../harness/hosts/javascript/sim/timeline.ts';
 import type { ClientEnv, Completion, Invocation, Message } from '../contract.ts';
 import { textToBytes } from './bytes.ts';
 import { GfsClient } from './client.ts';

@@ -1,7 +1,7 @@
 /** Damages the log file byte by byte, and tests how the log recovers at startup. */
 import { expect, test } from 'vitest';
-import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
-import { LOSE_ALL_UNSYNCED, SimDisk } from '../../harness/hosts/sim/disk.ts';
+import { EventQueue } from '../../harness/hosts/javascript/sim/event-queue.ts';
+import { LOSE_ALL_UNSYNCED, SimDisk } from '../../harness/hosts/javascript/sim/disk.ts';
 import { raftEntries } from '../raft-kv/entry.ts';
 import type { Entry } from '../raft-kv/replicated.ts';
 import { CorruptFile } from './json-records.ts';

@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Answer, ClientEnv, Completion, Invocation, Json, Message } from '../contract.ts';
-import { EventQueue } from '../../harness/hosts/sim/event-queue.ts';
-import { VirtualTimeline } from '../../harness/hosts/sim/timeline.ts';
+import { EventQueue } from '../../harness/hosts/javascript/sim/event-queue.ts';
+import { VirtualTimeline } from '../../harness/hosts/javascript/sim/timeline.ts';
 import { SessionClient } from './session-client.ts';
 
 const service = {

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan, type Plan } from '../../harness/plan/index.ts';
-import { simulate } from '../../harness/runner/run-in-memory.ts';
+import { simulate } from '../../harness/run/plan/run-in-memory.ts';
 import { bugs } from './bugs.ts';
 
 const catalogue = await loadCatalogue();

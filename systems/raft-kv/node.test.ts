@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import * as fc from 'fast-check';
 import type { Json, Message, OptionValues } from '../contract.ts';
-import { SimDisk } from '../../harness/hosts/sim/disk.ts';
+import { SimDisk } from '../../harness/hosts/javascript/sim/disk.ts';
 import { Cluster } from '../testing/cluster.ts';
 import { system } from './index.ts';
 import { Log } from '../kit/log.ts';

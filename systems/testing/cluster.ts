@@ -3,10 +3,10 @@
  * observe the messages between nodes, hold them and deliver them one at a time. The same seed and the same calls always
  * produce the same run.
  */
-import { createRandomDraw } from '../../harness/hosts/sim/draws.ts';
-import { SimHost, type SimOptions } from '../../harness/hosts/sim/index.ts';
-import type { LinkState, MessageInFlight } from '../../harness/hosts/sim/network.ts';
-import { HEALTHY_SETTINGS, type SimSettings } from '../../harness/hosts/sim/settings.ts';
+import { createRandomDraw } from '../../harness/hosts/javascript/sim/draws.ts';
+import { SimHost, type SimOptions } from '../../harness/hosts/javascript/sim/index.ts';
+import type { LinkState, MessageInFlight } from '../../harness/hosts/javascript/sim/network.ts';
+import { HEALTHY_SETTINGS, type SimSettings } from '../../harness/hosts/javascript/sim/settings.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Client, Message, NodeId, OptionValues, System, SystemConfig } from '../contract.ts';
 

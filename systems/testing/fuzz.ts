@@ -3,7 +3,7 @@
  * a seed. Each system adds its own faults and invariants. Findings are returned rather than thrown, because tests of
  * seeded bugs expect findings.
  */
-import { createRandomDraw } from '../../harness/hosts/sim/draws.ts';
+import { createRandomDraw } from '../../harness/hosts/javascript/sim/draws.ts';
 import { CLIENTS, type Link } from '../../nemesis/host.ts';
 import type { Client, Completion, Invocation, NodeId } from '../contract.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';

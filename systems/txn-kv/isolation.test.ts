@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadCatalogue, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
-import { simulate } from '../../harness/runner/run-in-memory.ts';
+import { simulate } from '../../harness/run/plan/run-in-memory.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 import { bugs } from './bugs.ts';

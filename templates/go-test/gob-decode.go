@@ -1,4 +1,4 @@
-// `faultline go-test` adds this file to package encoding/gob (harness/go-test/wasm/speed-patches.ts).
+// `faultline go-test` adds this file to package encoding/gob (harness/run/go/wasm/speed-patches.ts).
 //
 // Every RPC has new decoders, which parse the same type definitions and compile the same engines. Here, decoders that
 // have received the same sequence of definitions share that work. No lock is needed, because WebAssembly has one thread.

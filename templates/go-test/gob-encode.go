@@ -1,4 +1,4 @@
-// `faultline go-test` adds this file to package encoding/gob (harness/go-test/wasm/speed-patches.ts).
+// `faultline go-test` adds this file to package encoding/gob (harness/run/go/wasm/speed-patches.ts).
 //
 // A Raft encodes its whole log whenever it persists, and reflection is slow in WebAssembly. This file encodes slices of
 // plain structs directly from memory. The bytes are the same as gob's own, and gob encodes every other value.

@@ -1,5 +1,5 @@
 // `faultline go-test` adds this file to package runtime and calls it from a few patched functions
-// (harness/go-test/wasm/runtime-patches.ts).
+// (harness/run/go/wasm/runtime-patches.ts).
 //
 // It replaces the clock and the order in which goroutines run. A goroutine that becomes runnable starts after a short
 // random latency, and then runs in zero time until it blocks; one such run is a step. Time and random choices depend

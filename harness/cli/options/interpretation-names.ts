@@ -2,7 +2,7 @@
 import { CHECKER_NAMES } from '../../../checkers/catalogue.ts';
 import { REQUESTABLE_LEVELS } from '../../../checkers/transactions/levels.ts';
 import { workloads } from '../../../workloads/index.ts';
-import { MODELS } from '../../judge/models.ts';
+import { MODELS } from '../../judge/interpret/models.ts';
 import type { InterpretationNames } from './interpretation-options.ts';
 
 export const interpretationNames: InterpretationNames = {

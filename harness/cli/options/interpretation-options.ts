@@ -3,8 +3,8 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Json } from '../../../history/op.ts';
 import { parseValue } from '../../../history/formats/parse-value.ts';
 import { formatValue } from '../../../history/notation.ts';
-import type { FunctionNames } from '../../interpret/function-names.ts';
-import type { UserOptions } from '../../judge/interpretation.ts';
+import type { FunctionNames } from '../../judge/interpret/operations/function-names.ts';
+import type { UserOptions } from '../../judge/interpret/interpretation.ts';
 
 /**
  * The valid values of these options. Passed in by the caller, because loading them would dominate the time of `--help`.

@@ -1,6 +1,6 @@
 /** The option `--max-unknown`. */
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_UNKNOWN_FRACTION } from '../../findings/gate.ts';
+import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 
 export function maxUnknownOption(): Option {
   return new Option('--max-unknown <share>', 'share of unknown runs that is tolerated, such as 5% or 0.05')

@@ -1,6 +1,6 @@
 /** Parsers for option values. */
 import { InvalidArgumentError } from 'commander';
-import { parseDuration } from '../../fields/units.ts';
+import { parseDuration } from '../../plan/fields/units.ts';
 
 export function parseCountArgument(text: string): number {
   if (!/^[1-9]\d{0,8}$/.test(text)) throw new InvalidArgumentError('expected a positive integer');

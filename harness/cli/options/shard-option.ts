@@ -1,6 +1,6 @@
 /** The `--shard 3/8` option, shared by the commands that can run part of a campaign. */
 import { InvalidArgumentError, type Command } from 'commander';
-import { readShard, shardName, type Shard } from '../../explore/shard.ts';
+import { readShard, shardName, type Shard } from '../../campaign/shards/shard.ts';
 import { printError } from '../output.ts';
 import type { LoadedPlan } from '../shared/plans.ts';
 

@@ -4,7 +4,7 @@
  */
 import { machinesOf } from '../../hosts/settings/machines.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { PlanProgramFields } from '../../programs/extended.ts';
+import type { PlanProgramFields } from '../../plan/system/extended.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { printError, stderr } from '../output.ts';
 

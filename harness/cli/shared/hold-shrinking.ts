@@ -1,6 +1,6 @@
 /** Shows the progress and the result of shrinking holds, for `exec` and `go-test`. */
 import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
-import type { HoldExplanation } from '../../seeds/explain-holds.ts';
+import type { HoldExplanation } from '../../run/command/explain-holds.ts';
 import { statusLine } from '../../../platform/text/status-line.ts';
 import { plural } from '../../../platform/text/text.ts';
 import { stderr } from '../output.ts';

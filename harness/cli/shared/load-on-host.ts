@@ -1,9 +1,9 @@
 /** Loads a plan for `explore`, `shrink` or `repeat`, which prefer a deterministic host to the plan's own. */
 import { hosts, HOST_NAMES, isSimulator } from '../../hosts/registry.ts';
-import { systemEntryOf } from '../../plan/system-entry.ts';
+import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
-import { selectTrialRunner } from '../../trial/index.ts';
+import { selectTrialRunner } from '../../run/plan/trial/index.ts';
 import { loadPlans, type LoadedPlan } from './plans.ts';
 
 export interface HostedPlan extends LoadedPlan {

@@ -1,9 +1,9 @@
 /** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { annotationCommands, stepSummary } from '../../report/github.ts';
-import { junitXml } from '../../report/junit.ts';
-import type { TestCase } from '../../report/test-case.ts';
+import { annotationCommands, stepSummary } from '../../views/ci/github.ts';
+import { junitXml } from '../../views/ci/junit.ts';
+import type { TestCase } from '../../views/ci/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
 import type { Reporter } from '../options/reporter-option.ts';

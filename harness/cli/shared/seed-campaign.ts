@@ -1,16 +1,16 @@
 /** Runs the seeds of `exec` or `go-test`, and shows their progress. */
 import type { Verdict } from '../../../checkers/types.ts';
-import { MAX_UNKNOWN_FRACTION, verdictOfSeeds, whyInconclusive } from '../../findings/gate.ts';
-import type { KnownSignatures } from '../../findings/known.ts';
-import type { Engine, SeedRun } from '../../seeds/engine.ts';
-import { FindingGroups, type FindingGroup } from '../../seeds/finding-groups.ts';
+import { MAX_UNKNOWN_FRACTION, verdictOfSeeds, whyInconclusive } from '../../judge/findings/gate.ts';
+import type { KnownSignatures } from '../../judge/findings/known.ts';
+import type { Engine, SeedRun } from '../../run/command/engine.ts';
+import { FindingGroups, type FindingGroup } from '../../run/command/finding-groups.ts';
 import {
   countsExcludingSkipped,
   NO_RUNS,
   runSeeds,
   type RunCounts,
   type RunCategory,
-} from '../../seeds/seed-loop.ts';
+} from '../../run/command/seed-loop.ts';
 import { statusLine } from '../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { humanOutput, stderr, type Output } from '../output.ts';

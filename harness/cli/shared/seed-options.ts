@@ -1,7 +1,7 @@
 /** The options that `exec` and `go-test` share, and the command that repeats one of their seeds. */
 import { Option, type Command } from 'commander';
-import { formatDuration } from '../../fields/units.ts';
-import type { RunSettings } from '../../seeds/engine.ts';
+import { formatDuration } from '../../plan/fields/units.ts';
+import type { RunSettings } from '../../run/command/engine.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { cpusOption } from '../options/cpus-option.ts';
 import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';

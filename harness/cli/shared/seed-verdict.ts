@@ -1,10 +1,10 @@
 /** The verdict of `exec` or `go-test`: its exit code, its reports, and what both say about findings. */
 import chalk from 'chalk';
-import { signatureOf } from '../../findings/finding.ts';
-import { addKnownFindings, readKnownSignatures, type KnownSignatures } from '../../findings/known.ts';
-import { testCaseForFinding, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
-import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
-import { lastLines } from '../../seeds/output-file.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { addKnownFindings, readKnownSignatures, type KnownSignatures } from '../../judge/findings/known.ts';
+import { testCaseForFinding, NO_FAILURE, type TestCase as ReportedCase } from '../../views/ci/test-case.ts';
+import type { SeedFinding, SeedRun, TestCase } from '../../run/command/engine.ts';
+import { lastLines } from '../../run/command/output-file.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput } from '../output.ts';

@@ -1,17 +1,17 @@
 /** Writes the record that a shard of `run` or `explore` leaves for `faultline merge`. */
 import { dirname, relative, resolve } from 'node:path';
-import { shardName, type Shard } from '../../explore/shard.ts';
+import { shardName, type Shard } from '../../campaign/shards/shard.ts';
 import {
   addFaultlineVersion,
   campaignPlan,
   saveShard,
   type ShardRecord,
-} from '../../campaigns/shard-record.ts';
-import { relocateReport } from '../../explore/relocate-report.ts';
-import type { ExplorationReport } from '../../explore/report.ts';
-import type { KnownSignatures } from '../../findings/known.ts';
+} from '../../campaign/shards/shard-record.ts';
+import { relocateReport } from '../../campaign/results/relocate-report.ts';
+import type { ExplorationReport } from '../../campaign/results/report.ts';
+import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { ReportedRun } from '../../report/outcome.ts';
+import type { ReportedRun } from '../../views/ci/outcome.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import type { LoadedPlan } from './plans.ts';
 

@@ -1,10 +1,14 @@
 /** Opens a run that `debug` or `trace` replays under the tracer. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { createCommandRecording, createPlanRecording, type Recording } from '../../debug/recording.ts';
+import {
+  createCommandRecording,
+  createPlanRecording,
+  type Recording,
+} from '../../diagnose/debug/recording.ts';
 import { readSummary } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import { isCommandFolder } from '../../seeds/saved-command.ts';
+import { isCommandFolder } from '../../run/command/saved-command.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { openCommandSeed, openPlanRun } from './recording.ts';
 

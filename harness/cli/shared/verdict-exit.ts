@@ -2,7 +2,7 @@
 import type { CheckResult } from '../../../checkers/types.ts';
 import { firstCheckCrash } from '../../judge/failed-check.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { hasOnlyKnownFindings } from '../../findings/expectation.ts';
+import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { classifyError } from '../failure.ts';
 import { stderr } from '../output.ts';

@@ -1,4 +1,4 @@
-/** The fields of a plan's `system` that describe a running system. `programs/attach-fields.ts` has their schema. */
+/** The fields of a plan's `system` that describe a running system. `harness/plan/system/fields/attach-fields.ts` has their schema. */
 import type { NodeId } from '../../../systems/contract.ts';
 
 export const COMMAND_FAULTS = ['crash', 'pause', 'partition'] as const;

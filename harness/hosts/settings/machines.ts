@@ -1,4 +1,4 @@
-/** The fields of a plan's `system` that describe machines. `programs/machine-fields.ts` has their schema. */
+/** The fields of a plan's `system` that describe machines. `harness/plan/system/fields/machine-fields.ts` has their schema. */
 
 /** A run's ID has two digits for the node. */
 export const MAX_MACHINES = 100;

@@ -8,8 +8,8 @@
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import { EventQueue } from '../sim/event-queue.ts';
-import { VirtualTimeline } from '../sim/timeline.ts';
+import { EventQueue } from '../javascript/sim/event-queue.ts';
+import { VirtualTimeline } from '../javascript/sim/timeline.ts';
 import type { Message } from './message.ts';
 
 /** A process that computes after receiving a line. */

@@ -16,7 +16,7 @@ import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { DeliveryOutcome } from '../host.ts';
 import { uniformRandom } from '../../../platform/os/random.ts';
-import { EventQueue } from '../sim/event-queue.ts';
+import { EventQueue } from '../javascript/sim/event-queue.ts';
 import { CLERKS_PROCESS } from './labrpc.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';

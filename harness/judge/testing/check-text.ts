@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
-import { formatCheckResults } from '../../report/terminal/verdict.ts';
+import { formatCheckResults } from '../../views/terminal/verdict.ts';
 import { firstCheckCrash } from '../failed-check.ts';
 import { prepareHistory, type CheckRequest } from '../prepare.ts';
 import { judgePreparedHistory } from '../judged.ts';
-import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
+import { AmbiguousHistoryError } from '../interpret/operations/ambiguous-history-error.ts';
 
 const SILENT_PROGRESS = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
 

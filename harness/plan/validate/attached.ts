@@ -1,10 +1,10 @@
 /** Validates a plan for a system that is already running (`system.at`). */
-import type { SystemEntry } from '../../fields/catalogue.ts';
-import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
-import { hasImages } from '../../programs/container-fields.ts';
-import { definesClient, describesProgram, HTTP_OPERATION_FIELDS } from '../../programs/fields.ts';
-import { convertOptionValue } from '../option-value.ts';
+import { hasImages } from '../system/fields/container-fields.ts';
+import { definesClient, describesProgram, HTTP_OPERATION_FIELDS } from '../system/fields/fields.ts';
+import { convertOptionValue } from '../schema/option-value.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
 const STARTUP_FIELDS =

@@ -1,5 +1,5 @@
 /** Validates `workload.burst`. */
-import { ownProperty, type Diagnostic } from '../../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { parseDurationMs } from './timing.ts';
 
 export function checkBurst(workload: unknown): Diagnostic[] {

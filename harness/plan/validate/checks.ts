@@ -3,9 +3,9 @@
  * does not apply would make every run `unknown`.
  */
 import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
-import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
-import { operationsInvokedBy } from '../offered.ts';
+import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
+import { operationsInvokedBy } from '../catalogue/offered.ts';
 import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
 
 export function validateChecksField(

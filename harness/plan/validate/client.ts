@@ -1,12 +1,12 @@
 /** Validates `system.client`: every field must apply to the kind of client, and Node must accept every request. */
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { statusCodesOf } from '../../programs/clients/http-response.ts';
-import { HTTP_OPERATION_FIELDS } from '../../programs/fields.ts';
-import { REQUEST_PLACEHOLDERS } from '../../programs/template-vars.ts';
-import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { statusCodesOf } from '../system/clients/http-response.ts';
+import { HTTP_OPERATION_FIELDS } from '../system/fields/fields.ts';
+import { REQUEST_PLACEHOLDERS } from '../system/template-vars.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
-import { dialectOf } from '../../programs/sql-client.ts';
-import { sqlFields } from '../../programs/sql-fields.ts';
+import { dialectOf } from '../system/sql-client.ts';
+import { sqlFields } from '../system/fields/sql-fields.ts';
 import { checkSqlClient } from './sql.ts';
 
 const CLIENT_FIELD_PATH = ['system', 'client'];

@@ -1,12 +1,12 @@
 /** Validates a plan whose nodes run from container images (`system.compose` or `system.image`). */
-import type { SystemEntry } from '../../fields/catalogue.ts';
-import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { hasImages } from '../../programs/container-fields.ts';
-import { describesProgram } from '../../programs/fields.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
+import { hasImages } from '../system/fields/container-fields.ts';
+import { describesProgram } from '../system/fields/fields.ts';
 import { rawTopology } from '../node-names.ts';
-import { convertOptionValue } from '../option-value.ts';
+import { convertOptionValue } from '../schema/option-value.ts';
 import { mappingEntries } from '../placeholders.ts';
-import { createSystemEntry } from '../program.ts';
+import { createSystemEntry } from '../catalogue/program.ts';
 
 /** Fields that apply only to nodes that run a local executable instead of an image. */
 const EXECUTABLE_ONLY_FIELDS = ['program', 'bin', 'version', 'ports'];

@@ -1,8 +1,8 @@
 /** Validates `cpus`, which only the tracer can apply. */
-import { ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, HOST_NAMES } from '../../hosts/registry.ts';
-import { threadHoldingHost } from '../holds-field.ts';
+import { threadHoldingHost } from '../schema/holds-field.ts';
 
 /** `given` is the unvalidated host of the raw plan `data`. */
 export function checkCpus(data: unknown, given: unknown): Diagnostic[] {

@@ -1,9 +1,9 @@
 /** Rejects settings that a system would accept but ignore or misread, given the rest of the plan. */
 import type { OptionValues } from '../../../systems/contract.ts';
-import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
-import { invokedOperations } from '../offered.ts';
-import { parseDuration } from '../../fields/units.ts';
+import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
+import { invokedOperations } from '../catalogue/offered.ts';
+import { parseDuration } from '../fields/units.ts';
 
 const DEFAULT_OP_TIMEOUT_MS = 1000;
 

@@ -1,14 +1,14 @@
 /** Validates the fields that tell a built-in client where its servers listen and how to log in. */
-import { SETTING_REFERENCE_PATTERN } from '../../compose/login.ts';
-import type { SystemEntry } from '../../fields/catalogue.ts';
+import { SETTING_REFERENCE_PATTERN } from '../system/compose/login.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
 import {
   ownProperty,
   inBackticks,
   unknownNameDiagnostic,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import { definesClient } from '../../programs/fields.ts';
+} from '../fields/diagnostic.ts';
+import { definesClient } from '../system/fields/fields.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
 import { mappingEntries } from '../placeholders.ts';

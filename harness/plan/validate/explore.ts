@@ -2,7 +2,7 @@
  * Validates the `explore` section and mark names against the system, the workload and the host. Works on the raw
  * plan and skips values that schema validation has already rejected.
  */
-import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import {
   lookup,
   formatAlternatives,
@@ -12,9 +12,9 @@ import {
   wrongValue,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
+} from '../fields/diagnostic.ts';
 import { planHostOrDefault } from '../host-of.ts';
-import { parseDuration, parseRate } from '../../fields/units.ts';
+import { parseDuration, parseRate } from '../fields/units.ts';
 
 /** Validates one value of a system option. */
 type OptionValidator = (path: Path, value: unknown, spec: SystemEntry['options'][string]) => Diagnostic[];

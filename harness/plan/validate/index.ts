@@ -6,7 +6,7 @@ import { models } from 'porcupine-ts';
 import { needsExplicitValues, ownWorkload } from '../../../workloads/own.ts';
 import { findHost, runsPrograms } from '../../hosts/registry.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
-import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
+import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
 import { validateChecksField, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkContainers } from './containers.ts';
@@ -32,14 +32,14 @@ import {
   wrongValue,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
+} from '../fields/diagnostic.ts';
 import { findClosestWord } from '../../../platform/text/nearest.ts';
 import { planHostOrDefault, canRunOnHost } from '../host-of.ts';
-import { checkSupportedOperations } from '../offered.ts';
-import { createSystemEntry } from '../program.ts';
-import { describesProgram } from '../../programs/fields.ts';
-import { parseDuration } from '../../fields/units.ts';
-import { inlineWorkloadOf, workloadEntryOf } from '../workload-entry.ts';
+import { checkSupportedOperations } from '../catalogue/offered.ts';
+import { createSystemEntry } from '../catalogue/program.ts';
+import { describesProgram } from '../system/fields/fields.ts';
+import { parseDuration } from '../fields/units.ts';
+import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {

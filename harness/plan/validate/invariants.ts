@@ -1,13 +1,13 @@
 /** Validates `system.invariants` and `system.replicaGroups`. */
-import type { SystemEntry } from '../../fields/catalogue.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
 import {
   ownProperty,
   inBackticks,
   unknownNameDiagnostic,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import { asksForInvariants, CONSENSUS_NAMES, statusSettingsOf } from '../../programs/chosen-invariants.ts';
+} from '../fields/diagnostic.ts';
+import { asksForInvariants, CONSENSUS_NAMES, statusSettingsOf } from '../system/chosen-invariants.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
 import { mappingEntries } from '../placeholders.ts';

@@ -1,7 +1,7 @@
 /** Validates the kinds, processes and node names of a program, and the fields of `system` that refer to them. */
 import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import type { SystemEntry } from '../../fields/catalogue.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
 import {
   lookup,
   missingField,
@@ -11,10 +11,10 @@ import {
   wrongValue,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import type { Topology } from '../../fields/topology.ts';
-import { NODE_COUNT_LIMITS } from '../../programs/described.ts';
-import { describesProgram } from '../../programs/fields.ts';
+} from '../fields/diagnostic.ts';
+import type { Topology } from '../../hosts/topology.ts';
+import { NODE_COUNT_LIMITS } from '../system/described.ts';
+import { describesProgram } from '../system/fields/fields.ts';
 import { rawTopology } from '../node-names.ts';
 import { mappingEntries } from '../placeholders.ts';
 

@@ -1,11 +1,11 @@
 /** Validates a plan whose nodes run on other machines (`system.machines`). */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { SystemEntry } from '../../fields/catalogue.ts';
-import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
-import { isInside } from '../../hosts/ssh/paths.ts';
-import { commandLineSchema } from '../../programs/command-line.ts';
+import { isInside } from '../../hosts/programs/ssh/paths.ts';
+import { commandLineSchema } from '../system/command-line.ts';
 import { plural } from '../../../platform/text/text.ts';
 import { rawTopology } from '../node-names.ts';
 import { mappingEntries } from '../placeholders.ts';

@@ -1,6 +1,6 @@
 /** Validates the fields that apply only to Maelstrom nodes, and rejects those that do not apply to them. */
-import { programFields } from '../../programs/fields.ts';
-import { ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
+import { programFields } from '../system/fields/fields.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 
 /** The `system` fields that require `protocol: maelstrom`. */
 const MAELSTROM_ONLY_FIELDS = ['protocol', 'topology'];

@@ -4,9 +4,9 @@
  */
 import { faults } from '../../../nemesis/faults.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
-import { rawOperationOf } from '../../faults/moment-fields.ts';
-import type { Catalogue } from '../../fields/catalogue.ts';
-import type { Topology } from '../../fields/topology.ts';
+import { rawOperationOf } from '../faults/moment-fields.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
+import type { Topology } from '../../hosts/topology.ts';
 import {
   lookup,
   ownProperty,
@@ -14,8 +14,8 @@ import {
   unknownNameDiagnostic,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import { canHoldThreads, threadHoldingHost } from '../holds-field.ts';
+} from '../fields/diagnostic.ts';
+import { canHoldThreads, threadHoldingHost } from '../schema/holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
 interface MomentContext {

@@ -1,8 +1,8 @@
 /** Validates faults against the host and the system. Timing is validated separately. */
 import { CUT_MODES } from '../../../nemesis/entry.ts';
-import type { ValidationContext } from '../../faults/definition.ts';
-import { faultDefinitions } from '../../faults/index.ts';
-import type { Catalogue, HostEntry, SystemEntry } from '../../fields/catalogue.ts';
+import type { ValidationContext } from '../faults/definition.ts';
+import { faultDefinitions } from '../faults/index.ts';
+import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
 import { findHost, runsPrograms } from '../../hosts/registry.ts';
 import { checkMoment } from './moments.ts';
 import { checkTiming } from './timing.ts';
@@ -13,7 +13,7 @@ import {
   inBackticks,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
+} from '../fields/diagnostic.ts';
 import { candidateTargets, checkAmongField, checkTarget, type TargetContext } from './targets.ts';
 import { planHostOrDefault } from '../host-of.ts';
 import { rawTopology } from '../node-names.ts';

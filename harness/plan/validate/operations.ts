@@ -1,5 +1,5 @@
 /** Validates `workload.operations` against the workload and the duration of the run. */
-import type { WorkloadEntry } from '../../fields/catalogue.ts';
+import type { WorkloadEntry } from '../fields/catalogue.ts';
 import { checkFitsInRun } from './timing.ts';
 import {
   missingField,
@@ -8,7 +8,7 @@ import {
   unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
-} from '../../fields/diagnostic.ts';
+} from '../fields/diagnostic.ts';
 
 export function checkOperations(data: unknown, workloadEntry: WorkloadEntry | undefined): Diagnostic[] {
   const workload = ownProperty(data, 'workload');

@@ -1,11 +1,5 @@
 /** Validates the requests that a plan sends outside the workload: `ready`, `status`, `actions` and `prepare`. */
-import {
-  missingField,
-  ownProperty,
-  inBackticks,
-  type Diagnostic,
-  type Path,
-} from '../../fields/diagnostic.ts';
+import { missingField, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkRequestLine } from './client.ts';
 import { checkSqlAction } from './sql.ts';
 import { isMapping } from '../paths.ts';

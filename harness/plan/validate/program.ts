@@ -1,13 +1,13 @@
 /** Validates the fields that describe or extend an external program, including their `{placeholders}`. */
-import { NODE_PLACEHOLDERS } from '../../programs/template-vars.ts';
-import { definesClient, describesProgram, programFields } from '../../programs/fields.ts';
-import type { SystemEntry } from '../../fields/catalogue.ts';
+import { NODE_PLACEHOLDERS } from '../system/template-vars.ts';
+import { definesClient, describesProgram, programFields } from '../system/fields/fields.ts';
+import type { SystemEntry } from '../fields/catalogue.ts';
 import { checkClient } from './client.ts';
 import { checkEndpoints } from './endpoints.ts';
 import { checkInvariants } from './invariants.ts';
 import { checkKinds } from './kinds.ts';
 import { checkAction, checkPattern, checkProbe, checkReady, checkStatus } from './probes.ts';
-import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
 /** The program fields that a named system defines itself. */

@@ -1,16 +1,16 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
-import { faultDefinitions } from '../../faults/index.ts';
+import { faultDefinitions } from '../faults/index.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import { parseLinkEnds } from '../../fields/links.ts';
-import type { Topology } from '../../fields/topology.ts';
+import { parseLinkEnds } from '../fields/links.ts';
+import type { Topology } from '../../hosts/topology.ts';
 import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
 import { validationContextOf, checkHostSupport, nemesisContextOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
-import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { correctedFaultName } from '../shape.ts';
 import { checkFitsInRun } from './timing.ts';
-import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
+import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 
 export function checkSchedule(
   data: unknown,

@@ -2,7 +2,7 @@
 import { STEP_NAMES, type StepName } from '../../../systems/programs/sql/catalogue.ts';
 import { formNames, parseStatementNames } from '../../../systems/programs/sql/settings.ts';
 import type { Dialect } from '../../../systems/programs/sql/dialect.ts';
-import { didYouMean, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { didYouMean, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { mappingEntries } from '../placeholders.ts';
 
 const CLIENT_FIELD_PATH = ['system', 'client'];

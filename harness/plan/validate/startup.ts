@@ -1,19 +1,19 @@
 /** Validates the faults of `startup`. */
 import { isFileMoment, isHarnessMoment } from '../../../nemesis/moments/moment.ts';
-import { rawOperationOf } from '../../faults/moment-fields.ts';
-import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
+import { rawOperationOf } from '../faults/moment-fields.ts';
+import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 import {
   formatAlternatives,
   ownProperty,
   inBackticks,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import { formatDuration } from '../../fields/units.ts';
+} from '../fields/diagnostic.ts';
+import { formatDuration } from '../fields/units.ts';
 import { STARTUP_PHASES } from '../../hosts/host.ts';
 import { runsPrograms } from '../../hosts/registry.ts';
 import { correctedFaultName } from '../shape.ts';
-import { STARTUP_FAULTS, STARTUP_MS } from '../startup-field.ts';
+import { STARTUP_FAULTS, STARTUP_MS } from '../schema/startup-field.ts';
 import { checkEntries, nemesisContextOf } from './nemesis.ts';
 
 export function checkStartup(

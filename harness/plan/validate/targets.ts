@@ -2,7 +2,7 @@
 import { isProcessId, owningNodeId } from '../../../nemesis/among.ts';
 import { NAMED_TARGETS, MIN_NODES_BY_TARGET } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
-import { NODE_ID, ROLE_PATTERN } from '../../fields/fields.ts';
+import { NODE_ID, ROLE_PATTERN } from '../fields/fields.ts';
 import {
   lookup,
   ownProperty,
@@ -10,8 +10,8 @@ import {
   unknownNameDiagnostic,
   type Diagnostic,
   type Path,
-} from '../../fields/diagnostic.ts';
-import { GROUP_NAME, type Topology } from '../../fields/topology.ts';
+} from '../fields/diagnostic.ts';
+import { GROUP_NAME, type Topology } from '../../hosts/topology.ts';
 import { nodeRange } from '../node-names.ts';
 
 export interface TargetContext {

@@ -1,11 +1,11 @@
 /** Validates the timing fields of a fault and applies their defaults. */
 import type { Span, Timing } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
-import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import type { PlanFaultEntry } from '../../faults/index.ts';
-import { planFieldsToMoment, momentToPlanFields } from '../../faults/moment-fields.ts';
-import { DEFAULTS } from '../schema.ts';
-import { collapseSpan, formatDuration, parseDuration, normalizeSpan } from '../../fields/units.ts';
+import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
+import type { PlanFaultEntry } from '../faults/index.ts';
+import { planFieldsToMoment, momentToPlanFields } from '../faults/moment-fields.ts';
+import { DEFAULTS } from '../schema/schema.ts';
+import { collapseSpan, formatDuration, parseDuration, normalizeSpan } from '../fields/units.ts';
 
 type TimingFields = Pick<PlanFaultEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
 

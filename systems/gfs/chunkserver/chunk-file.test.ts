@@ -1,6 +1,6 @@
 /** Tests how a chunkserver recovers a chunk's file after a crash or disk corruption. */
 import { describe, expect, test } from 'vitest';
-import { SimDisk } from '../../../harness/hosts/sim/disk.ts';
+import { SimDisk } from '../../../harness/hosts/javascript/sim/disk.ts';
 import type { DiskToken } from '../../contract.ts';
 import { textToBytes } from '../bytes.ts';
 import { Chunk } from './chunk.ts';

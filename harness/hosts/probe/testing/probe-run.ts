@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Op } from '../../../../history/op.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../../../plan/index.ts';
-import { runPlan } from '../../../runner/run.ts';
-import type { RunOptions } from '../../../runner/executor.ts';
+import { runPlan } from '../../../run/plan/run.ts';
+import type { RunOptions } from '../../../run/plan/executor.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOST_NAMES, hosts, type HostName } from '../../registry.ts';
 
 /** Set by `.ci/machines.sh`, whose machines share this machine's files. */
 const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
 
-/** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
+/** The hosts that start their own nodes. Host `attached` cannot run a probe; see `harness/hosts/programs/attached/attached.test.ts`. */
 export const PROBED_HOSTS = HOST_NAMES.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
 const fixturePath = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);

@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process';
 import { openSync, read, writevSync } from 'node:fs';
 import { constants } from 'node:os';
-import { serveHost } from '../../program/helper-side.ts';
+import { serveHost } from '../nodes/helper-side.ts';
 import type { DiskCalls } from './control.ts';
 import { errnoOf } from '../../../../platform/disk/errno.ts';
 import { Files } from '../../../../platform/disk/files.ts';

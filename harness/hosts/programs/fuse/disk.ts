@@ -10,7 +10,7 @@ import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import { builtModule } from '../../../../platform/node/built.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
-import { HelperProcess } from '../../program/helper.ts';
+import { HelperProcess } from '../nodes/helper.ts';
 import type { DiskCalls } from './control.ts';
 import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 import { syncFilterCommandPrefix } from '../../../../platform/disk/sync-filter.ts';

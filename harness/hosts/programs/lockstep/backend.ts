@@ -1,14 +1,14 @@
 /** The backend of host `lockstep`. Nodes live in the same namespaces as on `netns`; the tracer injects the faults. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
-import type { ContainerSupport } from '../../containers/containers.ts';
+import type { ContainerSupport } from '../containers/containers.ts';
 import {
   addressOf,
   BLACKHOLE_ADDRESS,
   STATUS_SOURCE_ADDRESS,
 } from '../../../../platform/sandbox/addresses.ts';
-import { NodeNamespaces, type NodeNamespacesOptions } from '../../netns/node-namespaces.ts';
-import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../../program/backend.ts';
+import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
+import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../nodes/backend.ts';
 import type { DiskOptions } from '../fuse/disk.ts';
 import { delegateSetup } from '../../../../platform/sandbox/setup-command.ts';
 import { NODE_VARIABLE, TRACER_FOLDER } from '../../../../tracer/client/protocol.ts';

@@ -1,6 +1,6 @@
 /** Host `lockstep`: unchanged programs run one thread at a time, in virtual time, in an order that the seed decides. */
 import type { HostDefinition } from '../../definition.ts';
-import { netns } from '../../netns/definition.ts';
+import { netns } from '../netns/definition.ts';
 
 export const lockstep: HostDefinition = {
   runs: 'programs',

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
-import { sandboxRuntimeAvailability } from '../../containers/place.ts';
+import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { sandboxAvailability } from '../../../../platform/sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/client/command.ts';
 

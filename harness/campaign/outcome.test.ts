@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import type { TrialRun } from '../run/plan/trial/trial.ts';
+import { outcomeOf, type JudgedSeed } from './outcome.ts';
+
+test.each([
+  ['the diagnosis if there is one', ['no leader'], '0 ok ops; no leader'],
+  ["the workload's check if there is no diagnosis", undefined, 'no operation to check'],
+])("an unknown seed's first reason is %s", (_, diagnosis, expected) => {
+  const checks = [
+    { checker: 'linearizable', verdict: 'unknown', summary: 'no operation to check', details: null },
+    { checker: 'non-vacuity', verdict: 'unknown', summary: '0 ok ops', details: { faults: {}, diagnosis } },
+  ];
+  const run = { verdict: 'unknown', checks, schedule: [] } as unknown as TrialRun;
+  expect((outcomeOf(run) as JudgedSeed).undecided[0]?.summary).toBe(expected);
+});

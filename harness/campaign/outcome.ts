@@ -1,0 +1,95 @@
+/** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
+import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
+import type { Verdict } from '../../checkers/types.ts';
+import { deriveFindingKind, type Finding } from '../judge/findings/finding.ts';
+import type { RunCoverage } from '../../tracer/client/coverage/run-coverage.ts';
+import { findingsOf } from '../judge/findings.ts';
+import { firstCheckCrash } from '../judge/failed-check.ts';
+import type { Plan } from '../plan/index.ts';
+import type { TrialRun } from '../run/plan/trial/trial.ts';
+import { faultsAndOverlaps } from './results/variation-coverage.ts';
+import { observeRun, type RunObservations } from './results/observed.ts';
+
+export type SeedOutcome =
+  | JudgedSeed
+  /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
+  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
+  /** The run exceeded `limit` ms of wall time, and was ended. */
+  | { readonly kind: 'hung'; readonly limit: number }
+  /** The run was aborted and is not counted. */
+  | { readonly kind: 'aborted' };
+
+export interface JudgedSeed {
+  readonly kind: 'judged';
+  readonly verdict: Verdict;
+  readonly findings: readonly Finding[];
+  /** The checks without a verdict, each with its reason. The most likely cause of the others comes first. */
+  readonly undecided: readonly Finding[];
+  readonly ops: number;
+  readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms. Only simulations record this. */
+  readonly markTimes?: TrialRun['markTimes'];
+  /** Faults and overlapping pairs, as returned by `faultsAndOverlaps`. */
+  readonly faults?: readonly string[];
+  /** Set if faults were injected, but none reached a node that clients depend on. */
+  readonly hitOnlyBystanders?: true;
+  /** Virtual time in ms, and the number of simulated events. */
+  readonly virtual: number;
+  readonly events: number;
+  /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
+  readonly folder?: string;
+  readonly observed?: RunObservations;
+  /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
+  readonly code?: RunCoverage;
+  /** The host on which the seed ran instead of its plan's host, and the reason. */
+  readonly fallback?: { readonly host: Plan['host']; readonly why: string };
+  /** The faults without which the seed ran, because it did not start with them, and the error. */
+  readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
+}
+
+/** Checks that are often unknown only because another is. */
+const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
+
+export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
+  const { verdict, checks, ops, marks, virtual, events, recording } = run;
+  const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
+  if (failure !== undefined) return { kind: 'crashed', error: failure.message };
+  const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
+    | NonVacuityDetails
+    | null
+    | undefined;
+  const rank = ({ checker }: Finding): number => {
+    if (checker === 'nodes' || checker === 'lockstep') return -2;
+    // The diagnosis says why the other checks had no operations.
+    if (checker === 'non-vacuity' && load?.diagnosis !== undefined) return -1;
+    return Number(SECONDARY_CHECKS.includes(checker));
+  };
+  const undecided = checks
+    .filter((check) => check.verdict === 'unknown')
+    .map(({ checker, summary }) => ({
+      checker,
+      kind: deriveFindingKind(summary),
+      summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
+    }))
+    .sort((a, b) => rank(a) - rank(b));
+  return {
+    kind: 'judged',
+    verdict,
+    findings: findingsOf({ checks, explanation: recording?.verdict.explanation }),
+    undecided,
+    ops,
+    marks,
+    ...(run.markTimes && { markTimes: run.markTimes }),
+    virtual,
+    events,
+    faults: faultsAndOverlaps(run.schedule),
+    ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
+    ...(run.code && { code: run.code }),
+    ...(recording && { observed: observeRun(recording.folder, run, time) }),
+  };
+}
+
+/** Returns the run folder that was kept for a seed, if any. */
+export function folderOf(outcome: SeedOutcome): string | undefined {
+  return 'folder' in outcome ? outcome.folder : undefined;
+}

@@ -1,0 +1,66 @@
+/**
+ * Provides a run folder for the first seed of each finding. A run on processes already has one. A simulated
+ * seed is run again; simulation is deterministic, so a seed that does not fail again indicates a bug in Faultline.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { signatureOf } from '../judge/findings/finding.ts';
+import { updateLatestLink, RunFolder } from '../store/run-folder.ts';
+import { runVerdictSchema } from '../store/verdict.ts';
+import type { RunEvent } from '../run/plan/events.ts';
+import type { RunOutcome } from '../run/plan/run.ts';
+import type { RunOptions } from '../run/plan/executor.ts';
+import type { Plan } from '../plan/index.ts';
+import { hasVerdict, type FailureGroup } from './results/failures.ts';
+import type { RecordedFailure } from './results/report.ts';
+
+/** Maximum number of violation kinds to record, since run folders can be large. */
+const MAX_RECORDED_KINDS = 5;
+
+export interface RecordOptions {
+  readonly resultsFolder: string;
+  readonly signal: AbortSignal;
+  readonly onEvent: (event: RunEvent) => void;
+  /** Loads the saved plan of a failing seed. */
+  readonly planOf: (file: string) => Plan;
+  readonly run: (plan: Plan, options: RunOptions) => Promise<RunOutcome>;
+  /** Returns the commands that reproduce the run. */
+  readonly reproduce: (folder: string, planFile: string) => readonly string[];
+}
+
+export async function recordFailures(
+  groups: readonly FailureGroup[],
+  { resultsFolder, signal, onEvent, planOf, run, reproduce }: RecordOptions,
+): Promise<readonly RecordedFailure[]> {
+  const recorded: RecordedFailure[] = [];
+  const found = groups.filter(({ checker }) => hasVerdict(checker));
+  for (const group of found) {
+    const { seed, plan, folder: kept } = group.failures[0]!;
+    if (recorded.some((earlier) => earlier.seed === seed)) continue;
+    const signature = signatureOf(group);
+    if (kept !== undefined && existsSync(kept)) {
+      const folder = new RunFolder(kept);
+      const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
+      updateLatestLink(resolve(resultsFolder), folder.path);
+      onEvent({ kind: 'judged', folder: folder.path, verdict });
+      recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
+      continue;
+    }
+    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED_KINDS) continue;
+    const { folder, verdict } = await run(planOf(plan), {
+      resultsFolder,
+      signal,
+      onEvent,
+      reproduce: (folder) => reproduce(folder, plan),
+    });
+    if (signal.aborted) break;
+    recorded.push({
+      seed,
+      signature,
+      folder,
+      verdict: verdict.verdict,
+      confirmed: verdict.verdict === 'invalid',
+    });
+  }
+  return recorded;
+}

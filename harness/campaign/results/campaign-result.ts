@@ -1,0 +1,67 @@
+/** Decides the result of a campaign from its report. The exit code, the summary and the reporters all use it. */
+import { fulfilsExpectation, isExpected } from '../../judge/findings/expectation.ts';
+import { verdictOfSeeds, whyInconclusive } from '../../judge/findings/gate.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
+import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
+import type { ExplorationReport } from './report.ts';
+
+export type VerdictFields = Pick<
+  ExplorationReport,
+  'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded'
+>;
+
+export interface CampaignResult {
+  /** `violated`: a new finding, or none of an expected kind. `failed`: an error in Faultline or in the user's code. */
+  readonly status: 'met' | 'violated' | 'unknown' | 'failed' | 'failed in user code';
+  /** Why the campaign did not pass, unless its findings and errors say so themselves. */
+  readonly reason?: string | undefined;
+}
+
+/** A finding takes precedence over an error, which takes precedence over an inconclusive campaign. */
+export function campaignResult(report: VerdictFields): CampaignResult {
+  const { tally, failures, maxUnknown } = report;
+  const byUser = failures.reduce(
+    (sum, group) => sum + (group.checker === USER_CODE_CHECKER ? group.count : 0),
+    0,
+  );
+  const error: CampaignResult = { status: tally.crashed > byUser ? 'failed' : 'failed in user code' };
+  if (report.expect === 'invalid')
+    return searchResult(report) ?? (tally.crashed > 0 ? error : { status: 'unknown' });
+  const verdict = verdictOfSeeds(tally, maxUnknown);
+  if (verdict === 'invalid') return { status: 'violated' };
+  if (tally.crashed > 0) return error;
+  if (tally.hung > 0)
+    return {
+      status: 'unknown',
+      reason: `${plural(tally.hung, 'seed')} exceeded the time limit; see --limit`,
+    };
+  return verdict === 'valid'
+    ? { status: 'met' }
+    : { status: 'unknown', reason: whyInconclusive(tally, maxUnknown) };
+}
+
+/** The result of a plan that expects a finding. Undefined if no seed was conclusive. */
+function searchResult(report: VerdictFields): CampaignResult | undefined {
+  const { tally, failures, recorded } = report;
+  const findings = failures.filter(({ checker }) => hasVerdict(checker));
+  if (fulfilsExpectation(findings, report))
+    return { status: recorded.every(({ confirmed }) => confirmed) ? 'met' : 'failed' };
+  if (findings.some((finding) => !isExpected(finding, report)))
+    return { status: 'violated', reason: 'a finding is not the expected one; `expect` can list signatures' };
+  return tally.valid > 0 ? { status: 'violated', reason: 'no seed showed the expected finding' } : undefined;
+}
+
+/** Returns what the campaign did not test, although its seeds were conclusive. */
+export function coverageWarnings({ tally }: Pick<ExplorationReport, 'tally'>): readonly string[] {
+  const { seeds, crashed, hung, faultless = 0, offTarget = 0 } = tally;
+  const judgedCount = seeds - crashed - hung;
+  if (judgedCount === 0) return [];
+  if (faultless === judgedCount)
+    return ['no fault was injected, so the seeds say nothing about fault tolerance'];
+  if (offTarget === 0) return [];
+  const seedsText =
+    faultless + offTarget === judgedCount
+      ? ''
+      : `in ${formatWithCommas(offTarget)} of ${plural(judgedCount, 'seed')}, `;
+  return [`${seedsText}no fault reached a node that clients depend on; set each fault's \`target\``];
+}

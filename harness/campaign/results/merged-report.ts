@@ -1,0 +1,94 @@
+/** Merges the reports of explorations with disjoint seeds. */
+import { rarestFirst, type MarkCoverage } from './coverage.ts';
+import type { FailureGroup } from './failures.ts';
+import type { CoveredItem } from './variation-coverage.ts';
+import type { MarkSearchResult } from '../search/reach.ts';
+import { computeThroughput, type ExplorationReport } from './report.ts';
+import type { MutatorResult } from '../search/search.ts';
+import type { Tally } from './tally.ts';
+import { mergedTraits } from './traits/trait-report.ts';
+
+/** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
+export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
+  const tally = reports.map((report) => report.tally).reduce(addTallies);
+  const elapsed = Math.max(...reports.map((report) => report.elapsed));
+  const marks = mergedMarks(reports.flatMap((report) => report.marks));
+  const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
+  return {
+    ...reports[0]!,
+    interrupted: reports.some(({ interrupted }) => interrupted),
+    jobs: reports.reduce((sum, { jobs }) => sum + jobs, 0),
+    tally,
+    elapsed,
+    ...computeThroughput(tally, elapsed),
+    peakMemory: Math.max(...reports.map((report) => report.peakMemory)),
+    marks,
+    reach: mergeMarkSearches(reports, marks),
+    met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
+    mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
+    unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
+    failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
+    known: knownGroups.length > 0 ? knownGroups : undefined,
+    recorded: reports.flatMap(({ recorded }) => recorded),
+    traits: mergedTraits(reports.map(({ traits }) => traits)),
+  };
+}
+
+function addTallies(a: Tally, b: Tally): Tally {
+  const names = Object.keys({ ...a, ...b }) as (keyof Tally)[];
+  return Object.fromEntries(names.map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)])) as unknown as Tally;
+}
+
+function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
+  const sums = new Map<string, MarkCoverage>();
+  for (const mark of marks) {
+    const existing = sums.get(mark.mark);
+    const [hits, seeds] = [mark.hits + (existing?.hits ?? 0), mark.seeds + (existing?.seeds ?? 0)];
+    sums.set(mark.mark, { ...mark, hits, seeds });
+  }
+  return [...sums.values()].sort(rarestFirst);
+}
+
+/** Returns, for each mark that no shard reached, the most successful options that any shard found. */
+function mergeMarkSearches(
+  reports: readonly ExplorationReport[],
+  marks: readonly MarkCoverage[],
+): readonly MarkSearchResult[] | undefined {
+  const bestFirst = reports.flatMap(({ reach }) => reach ?? []).sort((a, b) => b.seeds - a.seeds);
+  const reach = marks
+    .filter(({ seeds }) => seeds === 0)
+    .flatMap(({ mark }) => bestFirst.find((one) => one.mark === mark) ?? []);
+  return reach.length > 0 ? reach : undefined;
+}
+
+function mergeCoveredItems(coveredItems: readonly CoveredItem[]): readonly CoveredItem[] {
+  const sums = new Map<string, CoveredItem>();
+  for (const coveredItem of coveredItems)
+    sums.set(coveredItem.name, {
+      ...coveredItem,
+      seeds: coveredItem.seeds + (sums.get(coveredItem.name)?.seeds ?? 0),
+    });
+  return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
+}
+
+function mergedMutators(mutatorResults: readonly MutatorResult[]): readonly MutatorResult[] {
+  const sums = new Map<string, MutatorResult>();
+  for (const { name, seeds, gain, cost } of mutatorResults) {
+    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+    sums.set(name, { name, seeds: sum.seeds + seeds, gain: sum.gain + gain, cost: sum.cost + cost });
+  }
+  return [...sums.values()];
+}
+
+function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] {
+  const merged = new Map<string, FailureGroup>();
+  for (const group of groups) {
+    const name = JSON.stringify([group.checker, group.kind]);
+    const existing = merged.get(name);
+    // Keep the first seed in front, because the group's summary describes that seed.
+    const all = [...(existing?.failures ?? []), ...group.failures];
+    const failures = [...all.slice(0, 1), ...all.slice(1).sort((a, b) => a.seed - b.seed)];
+    merged.set(name, { ...(existing ?? group), count: group.count + (existing?.count ?? 0), failures });
+  }
+  return [...merged.values()].sort((a, b) => b.count - a.count);
+}

@@ -1,0 +1,129 @@
+/**
+ * What a run of a program reveals about the states that it reached. The search uses this beside code coverage,
+ * which interpreted programs lack.
+ */
+import { templateOf } from '../../../checkers/run/log-template.ts';
+import { getOwnProperty } from '../../../history/json.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import type { FaultName } from '../../../nemesis/faults.ts';
+import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
+import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
+import { readSummary } from '../../../tracer/client/comparison.ts';
+import { readFileOperations } from '../../store/file-operations.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { readOutputLines } from '../../run/plan/trial/marks.ts';
+import type { TrialRun } from '../../run/plan/trial/trial.ts';
+
+export interface RunObservations {
+  /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
+  readonly features: readonly string[];
+  /** How often each kind of file operation other than a write occurred. */
+  readonly operations: { readonly [operation: string]: number };
+  /** The distinct sequences of up to `MAX_SEQUENCE_LENGTH` file operations on one node, excluding writes. */
+  readonly sequences: readonly (readonly string[])[];
+  /** The kinds of write, which `operations` and `sequences` omit. */
+  readonly writes?: readonly string[];
+  /** The indexes of the nemesis entries whose fault started at a file operation. */
+  readonly fileTriggeredEntries?: readonly number[];
+  /** Whether a fault stopped a node and started it again, during start-up or later. */
+  readonly hasRestart?: boolean;
+  /** When the first operation was invoked, in ms of the history. */
+  readonly start?: number;
+  /** The number of steps, if the run was in lockstep. */
+  readonly steps?: number | undefined;
+}
+
+/** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
+const MAX_SEQUENCE_LENGTH = 4;
+/** Limits that keep an outcome small. */
+const MAX_SEQUENCES = 300;
+const MAX_TEMPLATES = 300;
+const MAX_LINES = 50_000;
+/** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
+const TEMPLATE_LENGTH = 60;
+const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade'];
+const RESTART_OPERATIONS = new Set(RESTART_FAULTS.map((fault) => `${fault}.start`));
+
+/** `time` is the planned length of the workload, in ms. */
+export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
+  const folder = new RunFolder(path);
+  const traces = readFileOperations(folder);
+  return {
+    features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
+    ...findOperationSequences(traces, time),
+    writes: mergeOperationKinds(traces).flatMap((kind) =>
+      kind.operation === 'write' ? operationText(kind) : [],
+    ),
+    fileTriggeredEntries: [
+      ...new Set(schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && lane !== 'hand' ? lane : []))),
+    ],
+    hasRestart: history.some(isRestartFault),
+    start: (history.find(isClientOp)?.time ?? 0) / 1e6,
+    steps: readSummary(path)?.steps,
+  };
+}
+
+/** The history is used because the schedule omits the faults of `startup`. */
+function isRestartFault({ type, f, value }: Op): boolean {
+  return type !== 'invoke' && RESTART_OPERATIONS.has(f) && getOwnProperty(value, 'skipped') === undefined;
+}
+
+function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {
+  const templates = new Set<string>();
+  let count = 0;
+  for (const line of lines) {
+    if (templates.size === MAX_TEMPLATES || ++count > MAX_LINES) break;
+    // Skip indented lines, which continue a message, for example with a stack trace.
+    if (/^\S/.test(line)) templates.add(`log ${templateOf(line.slice(0, 500)).slice(0, TEMPLATE_LENGTH)}`);
+  }
+  return templates;
+}
+
+function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
+  const roles = new Map<string | undefined, string>();
+  const changes = new Set<string>();
+  for (const { process, f, node, value } of history) {
+    if (process !== 'host' || f !== 'node.status') continue;
+    const [before, role] = [
+      roles.get(node),
+      String(getOwnProperty(value, 'role') ?? getOwnProperty(value, 'state')),
+    ];
+    roles.set(node, role);
+    // Include the other nodes' roles, which distinguish, for example, a second leader from an ordinary election.
+    if (before !== undefined && before !== role)
+      changes.add(`role ${before} to ${role} among ${[...roles.values()].sort().join(' ')}`);
+  }
+  return changes;
+}
+
+/** Leaves out the operations after `until`, in ms since the nodes were ready, because no fault can start then. */
+export function findOperationSequences(
+  traces: FileTraces,
+  until = Infinity,
+): Pick<RunObservations, 'operations' | 'sequences'> {
+  const operations: Record<string, number> = {};
+  const sequences = new Map<string, readonly string[]>();
+  for (const { kinds, sequence, times } of Object.values(traces)) {
+    // Skip writes: a power loss undoes an unsynced write anyway, so cutting the power before a write tests nothing new.
+    const texts = sequence.flatMap((index, at) =>
+      kinds[index]!.operation === 'write' || times[at]! > until ? [] : operationText(kinds[index]!),
+    );
+    for (const [at, text] of texts.entries()) {
+      operations[text] = (operations[text] ?? 0) + 1;
+      const latest = texts.slice(Math.max(0, at + 1 - MAX_SEQUENCE_LENGTH), at + 1);
+      if (at + 1 >= MAX_SEQUENCE_LENGTH || operations[text] === 1) sequences.set(latest.join('\n'), latest);
+    }
+  }
+  const rarestFirst = [...sequences.values()].sort(
+    (a, b) => rarestOperationCount(a, operations) - rarestOperationCount(b, operations),
+  );
+  return { operations, sequences: rarestFirst.slice(0, MAX_SEQUENCES) };
+}
+
+/** Returns the count of the sequence's rarest operation. */
+export function rarestOperationCount(
+  sequence: readonly string[],
+  counts: RunObservations['operations'],
+): number {
+  return Math.min(...sequence.map((operation) => counts[operation] ?? 0));
+}

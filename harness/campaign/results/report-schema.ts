@@ -1,0 +1,96 @@
+/** Schema for reading an exploration report from a file. */
+import { z } from 'zod';
+import { codeReportSchema } from '../../store/coverage/code-report.ts';
+import type { ExplorationReport } from './report.ts';
+import { traitReportSchema } from './traits/trait-report.ts';
+
+const wholeNumber = z.number().int().min(0);
+const groupSchema = z.object({
+  checker: z.string(),
+  kind: z.string(),
+  summary: z.string(),
+  count: wholeNumber,
+  failures: z
+    .array(
+      z.object({
+        seed: wholeNumber,
+        plan: z.string().optional(),
+        folder: z.string().optional(),
+        variants: z.array(z.string()).readonly().optional(),
+        withoutRestart: z.string().optional(),
+      }),
+    )
+    .readonly(),
+});
+
+export const explorationReportSchema = z.object({
+  // Restrict the plan's name, because `merge` creates a folder of that name.
+  plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
+  file: z.string(),
+  expect: z.enum(['valid', 'invalid']),
+  expectedFindings: z.array(z.string()).readonly().optional(),
+  maxUnknown: z.number().min(0).max(1).optional(),
+  host: z.string(),
+  first: wholeNumber,
+  steered: z.boolean(),
+  interrupted: z.boolean(),
+  jobs: wholeNumber,
+  tally: z.object({
+    seeds: wholeNumber,
+    valid: wholeNumber,
+    invalid: wholeNumber,
+    unknown: wholeNumber,
+    crashed: wholeNumber,
+    hung: wholeNumber,
+    known: wholeNumber.optional(),
+    faultless: wholeNumber.optional(),
+    offTarget: wholeNumber.optional(),
+    ops: wholeNumber,
+    virtual: z.number(),
+    events: wholeNumber,
+  }),
+  elapsed: z.number(),
+  seedsPerSecond: z.number(),
+  virtualPerWall: z.number(),
+  peakMemory: z.number(),
+  marks: z
+    .array(
+      z.object({ mark: z.string(), about: z.string().optional(), hits: wholeNumber, seeds: wholeNumber }),
+    )
+    .readonly(),
+  code: codeReportSchema.optional(),
+  met: z
+    .array(
+      z.object({
+        kind: z.enum(['fault', 'faults', 'value']),
+        name: z.string(),
+        seeds: wholeNumber,
+        reach: z.string(),
+      }),
+    )
+    .readonly(),
+  mutators: z
+    .array(z.object({ name: z.string(), seeds: wholeNumber, gain: z.number(), cost: z.number() }))
+    .readonly()
+    .optional(),
+  reach: z
+    .array(z.object({ mark: z.string(), by: z.string().optional(), seeds: wholeNumber, tried: wholeNumber }))
+    .readonly()
+    .optional(),
+  unknowns: z.array(groupSchema).readonly(),
+  failures: z.array(groupSchema).readonly(),
+  known: z.array(groupSchema).readonly().optional(),
+  recorded: z
+    .array(
+      z.object({
+        seed: wholeNumber,
+        signature: z.string().optional(),
+        folder: z.string(),
+        verdict: z.enum(['valid', 'invalid', 'unknown']),
+        confirmed: z.boolean(),
+      }),
+    )
+    .readonly(),
+  traits: traitReportSchema.optional(),
+  missingShards: z.array(z.string()).readonly().optional(),
+}) satisfies z.ZodType<ExplorationReport>;

@@ -1,0 +1,48 @@
+/** Running totals of an exploration. */
+import type { FinishedSeed, Triage } from '../triage.ts';
+
+export interface Tally {
+  /** Number of finished seeds, with any outcome. */
+  readonly seeds: number;
+  readonly valid: number;
+  readonly invalid: number;
+  readonly unknown: number;
+  readonly crashed: number;
+  readonly hung: number;
+  /** Conclusive seeds whose findings are all known. They are not counted in `invalid`. Absent if there are none. */
+  readonly known?: number | undefined;
+  /** Seeds with a verdict in which no fault was injected. Absent if there are none. */
+  readonly faultless?: number | undefined;
+  /** Seeds whose faults reached no node that clients depend on. Absent if there are none. */
+  readonly offTarget?: number | undefined;
+  /** The totals of client operations, virtual time in ms, and simulated events. */
+  readonly ops: number;
+  readonly virtual: number;
+  readonly events: number;
+}
+
+export const EMPTY_TALLY: Tally = {
+  seeds: 0,
+  valid: 0,
+  invalid: 0,
+  unknown: 0,
+  crashed: 0,
+  hung: 0,
+  ops: 0,
+  virtual: 0,
+  events: 0,
+};
+
+export function addToTally(tally: Tally, outcome: FinishedSeed, status: Triage['status']): Tally {
+  const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
+  if (outcome.kind !== 'judged') return next;
+  const { ops, virtual, events, faults, hitOnlyBystanders } = outcome;
+  return {
+    ...next,
+    ...(faults?.length === 0 && { faultless: (tally.faultless ?? 0) + 1 }),
+    ...(hitOnlyBystanders && { offTarget: (tally.offTarget ?? 0) + 1 }),
+    ops: tally.ops + ops,
+    virtual: tally.virtual + virtual,
+    events: tally.events + events,
+  };
+}

@@ -1,0 +1,106 @@
+/** Counts the seeds that reached each feature, and keeps those that reached rare ones as parents for later seeds. */
+import type { Random } from '../../../nemesis/random.ts';
+import { pick } from '../../plan/faults/draw.ts';
+import type { Candidate } from '../strategy.ts';
+import type { Feature } from './feedback.ts';
+
+/** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
+const RARE_FEATURE_FRACTION = 0.2;
+const MAX_KEPT_FEATURES = 32;
+/** One unusual run reaches hundreds of new blocks, which must not displace all other parents. */
+const MAX_FEATURES_PER_KIND = 3;
+const MAX_PARENTS_PER_FEATURE = 4;
+/** A program may put data into its log templates or file names. */
+const MAX_COUNTED_FEATURES = 500_000;
+
+export interface ParentSeed {
+  readonly candidate: Candidate;
+  /** The rare feature for which the seed was kept. */
+  readonly feature: Feature;
+  /** Whether another run of the plan would be the same run. */
+  readonly isRepeatable: boolean;
+  /** When the workload began, in ms of the history. */
+  readonly start: number;
+}
+
+const featureKey = ({ kind, name }: Feature): string => `${kind} ${name}`;
+
+export class Corpus {
+  readonly #seedCountByFeature = new Map<string, number>();
+  /** By feature, the least recently reached first. */
+  readonly #parents = new Map<string, readonly ParentSeed[]>();
+  #seedCount = 0;
+
+  /** The number of seeds that were counted. */
+  get seedCount(): number {
+    return this.#seedCount;
+  }
+
+  /** Counts the features of a seed. Returns their novelty: 1 for each new one, and less for each rare one. */
+  recordFeatures(features: readonly Feature[]): number {
+    this.#seedCount++;
+    let novelty = 0;
+    for (const feature of features) {
+      const key = featureKey(feature);
+      const seeds = (this.#seedCountByFeature.get(key) ?? 0) + 1;
+      if (seeds === 1 && this.#seedCountByFeature.size >= MAX_COUNTED_FEATURES) continue;
+      this.#seedCountByFeature.set(key, seeds);
+      // A run reports few of the blocks that earlier runs have reached, so their counts mean nothing.
+      if (seeds === 1 || (feature.kind !== 'block' && this.#isRare(key))) novelty += 1 / seeds;
+    }
+    for (const key of this.#parents.keys()) if (!this.#isRare(key)) this.#parents.delete(key);
+    return novelty;
+  }
+
+  /** Keeps a counted seed for the rarest of its features. */
+  keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
+    const rare = features
+      .filter((feature) => this.#isRare(featureKey(feature)) && (feature.time ?? Infinity) >= seed.start)
+      .sort(
+        (a, b) => this.#countSeedsWithFeature(featureKey(a)) - this.#countSeedsWithFeature(featureKey(b)),
+      );
+    for (const kind of new Set(rare.map((feature) => feature.kind))) {
+      const all = rare.filter((feature) => feature.kind === kind);
+      const rarest = all.filter(
+        (feature) =>
+          this.#countSeedsWithFeature(featureKey(feature)) ===
+          this.#countSeedsWithFeature(featureKey(all[0]!)),
+      );
+      // Each mark is a state that somebody found worth a name.
+      for (const feature of kind === 'mark' ? all : evenlySpaced(rarest, MAX_FEATURES_PER_KIND)) {
+        const key = featureKey(feature);
+        const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
+        this.#parents.delete(key);
+        this.#parents.set(key, parents.slice(-MAX_PARENTS_PER_FEATURE));
+      }
+    }
+    while (this.#parents.size > MAX_KEPT_FEATURES) {
+      const keys = [...this.#parents.keys()];
+      this.#parents.delete(
+        keys.reduce((a, b) => (this.#countSeedsWithFeature(b) > this.#countSeedsWithFeature(a) ? b : a)),
+      );
+    }
+  }
+
+  /** Picks a rare feature, and then one of the parents that reached it. */
+  pick(random: Random, suits: (parent: ParentSeed) => boolean = () => true): ParentSeed | undefined {
+    const eligibleParents = [...this.#parents.values()]
+      .map((all) => all.filter(suits))
+      .filter(({ length }) => length > 0);
+    return eligibleParents.length === 0 ? undefined : pick(pick(eligibleParents, random), random);
+  }
+
+  #countSeedsWithFeature(key: string): number {
+    return this.#seedCountByFeature.get(key) ?? Infinity;
+  }
+
+  #isRare(key: string): boolean {
+    return this.#countSeedsWithFeature(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seedCount);
+  }
+}
+
+/** Returns up to `count` evenly spaced items. */
+function evenlySpaced<T>(items: readonly T[], count: number): readonly T[] {
+  if (items.length <= count) return items;
+  return Array.from({ length: count }, (_, nth) => items[Math.floor(((nth + 0.5) * items.length) / count)]!);
+}

@@ -1,0 +1,64 @@
+/** Varies a parent and adds a fault at a mark that it reached: a fault at a rare moment finds more than one at a random time. */
+import { chance, pick, pickWeighted } from '../../../plan/faults/draw.ts';
+import { drawLane, isRestart } from '../../space/draw-faults.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import { validCandidate, type Candidate } from '../../strategy.ts';
+import { MAX_MUTATED_NEMESIS_ENTRIES, mutate } from '../../space/variation.ts';
+import type { ParentSeed } from '../corpus.ts';
+import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+
+interface MarkTarget {
+  readonly mark: string;
+  readonly parent: Candidate;
+}
+
+export class MarkTriggerMutator implements Mutator {
+  readonly name = 'at-mark';
+  readonly weight = 4;
+  /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
+  readonly #printedMarks = new Map<string, MarkTarget & { attemptCount: number }>();
+
+  propose(request: ProposalRequest): Proposal | undefined {
+    const { seed, source, random } = request;
+    const target = request.space.isProgram ? this.#printedMark(request) : rareMark(request);
+    const faults = target?.parent.space.faults;
+    if (target === undefined || faults === undefined) return undefined;
+    const { mark, parent } = target;
+    const { space, variation } = parent;
+    // What a program prints is mostly a step of a change on its disk, which a restart interrupts.
+    const restarts = space.isProgram && chance(70, random) ? faults.families.filter(isRestart) : [];
+    const families = restarts.length > 0 ? [pick(restarts, random)] : faults.families;
+    const candidate = validCandidate(space, seed, (salted) => {
+      const child = mutate(space, variation, salted === seed ? source : salted);
+      const others = child.nemesis.filter(({ timing }) => timing.kind !== 'mark' || timing.mark !== mark);
+      const lane = drawLane(families, faults, child, random, mark);
+      return { ...child, nemesis: [...others.slice(0, MAX_MUTATED_NEMESIS_ENTRIES - 1), ...lane] };
+    });
+    const printed = this.#printedMarks.get(mark);
+    return { candidate: withTracing(candidate), parent, onChosen: () => printed && printed.attemptCount++ };
+  }
+
+  learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
+    if (parent?.candidate.space.isProgram !== true) return;
+    // The marks of a program's own assertions cannot trigger faults.
+    for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0))
+      this.#printedMarks.set(mark, {
+        mark,
+        parent: parent.candidate,
+        attemptCount: this.#printedMarks.get(mark)?.attemptCount ?? 0,
+      });
+  }
+
+  /** A program has few marks, so its common ones get faults too. */
+  #printedMark({ hasRoom, random }: ProposalRequest): MarkTarget | undefined {
+    const all = [...this.#printedMarks.values()].filter(({ parent }) => hasRoom(parent));
+    return all.length === 0
+      ? undefined
+      : pickWeighted(all, ({ attemptCount }) => (1 + attemptCount) ** -2, random);
+  }
+}
+
+function rareMark({ corpus, random }: ProposalRequest): MarkTarget | undefined {
+  const parent = corpus.pick(random, ({ feature }) => feature.kind === 'mark');
+  return parent && { mark: parent.feature.name, parent: parent.candidate };
+}

@@ -1,0 +1,83 @@
+/** Draws a plan without a parent, so that no region of the space is neglected. */
+import { subSeed } from '../../../../nemesis/random.ts';
+import type { SearchSpace } from '../../space/space.ts';
+import { freshCandidate, type Candidate } from '../../strategy.ts';
+import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+import { VariantCounts } from './variant-counts.ts';
+
+/** The number of combinations of variants, and then of whole plans, from which the seed of a program is chosen. */
+const VARIANT_DRAWS = 100;
+const CANDIDATE_DRAWS = 6;
+
+/** A number from which a plan can be generated, and the variants that it selects. */
+interface CandidateDraw {
+  readonly source: number;
+  readonly variants: readonly string[];
+}
+
+export class FreshMutator implements Mutator {
+  readonly name = 'fresh';
+  readonly weight = 10;
+  readonly #space: SearchSpace;
+  readonly #seenSettingKeys = new Set<string>();
+  readonly #variants = new VariantCounts();
+  /** The result of `#leastUsedDraws` for the latest request. */
+  readonly #drawsByRequest = new WeakMap<ProposalRequest, readonly CandidateDraw[]>();
+
+  constructor(space: SearchSpace) {
+    this.#space = space;
+  }
+
+  /** Most bugs need only the right variant, so each variant gets a seed before any seed gets a child. */
+  isUrgent(request: ProposalRequest): boolean {
+    return (
+      this.#space.isProgram && this.#variants.countUnused(this.#leastUsedDraws(request)[0]!.variants) > 0
+    );
+  }
+
+  /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
+  propose(request: ProposalRequest): Proposal {
+    const { seed, source } = request;
+    if (!this.#space.isProgram) return { candidate: freshCandidate(this.#space, seed, source) };
+    const candidates = this.#leastUsedDraws(request).map((draw) =>
+      freshCandidate(this.#space, seed, draw.source),
+    );
+    const best = candidates.reduce((a, b) => (this.#noveltyScore(b) > this.#noveltyScore(a) ? b : a));
+    const onChosen = (): void => {
+      for (const setting of candidateSettingKeys(best)) this.#seenSettingKeys.add(setting);
+      this.#variants.add(best.space.variants ?? []);
+    };
+    return { candidate: withTracing(best), onChosen };
+  }
+
+  /** An untried cluster size outweighs all other settings, and a small one comes first because it runs faster. */
+  #noveltyScore(candidate: Candidate): number {
+    const [size, ...others] = candidateSettingKeys(candidate).map((setting) =>
+      Number(!this.#seenSettingKeys.has(setting)),
+    );
+    return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
+  }
+
+  /** Returns draws whose variants have had the fewest seeds. */
+  #leastUsedDraws(request: ProposalRequest): readonly CandidateDraw[] {
+    const cached = this.#drawsByRequest.get(request);
+    if (cached !== undefined) return cached;
+    const { variantsFor } = this.#space;
+    const draws = Array.from(
+      { length: variantsFor === undefined ? CANDIDATE_DRAWS : VARIANT_DRAWS },
+      (_, nth) => {
+        const source = nth === 0 ? request.source : subSeed(request.source, `draw ${nth}`);
+        return { source, variants: variantsFor?.(source) ?? [] };
+      },
+    );
+    const due = this.#variants.leastUsed(draws).slice(0, CANDIDATE_DRAWS);
+    this.#drawsByRequest.set(request, due);
+    return due;
+  }
+}
+
+function candidateSettingKeys({ space: { variants = [] }, plan }: Candidate): readonly string[] {
+  const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
+  const faults = new Set(plan.nemesis.map(({ fault }) => fault));
+  return [`nodes ${plan.system.nodes}`, ...pairs, ...faults];
+}

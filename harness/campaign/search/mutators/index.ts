@@ -1,0 +1,20 @@
+import type { SearchSpace } from '../../space/space.ts';
+import { FileOperationMutator } from './at-file-operation.ts';
+import { FunctionTriggerMutator } from './at-function.ts';
+import { MarkTriggerMutator } from './at-mark.ts';
+import { branchMutator } from './branch.ts';
+import { FreshMutator } from './fresh.ts';
+import type { Mutator } from './mutator.ts';
+import { variationMutator } from './vary.ts';
+
+/** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
+export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
+  return [
+    new FreshMutator(space),
+    variationMutator,
+    branchMutator,
+    new MarkTriggerMutator(),
+    new FileOperationMutator(),
+    new FunctionTriggerMutator(),
+  ];
+}

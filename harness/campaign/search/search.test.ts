@@ -1,0 +1,419 @@
+/** The search on a program, with outcomes that are made up from each plan. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
+import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
+import { randomStream } from '../../../nemesis/random.ts';
+import type { RunCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
+import { formatProblems, type Plan } from '../../plan/index.ts';
+import { resolvePlan } from '../../plan/resolve.ts';
+import { isRestart } from '../space/draw-faults.ts';
+import { catalogue as loaded } from '../workers/fixtures/plans.ts';
+import { findOperationSequences, type RunObservations } from '../results/observed.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { SearchSpace } from '../space/space.ts';
+import { freshCandidate } from '../strategy.ts';
+import { buildSwarmSpace, type SwarmOptions } from '../space/swarm.ts';
+import { Corpus } from './corpus.ts';
+import { FileOperationMutator } from './mutators/at-file-operation.ts';
+import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
+import { Search } from './search.ts';
+
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
+const DEEP_TEST_OPTIONS = { tags: ['deep'] };
+const SERVER = `
+system:
+  nodes: 3
+  command: server
+  ready: { port: 80 }
+  marks: { compacted: compacted }
+  client: { program: client, operations: [get, put] }
+host: lockstep
+workload: { name: kv }
+time: 10s
+`;
+
+/** Skips the validation of generated plans, which takes most of the time. */
+function buildTestSpace(text = '', host: Plan['host'] = 'lockstep'): SearchSpace {
+  const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
+  const resolved = resolve([]);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  return {
+    ...buildSwarmSpace(resolved.plan, { catalogue, host, resolve }),
+    whyInvalid: () => undefined,
+  };
+}
+
+type OutcomeOverrides = Omit<Partial<JudgedSeed>, 'observed'> & {
+  readonly observed?: Partial<RunObservations>;
+};
+
+function outcomeWith({ observed, ...overrides }: OutcomeOverrides): JudgedSeed {
+  return {
+    ...{
+      kind: 'judged',
+      verdict: 'valid',
+      findings: [],
+      undecided: [],
+      ops: 1,
+      marks: {},
+      virtual: 1,
+      events: 0,
+    },
+    observed: {
+      features: [],
+      operations: {},
+      sequences: [],
+      start: 500,
+      steps: 1,
+      ...observed,
+    },
+    ...overrides,
+  };
+}
+
+/** Returns the plans of the first `count` seeds. */
+function collectSearchPlans(search: Search, count: number, answer: (plan: Plan) => OutcomeOverrides): Plan[] {
+  return Array.from({ length: count }, (_, seed) => {
+    const candidate = search.candidateFor(seed);
+    search.learn(candidate, outcomeWith(answer(candidate.plan)));
+    return candidate.plan;
+  });
+}
+
+const searchedPlans = (text: string, count: number, answer: (plan: Plan) => OutcomeOverrides): Plan[] =>
+  collectSearchPlans(new Search(buildTestSpace(text), new Set()), count, answer);
+const isRepetition = ({ seeds }: Plan): boolean => seeds.network !== undefined;
+const momentsOf = ({ nemesis }: Plan): Moment[] =>
+  nemesis.flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment : []));
+
+function observeFileOperations(...texts: string[]): OutcomeOverrides {
+  const tracer = new FileTracer();
+  for (const text of texts) tracer.add(parseOperation(text)!, 0);
+  return { observed: findOperationSequences({ n1: tracer.trace }) };
+}
+
+describe('at-file-operation', () => {
+  const SNAPSHOT = observeFileOperations(
+    ...Array<string>(6).fill('sync 1.wal'),
+    'write 1.wal',
+    'rename 2.tmp to db',
+  );
+  const isHit = (plan: Plan): OutcomeOverrides => ({
+    observed: {
+      ...SNAPSHOT.observed,
+      fileTriggeredEntries: isRepetition(plan) ? [...plan.nemesis.keys()] : [],
+    },
+  });
+
+  test('explore adds a power loss at each observed sequence of file operations, and tries each reached sequence once', () => {
+    const plans = searchedPlans('', 30, isHit);
+    const children = plans.filter(isRepetition);
+    expect(children).toHaveLength(3);
+    for (const { nemesis, workload, seeds, require } of children) {
+      const parent = plans[seeds.network!]!;
+      expect([nemesis.slice(0, -1), workload, require.faults]).toEqual([
+        parent.nemesis,
+        parent.workload,
+        'some',
+      ]);
+    }
+    const following = Array(3).fill('sync #.wal');
+    expect(children.flatMap(momentsOf)).toContainEqual({
+      when: 'before',
+      operation: 'rename',
+      file: '#.tmp',
+      to: 'db',
+      following,
+    });
+  });
+
+  test('explore does not retry a fault at a sequence of file operations that a deterministic run failed to reach', () => {
+    expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
+  });
+
+  test('a power loss at a common sequence of file operations ends before the last quarter of the run, and one at a rare sequence need not', () => {
+    const added = searchedPlans('', 30, isHit)
+      .filter(isRepetition)
+      .map(({ nemesis }) => nemesis.at(-1)!);
+    expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
+  });
+
+  test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
+    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
+    const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
+    for (const candidate of [earlier, latest])
+      mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });
+    const parentWith = (hasRoom: ProposalRequest['hasRoom']) =>
+      mutator.propose({ space, corpus: new Corpus(), hasRoom, seed: 3, source: 3, random: randomStream(3) })
+        ?.parent;
+    expect(parentWith(() => true)).toBe(latest);
+    expect(parentWith((parent) => parent !== latest)).toBe(earlier);
+  });
+
+  test('one seed aims at several rare sequences, and those that its first power loss prevented are tried again', () => {
+    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
+    const parent = freshCandidate(space, 1);
+    const inherited = parent.plan.nemesis.length;
+    const { observed } = observeFileOperations(
+      ...Array<string>(9).fill('sync log'),
+      'create a',
+      'sync b',
+      'remove c',
+    );
+    mutator.learn(outcomeWith({ observed: observed! }), { candidate: parent, isRepeatable: true, start: 0 });
+    const aimedFiles = [2, 3, 4, 5].map((seed) => {
+      const request = { space, corpus: new Corpus(), hasRoom: () => true, seed, source: seed };
+      const { candidate, onChosen, onOutcome } = mutator.propose({ ...request, random: randomStream(seed) })!;
+      onChosen!();
+      onOutcome!(outcomeWith({ observed: { ...observed, fileTriggeredEntries: [inherited] } }));
+      return momentsOf({ ...candidate.plan, nemesis: candidate.plan.nemesis.slice(inherited) }).map(
+        ({ file }) => file,
+      );
+    });
+    expect(aimedFiles).toEqual([['log'], ['c', 'b', 'a'], ['b', 'a'], ['a']]);
+  });
+
+  test('explore aims at the removal of a synced file, but not of a file that only probes the folder', () => {
+    const outcome = observeFileOperations(
+      'create probe',
+      'remove probe',
+      'sync 1.log',
+      'create 2.log',
+      'remove 1.log',
+    );
+    const added = searchedPlans('explore: { dense: false }', 30, () => outcome)
+      .filter(isRepetition)
+      .flatMap(momentsOf);
+    expect(added).toContainEqual(expect.objectContaining({ operation: 'remove', file: '#.log' }));
+    expect(added.map(({ file }) => file)).not.toContain('probe');
+  });
+
+  test('explore aims no faults at file operations that occur after the workload ends', () => {
+    const tracer = new FileTracer();
+    tracer.add(parseOperation('sync log')!, 900);
+    tracer.add(parseOperation('create snapshot')!, 1100);
+    expect(findOperationSequences({ n1: tracer.trace }, 1000).sequences).toEqual([['sync log']]);
+  });
+
+  test("explore generates no power loss if the plan's list of faults omits it", () => {
+    expect(searchedPlans('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
+  });
+
+  test('explore does not mutate the plan of a seed that fell back to real time, unless all seeds fell back', () => {
+    const fallback = { host: 'netns', why: 'unsupported' } as const;
+    const parents = searchedPlans('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
+    expect(new Set(parents.flatMap(({ seeds }) => seeds.network ?? []))).toEqual(new Set([0]));
+    expect(searchedPlans('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
+  });
+
+  test('explore runs each configuration variant once before it aims faults at file operations', () => {
+    const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
+    const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
+    expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
+  });
+});
+
+describe('with coverage', DEEP_TEST_OPTIONS, () => {
+  /** Seed 3 alone reaches `loadSnapshot`, at 4 s, and a function of a library. */
+  function covered({ seed }: Plan): OutcomeOverrides {
+    const entered = (name: string, address: number, isOwn = true) => ({ name, address, time: 4000, isOwn });
+    const functions = [
+      entered('serve', 1),
+      ...(seed === 3 ? [entered('loadSnapshot', 2), entered('inflate', 3, false)] : []),
+    ];
+    const blocks = functions.map(({ address }) => address);
+    return {
+      code: [
+        { id: 'a', path: 'server', blocks, times: blocks.map(() => 4000), functions },
+      ] satisfies RunCoverage,
+    };
+  }
+  const aimsOf = (plans: readonly Plan[]): Set<string> =>
+    new Set(
+      plans.flatMap(({ nemesis, seeds }) =>
+        nemesis.flatMap(({ fault, timing }) =>
+          timing.kind === 'moment' && timing.moment.function && seeds.network !== undefined
+            ? `${fault} at ${timing.moment.function} after seed ${seeds.network}`
+            : [],
+        ),
+      ),
+    );
+  let plans: Plan[];
+  beforeAll(() => void (plans = searchedPlans('', 60, covered)));
+
+  test("with code coverage, explore aims thread delays and power losses at the program's rarely reached functions", () => {
+    expect(aimsOf(plans)).toEqual(
+      new Set(['hold at loadSnapshot after seed 3', 'power-loss at loadSnapshot after seed 3']),
+    );
+  });
+
+  test('with thread delays turned off, explore aims only power losses at rarely reached functions', () => {
+    expect(aimsOf(searchedPlans('holds: false', 30, covered))).toEqual(
+      new Set(['power-loss at loadSnapshot after seed 3']),
+    );
+  });
+
+  test('a run that explore branches from an earlier one repeats it up to the time at which a new code block was covered', () => {
+    const child = plans.find(({ branches }) => branches !== undefined)!;
+    expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
+    expect(child.nemesis).toEqual(plans[3]!.nemesis);
+  });
+
+  test("explore's guided search generates the same plans when it is given the same outcomes", () => {
+    expect(searchedPlans('', 20, covered)).toEqual(plans.slice(0, 20));
+  });
+});
+
+test('explore triggers faults on coverage marks that a program prints, but not on those that come only from assertions', () => {
+  const plans = searchedPlans('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
+  const marks = plans.flatMap(({ nemesis }) =>
+    nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? timing.mark : [])),
+  );
+  expect(new Set(marks)).toEqual(new Set(['compacted']));
+});
+
+test.each<[string, (isFirst: boolean, seed: number) => OutcomeOverrides]>([
+  [
+    'reaches more new features',
+    (isFirst, seed) => ({ observed: { features: isFirst ? [`log ${seed}`] : [] } }),
+  ],
+  [
+    'costs less',
+    (isFirst, seed) => ({ observed: { features: [`log ${seed}`], steps: isFirst ? 1 : 100_000 } }),
+  ],
+])(
+  'in explore, the plan mutator that %s gets most of the seeds, and the other one still gets some',
+  (_, answer) => {
+    const space = buildTestSpace();
+    const base = freshCandidate(space, 1);
+    const mutators = ['first', 'second'].map((name): Mutator => ({
+      name,
+      weight: 1,
+      propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
+    }));
+    const search = new Search(space, new Set(), mutators);
+    collectSearchPlans(search, 200, ({ name, seed }) => answer(name === 'first', seed));
+    const [first, second] = search.results.map(({ seeds }) => seeds);
+    expect(first).toBeGreaterThan(2 * second!);
+    expect(second).toBeGreaterThan(10);
+  },
+);
+
+test.each([
+  ['listed as known', ['set: lost']],
+  ['seen again and again', []],
+])(
+  'explore rarely repeats the faults that cause a finding that is %s',
+  DEEP_TEST_OPTIONS,
+  (_, knownSignatures) => {
+    const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
+    const lost: OutcomeOverrides = {
+      verdict: 'invalid',
+      findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+    };
+    const late = (answer: (plan: Plan) => OutcomeOverrides): number =>
+      collectSearchPlans(new Search(buildTestSpace(), new Set(knownSignatures)), 60, answer)
+        .slice(20)
+        .filter(restarts).length;
+    const steered = late((plan) => (restarts(plan) ? lost : {}));
+    expect(steered).toBeLessThan(late(() => ({})) / 2);
+    expect(steered).toBeGreaterThan(0);
+  },
+);
+
+test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
+  const space = buildTestSpace();
+  const baseCandidate = freshCandidate(space, 1);
+  const mutatorWith = (name: string, nodes: number): Mutator => ({
+    name,
+    weight: 1,
+    propose: () => ({
+      candidate: {
+        ...baseCandidate,
+        plan: { ...baseCandidate.plan, system: { ...baseCandidate.plan.system, nodes } },
+      },
+    }),
+  });
+  const search = new Search(space, new Set(), [mutatorWith('safe', 3), mutatorWith('failing', 1)]);
+  const lost: OutcomeOverrides = {
+    verdict: 'invalid',
+    findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+  };
+  let runs = 0;
+  const plans = collectSearchPlans(search, 200, ({ system }) => ({
+    ...(system.nodes === 1 && lost),
+    observed: { features: [`log ${runs++}`] },
+  }));
+  expect(plans.filter(({ system }) => system.nodes === 1).length).toBeGreaterThan(70);
+});
+
+test(
+  'explore rarely repeats the value of an option that causes a repeated finding',
+  DEEP_TEST_OPTIONS,
+  () => {
+    const space = { ...buildTestSpace(), options: { mode: ['safe', 'fast'] } };
+    const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
+    const lost: OutcomeOverrides = {
+      verdict: 'invalid',
+      findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }],
+    };
+    const plans = collectSearchPlans(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
+    expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
+  },
+);
+
+test('every plan that explore generates for a program has a write operation, whichever operations it omits', () => {
+  const space = {
+    ...buildTestSpace(),
+    ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },
+  };
+  const mixes = Array.from({ length: 40 }, (_, seed) => freshCandidate(space, seed).plan.workload.ops);
+  expect(mixes.filter((ops) => !('put' in ops))).toEqual([]);
+  expect(mixes.some((ops) => 'delete' in ops)).toBe(true);
+});
+
+describe('step limits', () => {
+  const usual: OutcomeOverrides = { virtual: 12_000, observed: { steps: 60_000 } };
+
+  test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
+    const storm: OutcomeOverrides = { virtual: 12_000, observed: { steps: 9e6 } };
+    const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
+  });
+
+  test('if the first seed ends early at its limit on scheduler steps, explore gives the next seed four times as many', () => {
+    const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, 2_000_000]);
+  });
+
+  test("explore keeps the plan's own limit on scheduler steps", () => {
+    expect(searchedPlans('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
+      7000, 7000, 7000,
+    ]);
+  });
+
+  test('explore sets no limit on scheduler steps for seeds that run in real time', () => {
+    const search = new Search(buildTestSpace('', 'netns'), new Set());
+    const plans = collectSearchPlans(search, 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
+    expect(plans.map(({ host, maxSteps }) => [host, maxSteps])).toEqual(Array(3).fill(['netns', undefined]));
+  });
+});
+
+test(
+  'if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it',
+  { tags: ['deep'] },
+  () => {
+    const search = new Search(buildTestSpace(), new Set());
+    const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
+    // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
+    for (let seed = 0; seed < 100; seed++) {
+      const candidate = search.candidateFor(seed);
+      const isParent = seed === 1 || candidate.originSeed === undefined;
+      search.learn(
+        candidate,
+        outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),
+      );
+    }
+    expect(100 - fresh()).toBe(15);
+  },
+);

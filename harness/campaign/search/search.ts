@@ -1,0 +1,150 @@
+/**
+ * Chooses the plan of each seed, for simulations and programs alike. A mutator proposes the plan, often from a parent in
+ * the corpus. The features that the seed then reaches decide whether it becomes a parent, and how often its mutator is
+ * asked in future.
+ *
+ * The search learns in seed order and never reads a clock, so the same outcomes always give the same plans.
+ */
+import { randomStream, subSeed } from '../../../nemesis/random.ts';
+import { chance, pickWeighted } from '../../plan/faults/draw.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { KnownSignatures } from '../../judge/findings/known.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { SearchSpace } from '../space/space.ts';
+import type { Candidate, Strategy } from '../strategy.ts';
+import { triage } from '../triage.ts';
+import { Corpus } from './corpus.ts';
+import { estimateCpuCost, featuresOf } from './feedback.ts';
+import { Lineages } from './lineages.ts';
+import { mutatorsFor } from './mutators/index.ts';
+import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
+import { MutatorWeights } from './shares.ts';
+import { StepLimits } from './step-limits.ts';
+import { WasteTracker } from './waste.ts';
+
+/** While many seeds are wasted, a seed is chosen from this many proposals. */
+const PROPOSALS_PER_SEED = 5;
+/** The percentage of seeds that are never steered away, since a new bug may need the same faults as a known one. */
+const UNSTEERED_PERCENT = 15;
+/** A finding that no earlier seed showed is worth as much as about 250 new features. */
+const FINDING_GAIN = 8;
+
+/** What the seeds of one mutator have achieved. */
+export interface MutatorResult {
+  readonly name: string;
+  readonly seeds: number;
+  /** The sum of the seeds' gains, which grow with new and rare features and with new findings. */
+  readonly gain: number;
+  /** The estimated CPU time, in ms. */
+  readonly cost: number;
+}
+
+type MutatorProposal = Proposal & { readonly mutator: Mutator };
+
+export class Search implements Strategy {
+  readonly #space: SearchSpace;
+  readonly #knownSignatures: KnownSignatures;
+  readonly #mutators: readonly Mutator[];
+  readonly #mutatorWeights: MutatorWeights;
+  readonly #corpus = new Corpus();
+  readonly #lineages = new Lineages();
+  readonly #wasteTracker = new WasteTracker();
+  readonly #stepLimits = new StepLimits();
+  readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
+  readonly #signatures = new Set<string>();
+  readonly #results = new Map<string, MutatorResult>();
+  #hasRunWithoutFallback = false;
+
+  constructor(space: SearchSpace, knownSignatures: KnownSignatures, mutators = mutatorsFor(space)) {
+    this.#space = space;
+    this.#knownSignatures = knownSignatures;
+    this.#mutators = mutators;
+    this.#mutatorWeights = new MutatorWeights(mutators);
+  }
+
+  get results(): readonly MutatorResult[] {
+    return this.#mutators.flatMap(({ name }) => this.#results.get(name) ?? []);
+  }
+
+  candidateFor(seed: number): Candidate {
+    const random = randomStream(seed, 'explore', 'steer');
+    const { hasRoom } = this.#lineages;
+    const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source: seed, random };
+    const first = this.#firstProposal(request);
+    const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
+    const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
+    chosen.onChosen?.();
+    const candidate = this.#stepLimits.apply(chosen.candidate);
+    this.#lineages.add(candidate, chosen.parent);
+    this.#proposals.set(candidate, chosen);
+    return candidate;
+  }
+
+  learn(candidate: Candidate, outcome: JudgedSeed): void {
+    const { mutator, onOutcome } = this.#proposals.get(candidate)!;
+    const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
+    const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
+    for (const signature of unseen) this.#signatures.add(signature);
+    this.#wasteTracker.add(
+      candidate,
+      (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined,
+    );
+    this.#stepLimits.add(candidate, outcome);
+
+    const features = featuresOf(outcome);
+    const novelty = this.#corpus.recordFeatures(features);
+    // Everything is new to the first seed, which says nothing about its mutator.
+    const isFirst = this.#corpus.seedCount === 1;
+    const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
+    const cost = estimateCpuCost(outcome);
+    if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
+    this.#addResult(mutator, gain, cost);
+    onOutcome?.(outcome);
+
+    const { fallback, omitted, observed } = outcome;
+    this.#hasRunWithoutFallback ||= fallback === undefined;
+    // A child of any other seed would mostly end the same way, or fall back to real time at several times the cost.
+    const isParent =
+      status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
+    const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
+    const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
+    if (parent !== undefined && !isFirst) this.#corpus.keepSeed(parent, features);
+    for (const one of this.#mutators) one.learn?.(outcome, parent);
+  }
+
+  /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
+  #firstProposal(request: ProposalRequest): MutatorProposal {
+    const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
+    for (const mutator of [...urgent, ...this.#mutatorWeights.inWeightedOrder(request.random)]) {
+      const proposal = mutator.propose(request);
+      if (proposal !== undefined) return { ...proposal, mutator };
+    }
+    throw new Error('no mutator proposed a plan');
+  }
+
+  /** All alternatives come from the same mutator, or one that always adds a restart would lose its share of the seeds. */
+  #avoidWastefulProposal(first: MutatorProposal, request: ProposalRequest): MutatorProposal {
+    const { mutator } = first;
+    const proposals = [first];
+    for (let nth = 1; nth < PROPOSALS_PER_SEED; nth++) {
+      const proposal = mutator.propose({ ...request, source: subSeed(request.seed, `proposal ${nth}`) });
+      if (proposal !== undefined) proposals.push({ ...proposal, mutator });
+    }
+    return pickWeighted(
+      proposals,
+      ({ candidate }) => (1 + this.#wasteTracker.wasteOddsOf(candidate)) ** -2,
+      request.random,
+    );
+  }
+
+  #addResult({ name }: Mutator, gain: number, cost: number): void {
+    const before = this.#results.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+    this.#results.set(name, {
+      name,
+      seeds: before.seeds + 1,
+      gain: before.gain + gain,
+      cost: before.cost + cost,
+    });
+  }
+}

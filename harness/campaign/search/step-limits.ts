@@ -1,0 +1,44 @@
+/** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
+import { roundToThreeDigits } from '../../plan/faults/draw.ts';
+import { canHoldThreads } from '../../plan/schema/holds-field.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Candidate } from '../strategy.ts';
+
+/** A seed may take this many times the usual number of steps. Bursts and frequent restarts need up to three times. */
+const STEP_LIMIT_MULTIPLIER = 4;
+/** A run below this many steps costs a few seconds, so ending it early would save little. */
+const MIN_STEP_LIMIT = 100_000;
+/** The limit of a seed without similar earlier ones. If it is too low for the program, the next limit is higher. */
+const INITIAL_STEP_LIMIT = 500_000;
+const MAX_SAMPLES = 25;
+
+export class StepLimits {
+  /** The steps per virtual ms of recent seeds, for each size of cluster and combination of variants. */
+  readonly #stepRatesByConfiguration = new Map<string, readonly number[]>();
+
+  add(candidate: Candidate, { observed, virtual }: JudgedSeed): void {
+    if (observed?.steps === undefined || !(virtual > 0)) return;
+    const key = configurationKey(candidate);
+    // A seed that its limit ended early must not raise the next limit to the full cost of its storm.
+    const rate = observed.steps / Math.max(virtual, candidate.plan.time);
+    this.#stepRatesByConfiguration.set(
+      key,
+      [...(this.#stepRatesByConfiguration.get(key) ?? []), rate].slice(-MAX_SAMPLES),
+    );
+  }
+
+  /** Returns the candidate unchanged if the user has set a limit, or if its host does not count steps. */
+  apply(candidate: Candidate): Candidate {
+    const { space, plan } = candidate;
+    if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
+    const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
+    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: INITIAL_STEP_LIMIT } };
+    const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
+    const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
+    return { ...candidate, plan: { ...plan, maxSteps } };
+  }
+}
+
+function configurationKey({ space: { variants = [] }, plan }: Candidate): string {
+  return [plan.system.nodes, ...variants].join(' ');
+}

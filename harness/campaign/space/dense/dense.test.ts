@@ -1,0 +1,148 @@
+/** The default faults of a program. */
+import { expect, test } from 'vitest';
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
+import { randomStream } from '../../../../nemesis/random.ts';
+import { timeSlots } from '../../../../nemesis/schedule.ts';
+import { formatProblems, type Plan } from '../../../plan/index.ts';
+import { resolvePlan } from '../../../plan/resolve.ts';
+import { planOnFallbackHost } from '../../workers/fallback.ts';
+import { catalogue as loaded } from '../../workers/fixtures/plans.ts';
+import { withReducedPlanRetry } from '../../workers/omissions.ts';
+import type { SeedOutcome } from '../../outcome.ts';
+import { revalidate } from '../../../plan/revalidate.ts';
+import { buildSpace } from '../space.ts';
+import { drawVariation, planForVariation } from '../variation.ts';
+
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
+
+function drawPlans(set: readonly string[] = [], count = 150): Plan[] {
+  const text = `
+system:
+  nodes: 3
+  command: server
+  status: { http: 'GET :80/status', role: role, term: term }
+  actions: { compact: { command: compact } }
+  client: { program: client, operations: [get, put] }
+host: lockstep
+workload: { name: kv }
+time: 20s`;
+  const resolved = resolvePlan(text, 'p.yaml', { set }, catalogue);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  const space = buildSpace(resolved.plan, catalogue, resolved.plan.host);
+  return Array.from({ length: count }, (_, seed) =>
+    planForVariation(space, drawVariation(space, seed), seed),
+  );
+}
+
+const plans = drawPlans();
+const collectNemesisEntries = (some: readonly Plan[]): NemesisEntry[] =>
+  some.flatMap(({ nemesis }) => nemesis);
+const joinDistinctSorted = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
+const formatTriggerOperations = (some: readonly Plan[]): string =>
+  joinDistinctSorted(
+    collectNemesisEntries(some).flatMap(({ timing }) =>
+      timing.kind === 'moment' ? timing.moment.operation : [],
+    ),
+  );
+
+test('generated seeds range from one fault to more than one a second, and all end with a fault-free period', () => {
+  const counts = plans.map(
+    ({ nemesis }) =>
+      nemesis.flatMap(({ timing }) =>
+        timing.kind === 'clock' ? [...timeSlots(timing, 15_000, randomStream(1))] : [],
+      ).length,
+  );
+  expect(Math.min(...counts)).toBeLessThanOrEqual(1);
+  expect(Math.max(...counts)).toBeGreaterThan(15);
+  expect(joinDistinctSorted(collectNemesisEntries(plans).map(({ timing }) => String(timing.until)))).toBe(
+    '15000',
+  );
+});
+
+test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
+  expect(formatTriggerOperations(plans)).toBe(
+    'accept action connect create remove rename reply role-change sync term-change transfer write',
+  );
+  const constant = collectNemesisEntries(plans).filter(({ timing }) => timing.kind === 'always');
+  expect(joinDistinctSorted(constant.map(({ fault }) => fault))).toBe('delay packet');
+  expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
+  expect(joinDistinctSorted(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe(
+    'forming preparing',
+  );
+  expect(joinDistinctSorted(plans.map(({ workload }) => String(workload.opTimeout)))).toBe(
+    '1000 3000 400 6000',
+  );
+});
+
+test('explore triggers periodic restarts on file operations only if the plan allows power losses', () => {
+  const faultsAtFiles = (some: readonly Plan[]): string =>
+    joinDistinctSorted(
+      collectNemesisEntries(some).flatMap(({ fault, timing }) =>
+        timing.kind === 'moment' && isFileMoment(timing.moment) ? fault : [],
+      ),
+    );
+  expect(faultsAtFiles(plans)).toBe('crash power-loss');
+  expect(faultsAtFiles(drawPlans(['explore.faults=[crash]'], 40))).toBe('');
+});
+
+test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
+  for (const plan of plans)
+    for (const one of [plan, planOnFallbackHost(plan, 'netns')])
+      expect(revalidate(one, catalogue).problem).toBeUndefined();
+});
+
+test('explore generates only disk slowdowns and small clock jumps, unless the plan names those faults', () => {
+  const troublesOf = (some: readonly Plan[]): string =>
+    joinDistinctSorted(
+      collectNemesisEntries(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])),
+    );
+  expect(troublesOf(plans)).toBe('slow');
+  expect(troublesOf(drawPlans(['explore.faults=[disk]'], 20))).toBe('fail full slow');
+  const clocks = collectNemesisEntries(plans).filter((entry) => entry.fault === 'clock');
+  expect(clocks.length).toBeGreaterThan(0);
+  expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);
+});
+
+test('explore adds no clock faults to a plan whose check depends on time, and keeps its timeout', () => {
+  const drawnPlans = drawPlans(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
+  expect(collectNemesisEntries(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
+  expect(joinDistinctSorted(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+});
+
+test('explore adds no other faults to a plan that names its faults, not even on event triggers or during startup', () => {
+  const drawnPlans = drawPlans(['explore.faults=[pause]'], 60);
+  const entries = [
+    ...collectNemesisEntries(drawnPlans),
+    ...drawnPlans.flatMap(({ startup }) => startup?.forming ?? []),
+  ];
+  expect(joinDistinctSorted(entries.map(({ fault }) => fault))).toBe('pause');
+});
+
+test('with `dense: false`, seeds have only a few faults, of the kinds that a durable server must survive', () => {
+  const drawnPlans = drawPlans(['explore.dense=false'], 60);
+  expect(joinDistinctSorted(collectNemesisEntries(drawnPlans).map(({ fault }) => fault))).toBe(
+    'crash partition pause power-loss shutdown',
+  );
+  expect(formatTriggerOperations(drawnPlans)).toBe('reply');
+  expect(drawnPlans.filter(({ startup, workload }) => startup ?? workload.burst)).toEqual([]);
+});
+
+test.each([
+  [
+    'n2 failed to start: exited with code 1: no peer answers',
+    { verdict: 'valid', omitted: { part: 'startup' } },
+  ],
+  ['n2 failed to start: killed by SIGSEGV', { kind: 'crashed' }],
+])(
+  'explore reruns a seed without startup faults if a node exits at startup, but not if it segfaults ("%s" gives %j)',
+  async (error, expected) => {
+    const run = withReducedPlanRetry(
+      async ({ startup }) =>
+        startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),
+      () => undefined,
+    );
+    const plan = plans.find(({ startup }) => startup !== undefined)!;
+    expect(await run(plan, new AbortController().signal)).toMatchObject(expected);
+  },
+);

@@ -1,0 +1,98 @@
+/** Defaults of the `explore` section for external programs, whose runs cost seconds and whose timeouts are long. */
+import type { FaultName } from '../../../nemesis/faults.ts';
+import { roundToThreeDigits } from '../../plan/faults/draw.ts';
+import type { FaultSpace } from '../../plan/faults/drawing.ts';
+import { faultDefinitions } from '../../plan/faults/index.ts';
+import type { HostEntry, SystemEntry } from '../../plan/fields/catalogue.ts';
+import { findHost, runsPrograms } from '../../hosts/registry.ts';
+import { canHoldThreads } from '../../plan/schema/holds-field.ts';
+import type { Exploration, Plan } from '../../plan/index.ts';
+
+/** Operations per second, outside bursts. A higher rate makes a run slower without reaching more states. */
+const DEFAULT_RATE = { min: 10, max: 50 };
+/** Multiples of the plan's timeout. With a long one, an operation outlasts a fault and still gets its result. */
+const TIMEOUT_FACTORS = [0.4, 1, 1, 1, 3, 6];
+/** Faults that a durable, replicated server is expected to survive. */
+const SERVER_FAULTS: readonly FaultName[] = ['partition', 'pause', 'crash', 'power-loss', 'shutdown'];
+/** Faults that it is expected to survive in their mild form (`FaultSpace.program.isMild`). */
+const MILD_FAULTS: readonly FaultName[] = ['delay', 'packet', 'disk', 'clock'];
+/** Maelstrom nodes keep their state in memory, so they are not expected to survive a crash. */
+const MAELSTROM_FAULTS: readonly FaultName[] = ['partition'];
+
+/** Returns the plan's `explore` section with the defaults for programs. Without `faults`, the plan's own are kept. */
+export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry): Exploration {
+  const faults = defaultFaults(plan, system).filter((name) => host.available && host.faults.includes(name));
+  const { opTimeout } = plan.workload;
+  const variesTimeout =
+    usesDenseFaults(plan) && !dependsOnTime(plan) && (plan.explore?.faults ?? faults).length > 0;
+  return {
+    nodes: [plan.system.nodes],
+    rate: DEFAULT_RATE,
+    opTimeout: variesTimeout
+      ? TIMEOUT_FACTORS.map((factor) => roundToThreeDigits(factor * opTimeout))
+      : [opTimeout],
+    lanes: [1, 2, 3, 4],
+    options: alternativeOptions(plan, system),
+    ...(faults.length > 0 && { faults }),
+    ...plan.explore,
+  };
+}
+
+/** Returns the options that the system lets a search vary. A plan with variants or subsets makes its own choices. */
+function alternativeOptions(plan: Plan, { options }: SystemEntry): NonNullable<Exploration['options']> {
+  if ((plan.explore?.variants ?? plan.explore?.subsets) !== undefined) return {};
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, { alternatives, default: usual }]) =>
+      alternatives !== undefined && plan.system.options[name] === usual ? [[name, alternatives]] : [],
+    ),
+  );
+}
+
+/** Returns how the faults of a program are generated. `plan` is the plan without the defaults. */
+export function programFaults(plan: Plan, system: SystemEntry): NonNullable<FaultSpace['program']> {
+  const { explore = {}, nemesis, host } = plan;
+  const namesNoFaults = explore.faults === undefined && nemesis.length === 0;
+  const { actions = {} } = plan.system.described ?? plan.system.extension ?? {};
+  const dense = {
+    // The actions of a built-in system include some that are documented to lose data.
+    actions: explore.actions ?? (namesNoFaults && explore.nemesis === undefined ? Object.keys(actions) : []),
+    hasOwnActions: explore.nemesis?.some((entry) => entry['fault'] === 'do') === true,
+    stopsThreads: canHoldThreads(host),
+    hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
+    hasBursts: explore.rate === undefined && (plan.workload.operations ?? plan.workload.burst) === undefined,
+  };
+  return {
+    hasRoles: system.roles?.length !== 0,
+    isMild: namesNoFaults,
+    ...(usesDenseFaults(plan) && { dense }),
+  };
+}
+
+/** A system that is already running may need long for each fault, and a goal of availability assumes few faults. */
+function usesDenseFaults({ explore, host, require }: Plan): boolean {
+  return explore?.dense ?? (runsPrograms(host) && require.availability === undefined);
+}
+
+/** Returns whether the plan's checks rely on the clocks of the nodes or on the timeout of its clients. */
+function dependsOnTime({ checks, durableAfter, workload }: Plan): boolean {
+  return checks.includes('lease') || durableAfter !== undefined || 'acquire' in workload.ops;
+}
+
+/**
+ * A plan's own faults show what the program is meant to survive, so only faults of the same types are generated. No
+ * faults are generated for a plan with a schedule, a trigger or an action, which depends on the order of its faults.
+ */
+function defaultFaults(plan: Plan, { protocol }: SystemEntry): readonly FaultName[] {
+  const { nemesis, schedule, host } = plan;
+  const isScripted = nemesis.some(
+    ({ fault, timing }) =>
+      faultDefinitions[fault].exploration.isNeverDrawn === true ||
+      (timing.kind !== 'clock' && timing.kind !== 'always'),
+  );
+  if (schedule !== undefined || isScripted) return [];
+  if (nemesis.length > 0) return [...new Set(nemesis.map(({ fault }) => fault))];
+  if (protocol !== undefined) return MAELSTROM_FAULTS;
+  // Delays on other machines need a kernel module that they may lack.
+  if (!usesDenseFaults(plan) || findHost(host)?.needsMachines === true) return SERVER_FAULTS;
+  return [...SERVER_FAULTS, ...MILD_FAULTS.filter((fault) => fault !== 'clock' || !dependsOnTime(plan))];
+}

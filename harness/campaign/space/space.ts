@@ -1,0 +1,224 @@
+/**
+ * The parameter space of an exploration: the plan's `explore` section plus defaults. A default must never make a
+ * correct system fail, so system options vary only if the plan names them. For example, a heartbeat longer than the
+ * election timeout, or leases with faulty clocks, are not bugs in the system.
+ */
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import { unsupportedFunctions } from '../../../checkers/catalogue.ts';
+import type { Span } from '../../../nemesis/entry.ts';
+import type { OptionValue } from '../../../systems/contract.ts';
+import type { HostEntry, SystemEntry, WorkloadEntry } from '../../plan/fields/catalogue.ts';
+import type { Expectation } from '../../judge/findings/expectation.ts';
+import { defaultSupportedWeights } from '../../plan/catalogue/offered.ts';
+import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
+import { planWorkloadEntry } from '../../plan/catalogue/workload-entry.ts';
+import {
+  formatDuration,
+  type Catalogue,
+  type Choice,
+  type Exploration,
+  type Plan,
+} from '../../plan/index.ts';
+import { clamp, isRange, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import type { FaultSpace } from '../../plan/faults/drawing.ts';
+import { faultDefinitions } from '../../plan/faults/index.ts';
+import { fitsRun } from './draw-faults.ts';
+import { programDefaults, programFaults } from './program-defaults.ts';
+import { revalidate } from '../../plan/revalidate.ts';
+
+export interface SearchSpace {
+  readonly base: Plan;
+  /** Whether the nodes are an external program. */
+  readonly isProgram: boolean;
+  readonly nodes: Choice<number>;
+  readonly clients: Choice<number>;
+  readonly rate: Choice<number>;
+  readonly keys: Choice<number>;
+  readonly opTimeout: Choice<number>;
+  readonly time: Choice<number>;
+  readonly options: { readonly [option: string]: Choice<OptionValue> };
+  /** Names of the integer options. Other numeric options are durations. */
+  readonly counts: readonly string[];
+  readonly ops: { readonly [f: string]: Choice<number> };
+  readonly sim: Required<NonNullable<Exploration['sim']>>;
+  readonly lanes: Choice<number>;
+  /** The marks that can trigger faults, if the system declares any. */
+  readonly marks: readonly string[];
+  /** Undefined if every seed uses the plan's own faults. */
+  readonly faults: FaultSpace | undefined;
+  /** Entries of `explore.nemesis` that are added to every variation of this space. */
+  readonly extraFaults?: readonly NemesisEntry[];
+  /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
+  readonly variants?: readonly string[];
+  /** The findings that those choices expect, because the vendor documents them. They count as known. */
+  readonly documentedFindings?: Expectation;
+  /** Every choice that `configure` may make. */
+  readonly allVariants?: readonly string[];
+  /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
+  readonly configure?: (seed: number) => SearchSpace;
+  /** Returns the variants that `configure` would choose, at less cost. */
+  readonly variantsFor?: (seed: number) => readonly string[];
+  /** Returns the first error in a generated plan. Only programs need this, since they restrict faults in many ways. */
+  readonly whyInvalid?: (plan: Plan) => string | undefined;
+}
+
+/** Cluster sizes with different majorities, including an even size. */
+const CLUSTER_SIZES = [3, 4, 5] as const;
+const LANE_COUNTS: Choice<number> = [1, 2, 3, 4, 5];
+/** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
+const MESSAGE_FAULT_RATES = [0, 0, 0.001, 0.01, 0.05] as const;
+/** Weights to choose from for read operations. `FUNCTION_WEIGHTS` is for other operations, which may be omitted (weight 0). */
+const READ_WEIGHTS: Choice<number> = [1, 3, 10];
+const FUNCTION_WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
+
+/** Thrown if the plan's own faults are impossible in part of the space to explore. */
+export class UnexplorableError extends Error {
+  override readonly name = 'UnexplorableError';
+}
+
+/** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */
+export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): SearchSpace {
+  const system = systemEntryOf(givenPlan, catalogue);
+  const isProgram = system.isProgram === true;
+  const hostEntry = catalogue.hosts[host]!;
+  const plan = isProgram
+    ? { ...givenPlan, explore: programDefaults({ ...givenPlan, host }, system, hostEntry) }
+    : givenPlan;
+  const { explore = {}, ...rest } = plan;
+  // An empty `explore.faults` removes the plan's own faults.
+  const base: Plan = {
+    ...rest,
+    host,
+    ...(explore.faults?.length === 0 && { nemesis: [] }),
+    // Whoever runs a seed has only its plan.
+    ...(explore.coverage === false && { explore: { coverage: false } }),
+  };
+  const { workload } = plan;
+  const time = explore.time ?? [plan.time];
+  const families = faultSpaceOf(plan, system, hostEntry);
+  const faults =
+    families && isProgram
+      ? { ...families, program: programFaults({ ...givenPlan, host }, system) }
+      : families;
+  const { min, max } = system.nodes;
+  const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
+    (a, b) => a - b,
+  );
+  if (!faults) checkOwnFaultsFit({ ...base, explore });
+  return {
+    base,
+    isProgram,
+    nodes: explore.nodes ?? (faults ? sizes : filterClusterSizes(base, sizes)),
+    clients: explore.clients ?? { min: Math.min(2, workload.clients), max: 2 * workload.clients },
+    rate:
+      explore.rate ??
+      (workload.rate === Infinity ? [Infinity] : { min: workload.rate / 5, max: workload.rate * 2 }),
+    keys: explore.keys ?? { min: 1, max: 2 * workload.keys },
+    opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
+    time,
+    options: explore.options ?? {},
+    counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
+    ops: explore.ops ?? operationWeightChoices(plan, system, planWorkloadEntry(workload, catalogue)),
+    sim: {
+      latency: widenSpan(plan.sim.latency),
+      fsync: widenSpan(plan.sim.fsync),
+      loss: [plan.sim.loss, ...MESSAGE_FAULT_RATES],
+      duplicate: [plan.sim.duplicate, ...MESSAGE_FAULT_RATES],
+      reorder: [plan.sim.reorder, ...MESSAGE_FAULT_RATES],
+      ...explore.sim,
+    },
+    lanes: explore.lanes ?? LANE_COUNTS,
+    marks: Object.keys(system.marks ?? {}),
+    faults,
+    ...(isProgram && {
+      sim: fixedSimChoices(plan.sim),
+      whyInvalid: (candidate) => revalidate(candidate, catalogue).problem,
+    }),
+  };
+}
+
+/** The `sim` section has no effect on programs. */
+function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): SearchSpace['sim'] {
+  return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
+}
+
+/** Widens a span to a quarter of its minimum and four times its maximum. */
+function widenSpan({ min, max }: Span): Span {
+  return { min: roundToThreeDigits(min / 4), max: roundToThreeDigits(max * 4) };
+}
+
+/** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */
+function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSpace | undefined {
+  const requestedFaults = plan.explore?.faults;
+  if (
+    requestedFaults === undefined
+      ? plan.nemesis.length > 0 || system.isProgram === true
+      : requestedFaults.length === 0
+  )
+    return undefined;
+  if (!host.available) return undefined;
+  const all = host.faults.filter((name) => faultDefinitions[name].exploration.isNeverDrawn !== true);
+  const families: readonly FaultName[] =
+    requestedFaults === undefined
+      ? all.filter((name) => faultDefinitions[name].exploration.isOptIn !== true)
+      : requestedFaults === 'all'
+        ? all
+        : requestedFaults;
+  return {
+    families,
+    modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
+    triggers: plan.explore?.triggers ?? [],
+  };
+}
+
+/** Partitions in Maelstrom and in the labs drop messages, so another mode is generated only if the plan uses it. */
+function messageCutModes({ nemesis }: Plan): FaultSpace['modes'] {
+  const planModes = nemesis.flatMap((entry) => (entry.fault === 'partition' ? [entry.mode] : []));
+  return [...new Set(['discard' as const, ...planModes])];
+}
+
+/** Throws if the smallest node count or time in the space is too small for the plan's own faults. */
+function checkOwnFaultsFit({ nemesis, explore, system, time }: Plan): void {
+  const minOfChoice = (choice: Choice<number> | undefined, planValue: number): number =>
+    choice === undefined ? planValue : isRange(choice) ? choice.min : Math.min(...choice);
+  const scene = { nodes: minOfChoice(explore?.nodes, system.nodes), time: minOfChoice(explore?.time, time) };
+  const lane = nemesis.findIndex((entry) => !fitsRun(entry, scene));
+  if (lane < 0) return;
+  throw new UnexplorableError(
+    `nemesis.${lane} is not possible with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
+  );
+}
+
+/** Filters cluster sizes to those that support all of the plan's own faults. */
+function filterClusterSizes(plan: Plan, sizes: readonly number[]): readonly number[] {
+  const fittingSizes = sizes.filter((nodes) =>
+    plan.nemesis.every((entry) => fitsRun(entry, { nodes, time: plan.time })),
+  );
+  return fittingSizes.length > 0 ? fittingSizes : [plan.system.nodes];
+}
+
+/**
+ * Returns weight choices for the operations that the plan uses. If the plan has the workload's default weights, adds
+ * the operations that the system offers and all checks support. Reads never get weight 0, since an error in data that
+ * is never read goes undetected.
+ */
+function operationWeightChoices(
+  { workload: { ops }, checks }: Plan,
+  system: SystemEntry,
+  workload: WorkloadEntry,
+): SearchSpace['ops'] {
+  const isLeftOpen = haveSameWeights(ops, defaultSupportedWeights(workload, system));
+  const more = (f: string): boolean =>
+    isLeftOpen &&
+    system.operations.includes(f) &&
+    checks.every((check) => unsupportedFunctions(check, [f]).length === 0);
+  const fitting = Object.keys(workload.functions).filter((f) => (ops[f] ?? 0) > 0 || more(f));
+  return Object.fromEntries(
+    fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : FUNCTION_WEIGHTS]),
+  );
+}
+
+function haveSameWeights(ops: Plan['workload']['ops'], others: Plan['workload']['ops']): boolean {
+  const functions = Object.keys({ ...ops, ...others });
+  return functions.every((f) => ops[f] === others[f]);
+}

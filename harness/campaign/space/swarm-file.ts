@@ -1,0 +1,28 @@
+/** Builds the parameter space for exploring a plan that was loaded from a file. */
+import { loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
+import { UnexplorableError, type SearchSpace } from './space.ts';
+import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
+
+/** `overrides` are those with which `plan` was loaded. */
+export function loadSwarmSpace(
+  file: string,
+  plan: Plan,
+  catalogue: Catalogue,
+  { set = [], ...overrides }: Overrides,
+  pinnedChoices: SwarmOptions['pinnedChoices'] = {},
+): SearchSpace | { readonly problem: string } {
+  const { host, seed } = plan;
+  try {
+    return buildSwarmSpace(plan, {
+      catalogue,
+      host,
+      pinnedChoices,
+      resolve: (settings) =>
+        loadPlan(file, { ...overrides, host, seed, set: [...set, ...settings] }, catalogue),
+      fixedPaths: set.map((setting) => setting.split('=', 1)[0]!.trim()),
+    });
+  } catch (error) {
+    if (error instanceof UnexplorableError) return { problem: error.message };
+    throw error;
+  }
+}

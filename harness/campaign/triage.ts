@@ -1,0 +1,37 @@
+/** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
+import { explainsUnknown, isDocumented, type Expectation } from '../judge/findings/expectation.ts';
+import { matchesAnySignature, type Finding } from '../judge/findings/finding.ts';
+import type { KnownSignatures } from '../judge/findings/known.ts';
+import { describeSeedError } from './results/failures.ts';
+import type { SeedOutcome } from './outcome.ts';
+
+export type FinishedSeed = Exclude<SeedOutcome, { kind: 'aborted' }>;
+
+export interface Triage {
+  /** The member of the tally that counts the seed. */
+  readonly status: 'valid' | 'invalid' | 'known' | 'unknown' | 'crashed' | 'hung';
+  /** The new findings, or the error of a seed without a verdict. */
+  readonly failures: readonly Finding[];
+  readonly knownFindings: readonly Finding[];
+}
+
+/** `variant` is what the seed's variant expects, if anything. */
+export function triage(
+  outcome: FinishedSeed,
+  knownSignatures: KnownSignatures,
+  variant: Expectation | undefined,
+): Triage {
+  if (outcome.kind !== 'judged')
+    return { status: outcome.kind, failures: [describeSeedError(outcome)], knownFindings: [] };
+  const { verdict, findings, undecided } = outcome;
+  const isKnown = (finding: Finding): boolean =>
+    matchesAnySignature(finding, knownSignatures) ||
+    (variant !== undefined && isDocumented(finding, variant));
+  const divided = {
+    failures: findings.filter((finding) => !isKnown(finding)),
+    knownFindings: findings.filter(isKnown),
+  };
+  if (divided.failures.length > 0) return { status: 'invalid', ...divided };
+  if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };
+  return { status: undecided.length === 0 || explainsUnknown(findings) ? 'known' : 'unknown', ...divided };
+}

@@ -1,0 +1,67 @@
+/** Runs a seed again in real time if the deterministic host cannot run its program. */
+import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import { isThreadMoment } from '../../../nemesis/moments/moment.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { SeedOutcome } from '../outcome.ts';
+import { createBusyLoopPredictor } from '../space/spinning.ts';
+
+type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+
+/** If the deterministic host cannot run this many seeds at the start, it is no longer tried. */
+const MAX_INITIAL_FALLBACKS = 3;
+
+/** `discard` removes what the abandoned run left. */
+export function withFallback(
+  run: RunSeed,
+  host: Plan['host'],
+  discard: (outcome: SeedOutcome) => void,
+): RunSeed {
+  let hasWorked = false;
+  let failures = 0;
+  let fallbackReason = '';
+  const whySpins = createBusyLoopPredictor();
+  return async (plan, signal) => {
+    const predicted = await whySpins(plan);
+    if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {
+      const outcome = await run(plan, signal);
+      // A finding stands, whatever the program did afterwards.
+      if (outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
+      const reason = whyUnsupported(plan, outcome);
+      hasWorked ||= reason === undefined;
+      if (reason === undefined) return outcome;
+      failures++;
+      fallbackReason = reason;
+      discard(outcome);
+    }
+    const outcome = await run(planOnFallbackHost(plan, host), signal);
+    return outcome.kind === 'judged'
+      ? { ...outcome, fallback: { host, why: predicted ?? fallbackReason } }
+      : outcome;
+  };
+}
+
+/** Returns the plan as it runs on `host`, which has no tracer. */
+export function planOnFallbackHost(
+  { holds: _, cpus: __, maxSteps: ___, ...plan }: Plan,
+  host: Plan['host'],
+): Plan {
+  const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
+    entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
+  const { startup } = plan;
+  // A fault that the plan itself requires must not be dropped silently.
+  if (plan.require.faults !== 'some') return { ...plan, host };
+  return {
+    ...plan,
+    host,
+    nemesis: possible(plan.nemesis),
+    ...(startup?.forming && { startup: { ...startup, forming: possible(startup.forming) } }),
+  };
+}
+
+/** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */
+function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefined {
+  if (outcome.kind === 'crashed') return outcome.error.split('\n', 1)[0];
+  if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;
+  if (outcome.kind === 'aborted') return undefined;
+  return outcome.undecided.find(({ checker }) => checker === host)?.summary;
+}

@@ -1,0 +1,40 @@
+/** Runs a seed again without a generated part of its plan, if that part has kept the run from starting. */
+import type { Plan } from '../../plan/index.ts';
+import type { JudgedSeed, SeedOutcome } from '../outcome.ts';
+
+type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+type OmittedPart = NonNullable<JudgedSeed['omitted']>['part'];
+
+/** A node may give up on peers that it cannot reach, but must not crash. */
+const CRASH_PATTERN = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
+
+/** `discard` removes what the abandoned run left. */
+export function withReducedPlanRetry(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
+  return async (plan, signal) => {
+    const outcome = await run(plan, signal);
+    const part = outcome.kind === 'crashed' ? findPartToOmit(plan, outcome.error) : undefined;
+    if (outcome.kind !== 'crashed' || part === undefined) return outcome;
+    discard(outcome);
+    const rerun = await run(omitPlanPart(plan, part), signal);
+    return rerun.kind === 'judged'
+      ? { ...rerun, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
+      : rerun;
+  };
+}
+
+/** `functions` also omits `startup`, so that one more run is enough. */
+export function omitPlanPart({ startup: _, ...plan }: Plan, part: OmittedPart): Plan {
+  if (part === 'startup') return plan;
+  const nemesis = plan.nemesis.filter(
+    ({ timing }) => timing.kind !== 'moment' || timing.moment.operation !== 'enter',
+  );
+  return { ...plan, nemesis };
+}
+
+function findPartToOmit({ startup, require }: Plan, error: string): OmittedPart | undefined {
+  // Only generated faults are optional.
+  if (require.faults !== 'some') return undefined;
+  // A function that an earlier seed reached may be in a library or a process that a ready node does not have yet.
+  if (error.includes('on.enter: ')) return 'functions';
+  return startup !== undefined && !CRASH_PATTERN.test(error) ? 'startup' : undefined;
+}

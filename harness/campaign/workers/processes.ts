@@ -1,0 +1,95 @@
+/**
+ * Runs seeds whose nodes are processes, several side by side. The folder of a valid run is removed at once; any other
+ * folder is named in the outcome.
+ */
+import { rmSync } from 'node:fs';
+import pLimit from 'p-limit';
+import { enableTracerReuse } from '../../../tracer/index.ts';
+import type { Plan } from '../../plan/index.ts';
+import { createCoverageTrialRunner } from '../../run/plan/trial/covering.ts';
+import { userErrorText } from '../../../platform/node/user-error.ts';
+import { withFallback } from './fallback.ts';
+import { withReducedPlanRetry } from './omissions.ts';
+import { withBreakpointFallback } from './noticed-breakpoints.ts';
+import { folderOf, outcomeOf, type SeedOutcome } from '../outcome.ts';
+import type { SeedRunnerPool } from './threads.ts';
+
+export interface ProcessesOptions {
+  /** Number of runs at a time. */
+  readonly jobs: number;
+  /** Timeout per seed in ms of wall time, excluding the time that the seed waits to start. */
+  readonly limit: number;
+  /** The real-time host to use if the plan's host cannot run a seed. */
+  readonly fallback?: Plan['host'] | undefined;
+  /** Aborted when the user ends the campaign. A seed that is then cut short still counts if it has a finding. */
+  readonly interruption?: AbortSignal;
+  /** Where run folders go. */
+  readonly resultsFolder: string;
+  /** Returns the commands that reproduce the run in `folder`. */
+  readonly reproduce: (folder: string) => readonly string[];
+}
+
+export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool {
+  const { jobs, limit, fallback, interruption, resultsFolder, reproduce } = options;
+  const whenFree = pLimit(jobs);
+  const running = new Map<AbortController, Promise<SeedOutcome>>();
+  const closeTracers = enableTracerReuse();
+  const covering = createCoverageTrialRunner();
+  let isClosed = false;
+  const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
+  const runOnHost = withReducedPlanRetry(withBreakpointFallback(runLimited, discard), discard);
+  const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
+  return {
+    run: (plan, signal) => whenFree(runSeed, plan, signal),
+    async close() {
+      isClosed = true;
+      for (const stop of running.keys()) stop.abort();
+      await Promise.all(running.values());
+      await closeTracers();
+    },
+  };
+
+  async function runLimited(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+    if (signal.aborted || isClosed) return { kind: 'aborted' };
+    const stop = new AbortController();
+    const abort = (): void => stop.abort();
+    const timer = setTimeout(abort, limit);
+    signal.addEventListener('abort', abort, { once: true });
+    const run = runOnce(plan, stop.signal);
+    running.set(stop, run);
+    const outcome = await run;
+    running.delete(stop);
+    clearTimeout(timer);
+    signal.removeEventListener('abort', abort);
+    if (!stop.signal.aborted) return outcome;
+    const isCancelled = signal.aborted || isClosed;
+    // A seed that timed out or was interrupted may have shown a finding before.
+    const keepsFindings = !isCancelled || interruption?.aborted === true;
+    if (keepsFindings && outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
+    removeFolder(folderOf(outcome));
+    return isCancelled ? { kind: 'aborted' } : { kind: 'hung', limit };
+  }
+
+  /** Runs one seed. Never rejects: an error becomes part of the outcome. */
+  async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+    let folder: string | undefined;
+    const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
+    const outcome = await covering(plan, { signal, keepFolder })
+      .then((run) => outcomeOf(run, plan.time))
+      .catch(crashOutcome);
+    if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
+      return { ...outcome, ...(folder && { folder }) };
+    removeFolder(folder);
+    return outcome;
+  }
+}
+
+function removeFolder(folder: string | undefined): void {
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+function crashOutcome(error: unknown): SeedOutcome {
+  const text = userErrorText(error);
+  if (text !== undefined) return { kind: 'crashed', error: text, isUsers: true };
+  return { kind: 'crashed', error: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+}

@@ -1,0 +1,83 @@
+/** Messages sent through the queue: batches of seeds and packed runs. */
+import { sep } from 'node:path';
+import type { SeedOutcome } from '../../outcome.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { PackedFolder } from './packed-folder.ts';
+
+/** Seeds per batch: enough to amortize the round trip, and few enough to keep the wait for the last batch short. */
+export const SEEDS_PER_BATCH = 4;
+
+/** Campaign description that workers read before taking its jobs. */
+export interface CampaignNotice {
+  readonly id: string;
+  readonly plan: string;
+  readonly seed: number;
+  /** Faultline's version and build, as `programVersion` returns it. */
+  readonly faultline: string;
+  readonly host: Plan['host'];
+  /** The real-time host for seeds that `host` cannot run. */
+  readonly fallback?: Plan['host'] | undefined;
+  /** For a program, the working directory of the campaign. Workers map paths below it to their own copy. */
+  readonly project?: string | undefined;
+  /** The user's system module: its path relative to the project folder, and a digest of its files. */
+  readonly module: { readonly path: string; readonly digest: string } | undefined;
+  /** Timeout per seed, in ms of wall time. */
+  readonly limit: number;
+}
+
+export interface WorkerNotice {
+  readonly name: string;
+  readonly cores: number;
+  /** Ids of the campaigns that the worker serves. */
+  readonly serves: readonly string[];
+  /** Reasons for refusing other campaigns, by campaign id. */
+  readonly refuses: { readonly [campaign: string]: string };
+}
+
+/** A job's payload. Plans are serialized with `serializePlan`. */
+export type JobPayload =
+  | { readonly kind: 'seeds'; readonly plans: readonly string[] }
+  /** Reruns the plan and records a full run folder. */
+  | { readonly kind: 'record'; readonly plan: string }
+  | { readonly kind: 'shrink'; readonly plan: string };
+
+/** A run folder, and its plan serialized with `serializePlan`. */
+export interface PackedRun {
+  readonly folder: PackedFolder;
+  readonly plan: string;
+}
+
+export interface SeedResult {
+  readonly outcome: SeedOutcome;
+  /** Present for a run on processes that was not valid. */
+  readonly run?: PackedRun;
+}
+
+export type JobResult =
+  | { readonly kind: 'seeds'; readonly results: readonly SeedResult[] }
+  /** `run` is undefined if there was no violation to shrink. */
+  | { readonly kind: 'run'; readonly run: PackedRun | undefined };
+
+/** Placeholder for an unlimited rate, since JSON cannot represent `Infinity`. */
+const UNLIMITED_RATE = 'Infinity of a plan';
+
+export function serializePlan(plan: Plan): string {
+  return JSON.stringify(plan, (_, value: unknown) => (value === Infinity ? UNLIMITED_RATE : value));
+}
+
+export function deserializePlan(text: string): Plan {
+  return JSON.parse(text, (_, value: unknown) => (value === UNLIMITED_RATE ? Infinity : value)) as Plan;
+}
+
+/** Returns the plan with every path below the folder `from` moved below the folder `to`. */
+export function relocatePlan(plan: Plan, from: string, to: string): Plan {
+  const moved = (_: string, value: unknown): unknown =>
+    typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`)
+      ? to + value.slice(from.length)
+      : value;
+  return deserializePlan(JSON.stringify(JSON.parse(serializePlan(plan), moved)));
+}
+
+export function queueNameOf(campaign: string): string {
+  return `faultline-${campaign}`;
+}

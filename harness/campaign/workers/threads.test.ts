@@ -1,0 +1,115 @@
+/**
+ * Tests threads that throw, exit, hang or run out of memory: the seed's outcome reports the cause, and other seeds
+ * continue.
+ */
+import { getActiveResourcesInfo } from 'node:process';
+import { fileURLToPath } from 'node:url';
+import { BroadcastChannel } from 'node:worker_threads';
+import { afterEach, expect, test } from 'vitest';
+import { LOOP_CHANNEL_NAME } from './fixtures/odd-worker.ts';
+import { planFrom, SMALL_PLAN } from './fixtures/plans.ts';
+import type { SeedOutcome } from '../outcome.ts';
+import { createSeedThreadPool, type SeedRunnerPool } from './threads.ts';
+import { builtModule } from '../../../platform/node/built.ts';
+
+const workerModule = builtModule(import.meta.url, 'fixtures/odd-worker');
+const plan = planFrom(SMALL_PLAN);
+let threads: SeedRunnerPool;
+afterEach(() => threads.close());
+
+const startThreads = (options: { limit?: number; threads?: number } = {}): void => {
+  threads = createSeedThreadPool({
+    threads: 2,
+    limit: 60_000,
+    memory: 64 * 2 ** 20,
+    worker: workerModule,
+    ...options,
+  });
+};
+const neverAborted = new AbortController().signal;
+const runSeed = (seed: number, signal = neverAborted): Promise<SeedOutcome> =>
+  threads.run({ ...plan, seed }, signal);
+
+test("a worker thread returns a seed's outcome unchanged", async () => {
+  startThreads();
+  expect(await runSeed(5)).toMatchObject({ kind: 'judged', verdict: 'invalid', marks: { seen: 1 } });
+});
+
+test('an exception in a worker thread fails the seed that it runs, with the stack trace', async () => {
+  startThreads();
+  const outcome = await runSeed(1);
+  expect(outcome).toMatchObject({ kind: 'crashed' });
+  expect(outcome.kind === 'crashed' && outcome.error).toMatch(/an invariant does not hold[^]*odd-worker/);
+});
+
+test(
+  'a worker thread that exits or runs out of memory fails only its own seed',
+  { tags: ['deep'] },
+  async () => {
+    startThreads();
+    const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => runSeed(seed)));
+    expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
+    expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
+    // Crash more threads than the pool has, to show that each is replaced.
+    for (const seed of [12, 22, 32]) expect(await runSeed(seed)).toMatchObject({ kind: 'crashed' });
+    expect(await runSeed(10)).toMatchObject({ kind: 'judged' });
+  },
+);
+
+test('an exploration worker thread gets the given memory limit', async () => {
+  const telling = new URL(
+    `data:text/javascript,import { resourceLimits } from 'node:worker_threads';
+     export default () => { throw new Error(resourceLimits.maxOldGenerationSizeMb + ' MiB') }`,
+  );
+  threads = createSeedThreadPool({ threads: 1, limit: 60_000, memory: 64 * 2 ** 20, worker: telling });
+  expect(await runSeed(1)).toMatchObject({ kind: 'crashed', error: expect.stringContaining('64 MiB') });
+});
+
+test('a worker thread in an endless loop is terminated at the time limit of its seed', async () => {
+  startThreads({ limit: 1000 });
+  expect(await runSeed(3)).toEqual({ kind: 'hung', limit: 1000 });
+});
+
+test(
+  'the time that a seed waits for a worker thread does not count towards its time limit',
+  { tags: ['deep'] },
+  async () => {
+    startThreads({ threads: 1, limit: 5000 });
+    const outcomes = await Promise.all([runSeed(3), runSeed(6), runSeed(7)]);
+    expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
+  },
+);
+
+test('closing the pool of worker threads aborts the running seed and the waiting ones', async () => {
+  startThreads({ threads: 1 });
+  const first = runSeed(6);
+  const others = [runSeed(3), runSeed(7)];
+  await first;
+  await threads.close();
+  expect(await Promise.all(others)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
+});
+
+test(
+  'aborting an exploration terminates worker threads that are in an endless loop',
+  { tags: ['deep'] },
+  async () => {
+    startThreads();
+    const end = new AbortController();
+    const channel = new BroadcastChannel(LOOP_CHANNEL_NAME);
+    const bothLoop = new Promise<void>((resolve) => {
+      let looping = 0;
+      channel.onmessage = () => ++looping === 2 && resolve();
+    });
+    const running = [runSeed(3, end.signal), runSeed(13, end.signal)];
+    await bothLoop;
+    channel.close();
+    end.abort();
+    expect(await Promise.all(running)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
+    expect(await runSeed(0, end.signal)).toEqual({ kind: 'aborted' });
+    await threads.close();
+    expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
+  },
+);
+
+test("the build contains the worker thread's entry point", () =>
+  expect(fileURLToPath(workerModule)).toMatch(/dist.*odd-worker\.js$/));

@@ -1,0 +1,105 @@
+/** Implements `faultline check`: checks recorded histories offline. */
+import { writeFileSync } from 'node:fs';
+import type { CheckResult, Verdict } from '../../../../checkers/types.ts';
+import { createProgress, type Progress } from '../../../judge/check-progress.ts';
+import type { CheckRequest } from '../../../judge/prepare.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
+import { printError, stderr, stdout } from '../../output.ts';
+import { exitCodeForVerdict } from '../../shared/verdict-exit.ts';
+import { chooseLargerHeapMb } from '../../../judge/check/heap.ts';
+import { isUsageError, LocalChecks, type HistoryChecks } from '../../../judge/check/local.ts';
+import type { PartialReport } from '../../../judge/check/protocol.ts';
+import { getPerKeyResults, reportAsJson, type Report } from '../../../judge/check/report.ts';
+import { reportLines } from '../../../views/terminal/check-lines.ts';
+import { SupervisedChecks } from '../../../judge/check/supervised.ts';
+
+export interface CheckCliOptions extends CheckRequest {
+  readonly json?: boolean;
+  readonly counterexample?: string;
+}
+
+/** A preliminary verdict is not printed if the full verdict follows within this many ms. */
+const NOTICE_DELAY_MS = 250;
+
+export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
+  const reports: Report[] = [];
+  const progress = createProgress(stderr);
+  let notice: NodeJS.Timeout | undefined;
+  const checks = createHistoryChecks(paths, options, progress, (history, partial) => {
+    const text = earlyVerdict(partial, options);
+    clearTimeout(notice);
+    if (text === undefined) return;
+    notice = setTimeout(() => {
+      progress.clear();
+      stderr.line(`${printableLine(history)}: ${text}`);
+    }, NOTICE_DELAY_MS);
+  });
+  try {
+    for (const path of paths.length > 1 ? paths : []) await checks.validate(path);
+    for (const path of paths) {
+      const report = await checks.check(path).finally(() => clearTimeout(notice));
+      reports.push(report);
+      progress.clear();
+      if (!options.json) stdout.lines(reportLines(report));
+    }
+  } catch (error) {
+    progress.clear();
+    if (!isUsageError(error)) throw error;
+    printError(error.message);
+    return EXIT.usage;
+  } finally {
+    await checks.close();
+  }
+  if (options.json) stdout.json(reports.length === 1 ? reportAsJson(reports[0]!) : reports.map(reportAsJson));
+  else if (reports.length > 1) stdout.line(verdictCountsText(reports));
+  if (options.witness !== undefined) saveKeysWithVerdict(options.witness, reports, 'valid');
+  if (options.counterexample !== undefined) saveKeysWithVerdict(options.counterexample, reports, 'invalid');
+  return worstExit(
+    reports.map(({ judged }) =>
+      exitCodeForVerdict({ ...judged, checks: judged.checks as readonly CheckResult[] }),
+    ),
+  );
+}
+
+/**
+ * Returns the checker to use. Uses a worker thread only if there is a limit or a larger heap is needed, because a
+ * thread doubles the time of a small check.
+ */
+function createHistoryChecks(
+  paths: readonly string[],
+  options: CheckCliOptions,
+  progress: Progress,
+  onPartial: (history: string, partial: PartialReport) => void,
+): HistoryChecks {
+  const heap = chooseLargerHeapMb(paths);
+  if (options.isTimeoutDefault && options.isMemoryDefault && heap === undefined)
+    return new LocalChecks(options, progress);
+  const needsAllKeys = options.json === true || options.witness !== undefined;
+  return new SupervisedChecks({ checkRequest: options, needsAllKeys, heap, progress, onPartial });
+}
+
+/** Returns the verdict on the requested isolation level, if other levels are still being checked. */
+function earlyVerdict({ prepared, judged }: PartialReport, options: CheckRequest): string | undefined {
+  const { level, transactionsOn } = prepared?.meaning ?? {};
+  const verdict = judged?.checks.find(({ checker }) => checker === 'transactions')?.verdict ?? 'unknown';
+  if (level === undefined || transactionsOn !== 'registers' || verdict === 'unknown') return undefined;
+  const until = options.isTimeoutDefault ? '' : ' until --timeout';
+  return `${level.value} ${verdict === 'valid' ? 'holds' : 'is broken'}; checking the other levels${until}`;
+}
+
+function saveKeysWithVerdict(file: string, reports: readonly Report[], verdict: Verdict): void {
+  const lines = reports.flatMap(({ history, judged }) =>
+    getPerKeyResults(judged)
+      .filter((key) => key.verdict === verdict)
+      .map((key) => `${JSON.stringify({ history, ...key })}\n`),
+  );
+  writeFileSync(file, lines.join(''));
+}
+
+function verdictCountsText(reports: readonly Report[]): string {
+  const counts = (['valid', 'invalid', 'unknown'] as const).map(
+    (verdict) => `${reports.filter(({ judged }) => judged.verdict === verdict).length} ${verdict}`,
+  );
+  return `${reports.length} histories: ${counts.join(', ')}`;
+}

@@ -1,0 +1,26 @@
+/** `faultline report [RUN|CAMPAIGN|HISTORY]`: writes an HTML report. */
+import { Command } from 'commander';
+import { addInterpretationOptions, type InterpretationNames } from '../../options/interpretation-options.ts';
+import type { ReportCliOptions } from './report.ts';
+
+export function reportCommand(names: InterpretationNames): Command {
+  const command = new Command('report')
+    .description('write a self-contained HTML report of a run, campaign or history')
+    .argument('[run]', 'folder of a run or campaign, or a history file to check first', 'results/latest')
+    .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
+  command.option('--open', 'open the report in a browser');
+  return addInterpretationOptions(command, names)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  faultline report --open
+  faultline report results/raft-kv/2026-11-25T234426Z-1 --out report.html
+  faultline report results/etcd/explored-2026-11-25T234426Z-1 --open
+  faultline report locks.edn --model mutex`,
+    )
+    .action(async (run: string, options: ReportCliOptions) => {
+      const { report } = await import('./report.ts');
+      process.exitCode = await report(run, options);
+    });
+}

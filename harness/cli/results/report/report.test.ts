@@ -1,0 +1,41 @@
+/** Tests `faultline report --open` with a fake browser that records its arguments. */
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { faultlineIn } from '../../testing/in-process.ts';
+
+const HISTORY = `{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}\n`;
+
+let folder: string;
+beforeEach(() => {
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-report-')));
+  writeFileSync(join(folder, 'h.edn'), HISTORY);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
+
+test('--open passes the report to the browser', async () => {
+  const browser = join(folder, 'browser');
+  writeFileSync(browser, '#!/bin/sh\necho "$1" >given.txt\n', { mode: 0o755 });
+  vi.stubEnv('BROWSER', browser);
+  const { exitCode, stdout, stderr } = await faultlineIn(folder, 'report', 'h.edn', '--open');
+  expect([exitCode, stdout], stderr).toEqual([0, 'report.html']);
+  const readBrowserArgument = (): string => readFileSync(join(folder, 'given.txt'), 'utf8');
+  await vi.waitFor(
+    () => expect(readBrowserArgument()).toBe(`${pathToFileURL(join(folder, 'report.html')).href}\n`),
+    {
+      timeout: 60_000,
+    },
+  );
+});
+
+test('without a browser, the report is written and advice is printed', async () => {
+  vi.stubEnv('BROWSER', join(folder, 'none'));
+  const { exitCode, stdout, stderr } = await faultlineIn(folder, 'report', 'h.edn', '--open');
+  expect([exitCode, stdout]).toEqual([0, 'report.html']);
+  expect(stderr).toContain('open the file yourself, or name one: BROWSER=');
+});

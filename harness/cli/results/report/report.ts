@@ -1,0 +1,106 @@
+/** Implements `faultline report`: writes a run, a campaign, or a history after checking it, as one HTML file. */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { HistoryFormatError } from '../../../../history/reader.ts';
+import { campaignPageHtml, listLinkedRunFolders } from '../../../views/html/campaign/campaign-page.ts';
+import { campaignFolderAt, readCampaign } from '../../../views/html/campaign/stored-campaign.ts';
+import { createProgress } from '../../../judge/check-progress.ts';
+import type { UserOptions } from '../../../judge/interpret/interpretation.ts';
+import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../../judge/limits.ts';
+import { AmbiguousHistoryError } from '../../../judge/interpret/operations/ambiguous-history-error.ts';
+import { reportOfHistory } from '../../../views/report/history-report.ts';
+import { REPORT_FILE, linksForSavedPage } from '../../../views/html/links.ts';
+import { NoRunError, renderRunReport } from '../../../views/report/run-report.ts';
+import { replaceFileAtomically } from '../../../store/run-files.ts';
+import { findRunFolder, RunFolder } from '../../../store/run-folder.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { formatCheckArguments } from '../../options/interpretation-options.ts';
+import { openInBrowser } from './open-in-browser.ts';
+import { printError, stderr, stdout } from '../../output.ts';
+
+export interface ReportCliOptions extends UserOptions {
+  readonly out?: string;
+  readonly open?: boolean;
+}
+
+export async function report(
+  run: string,
+  { out, open = false, ...userOptions }: ReportCliOptions,
+): Promise<number> {
+  if (run !== '-' && !existsSync(run)) {
+    printError(
+      `no run at ${run}: run a plan first, or name a run's folder, a campaign's folder or a history`,
+    );
+    return EXIT.usage;
+  }
+  const typed = formatCheckArguments(userOptions);
+  const campaign = run === '-' ? undefined : campaignFolderAt(run);
+  if (campaign !== undefined && typed.length > 0) {
+    printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
+    return EXIT.usage;
+  }
+  const folder = run === '-' ? undefined : findRunFolder(run);
+  try {
+    const file =
+      campaign !== undefined
+        ? await writeCampaignReport(campaign, out)
+        : folder !== undefined && typed.length === 0
+          ? await writeRunReport(folder, out)
+          : await writeHistoryReport(run, out, userOptions, typed);
+    stdout.line(relative(process.cwd(), file) || file);
+    if (open) await openInBrowser(file);
+    return EXIT.met;
+  } catch (error) {
+    const isUsageError =
+      error instanceof NoRunError ||
+      error instanceof HistoryFormatError ||
+      error instanceof AmbiguousHistoryError;
+    if (!isUsageError) throw error;
+    printError(error.message);
+    return EXIT.usage;
+  }
+}
+
+async function writeRunReport(
+  folder: RunFolder,
+  outputFile = join(folder.path, REPORT_FILE),
+): Promise<string> {
+  folder.write(outputFile, await renderRunReport(folder, linksForSavedPage(outputFile)));
+  return outputFile;
+}
+
+/** Without `outputFile`, also writes the pages of the runs to which the campaign's page links. */
+async function writeCampaignReport(path: string, outputFile: string | undefined): Promise<string> {
+  const campaign = readCampaign(path);
+  for (const run of outputFile === undefined ? listLinkedRunFolders(campaign) : [])
+    await writeRunReport(new RunFolder(run)).catch((error: unknown) =>
+      printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
+    );
+  const file = outputFile ?? join(path, REPORT_FILE);
+  replaceFileAtomically(file, campaignPageHtml(campaign, linksForSavedPage(file)));
+  return file;
+}
+
+async function writeHistoryReport(
+  path: string,
+  outputFile: string | undefined,
+  userOptions: UserOptions,
+  typed: readonly string[],
+): Promise<string> {
+  const progress = createProgress(stderr);
+  const checkRequest = {
+    ...userOptions,
+    timeout: CHECK_TIMEOUT_MS,
+    isTimeoutDefault: true,
+    isMemoryDefault: true,
+    memory: CHECK_MEMORY_BYTES,
+  };
+  try {
+    const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
+    const file = outputFile ?? join(path === '-' ? '.' : dirname(history), REPORT_FILE);
+    replaceFileAtomically(file, html);
+    return file;
+  } finally {
+    progress.clear();
+  }
+}

@@ -1,0 +1,55 @@
+/** Formats the results of several runs: one line each and a total. */
+import chalk from 'chalk';
+import { headlineOf, runStatusOf, type ReportedRun } from '../../../views/ci/outcome.ts';
+import { isFailingStatus, type RunStatus } from '../../../views/ci/test-case.ts';
+import type { ExitCode } from '../../exit-codes.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { verdictLines } from '../../../views/terminal/verdict.ts';
+import { plural } from '../../../../platform/text/text.ts';
+import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+
+export interface PlanOutcome extends ReportedRun {
+  readonly exit: ExitCode;
+}
+
+const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
+  met: chalk.green('✓'),
+  allowed: chalk.yellow('?'),
+  violated: chalk.red('✗'),
+  unknown: chalk.yellow('?'),
+  failed: chalk.red('✗'),
+  'not run': chalk.yellow('?'),
+  'left out': chalk.dim('–'),
+};
+
+/** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
+export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {}): readonly string[] {
+  const { plan, seed, verdict, folder, seconds } = run;
+  const row = `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
+  const isTold = verdict === undefined || folder === undefined || verdict.met;
+  return isTold ? [row] : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
+}
+
+/**
+ * Skipped repetitions are counted but not listed. If `isTold` is true, passing runs were already printed and are not
+ * listed again.
+ */
+export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): readonly string[] {
+  const done = outcomes.filter((run) => runStatusOf(run) !== 'left out');
+  const isRepeated = done.some(({ round }) => round > 0);
+  const nameOf = ({ plan, seed }: PlanOutcome): string =>
+    isRepeated ? `${printableLine(plan)}, seed ${seed}` : printableLine(plan);
+  const width = Math.max(...done.map((run) => nameOf(run).length));
+  const rows = done
+    .filter((run) => !isTold || isFailingStatus(runStatusOf(run)))
+    .map((run) => {
+      const headline = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
+      return `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(headline)}`;
+    });
+  const metCount = done.filter((run) => runStatusOf(run) === 'met').length;
+  const allowed = done.filter((run) => runStatusOf(run) === 'allowed').length;
+  const passed = allowed > 0 ? `, ${allowed} unknown but allowed` : '';
+  const left = outcomes.length - done.length;
+  const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped for lack of time` : '';
+  return [...rows, chalk.bold(`${metCount} of ${done.length} as expected${passed}${rest}`)];
+}

@@ -1,0 +1,54 @@
+/** `faultline exec -- COMMAND`: runs any command deterministically, in virtual time. */
+import { Command } from 'commander';
+import { addSeedOptions } from '../../shared/seed-options.ts';
+import { EXEC_DEFAULTS } from './defaults.ts';
+import type { ExecOptions } from './exec.ts';
+
+export function execCommand(): Command {
+  const command = new Command('exec')
+    .description(
+      'run any command or test binary in virtual time, with its threads in an order chosen by a seed',
+    )
+    .usage('[options] -- <command> [arguments...]')
+    .argument('<command...>', 'the program and its arguments');
+  return addSeedOptions(command, EXEC_DEFAULTS, {
+    seed: "first seed, 1 by default; without --seeds, run only this seed and print the command's output",
+    seeds: 'number of seeds to try',
+    jobs: 'number of seeds to run at a time; they share the files outside /tmp',
+    timeout: 'virtual time limit per seed',
+    limit: 'CPU time for which a thread may run without a system call',
+    holds: 'hold threads for a moment at instructions that the seed picks, to find races',
+  })
+    .option(
+      '--fail-on-crash',
+      'fail a seed that prints a panic, an uncaught exception or a sanitizer report, even if it exits with 0',
+    )
+    .addHelpText(
+      'after',
+      `
+The command and its child processes run one thread at a time. The seed determines that order and all random
+bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks,
+exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The command has its own loopback
+network and /tmp, no other network, and no input. Requires Linux on x86-64.
+
+Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
+For the first failure, the holds that it needs are named with their functions and lines. "go test" and
+"cargo test" build once, and each seed runs only the tests.
+
+Examples:
+  faultline exec --seeds 200 -- ./server.test -test.run Election
+  faultline exec --seed 17 -- ./server.test -test.run Election    # repeat one seed
+  faultline exec --seeds 100 -- go test ./...
+  faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
+  faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
+  faultline exec --seeds 50 --known known.yaml --reporter junit=junit.xml -- ./server.test
+
+Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 too many seeds were unknown, because the
+command used an unsupported system call or a thread ran longer than --limit without one; 130 interrupted;
+254 invalid arguments or not supported on this machine; 255 internal error.`,
+    )
+    .action(async (argv: string[], options: ExecOptions) => {
+      const { exec } = await import('./exec.ts');
+      process.exitCode = await exec(argv, options);
+    });
+}

@@ -1,0 +1,12 @@
+import { formatRerunCommand } from '../../shared/seed-options.ts';
+import { EXEC_DEFAULTS } from './defaults.ts';
+
+/** Returns the command line that runs one seed of `argv` again. */
+export function formatExecCommand(
+  argv: readonly string[],
+  seed: number,
+  options: Parameters<typeof formatRerunCommand>[2] & { readonly failOnCrash?: boolean },
+): string {
+  const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
+  return formatRerunCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]);
+}

@@ -1,0 +1,68 @@
+/** Implements `faultline doctor`: reports which features work on this machine. */
+import chalk from 'chalk';
+import { diagnoseContainers } from '../../../run/doctor/containers.ts';
+import { runDiagnostic, type Diagnostic, type Section } from '../../../run/doctor/finding.ts';
+import { diagnoseHosts } from '../../../run/doctor/hosts.ts';
+import { diagnoseMachine } from '../../../run/doctor/machine.ts';
+import { diagnoseNetwork } from '../../../run/doctor/network.ts';
+import { diagnoseResultsFolder } from '../../../run/doctor/results.ts';
+import { diagnoseTerminal } from '../../../run/doctor/terminal.ts';
+import { packageVersion } from '../../../run/plan/environment.ts';
+import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { stdout } from '../../output.ts';
+
+const STATE_SYMBOLS: { readonly [state in Diagnostic['state']]: string } = {
+  ok: chalk.green('✓'),
+  poor: chalk.yellow('!'),
+  missing: chalk.red('✗'),
+  note: chalk.dim('·'),
+};
+
+export async function doctor({
+  out,
+  json,
+}: {
+  readonly out: string;
+  readonly json?: boolean;
+}): Promise<ExitCode> {
+  const looks = [
+    ['machine', diagnoseMachine, false],
+    ['network', diagnoseNetwork, true],
+    ['disk', () => diagnoseResultsFolder(out), true],
+    ['terminal', diagnoseTerminal, false],
+    ['containers', diagnoseContainers, false],
+    ['hosts', diagnoseHosts, true],
+  ] as const;
+  const sections: Section[] = [];
+  if (!json) stdout.line(`faultline ${packageVersion()} on ${process.platform} ${process.arch}`);
+  for (const [title, diagnose, needed] of looks) {
+    const section = { title, findings: await runDiagnostic(title, diagnose, needed) };
+    sections.push(section);
+    if (!json) stdout.lines(sectionLines(section));
+  }
+  const findings = sections.flatMap((section) => section.findings);
+  const broken = findings.filter(({ needed, state }) => needed === true && state === 'missing');
+  const works = broken.length === 0;
+  if (json) stdout.json({ works, sections });
+  else {
+    const poor = findings.filter(({ state }) => state === 'poor').length;
+    const better = poor === 0 ? '' : `, ${poor === 1 ? 'one thing' : `${poor} things`} could be better`;
+    const headline = works
+      ? chalk.green(`process and sim work here${better}`)
+      : chalk.red('some features do not work on this machine');
+    stdout.lines(['', `${headline}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
+  }
+  return works ? EXIT.met : EXIT.harness;
+}
+
+function sectionLines({ title, findings }: Section): readonly string[] {
+  const width = Math.max(...findings.map(({ name }) => name.length));
+  return [
+    '',
+    chalk.bold(title),
+    ...findings.flatMap(({ name, state, found, hint }) => [
+      `  ${STATE_SYMBOLS[state]} ${name.padEnd(width)}  ${found}`,
+      ...(hint === undefined ? [] : [chalk.dim(`    ${' '.repeat(width)}  → ${hint}`)]),
+    ]),
+  ];
+}

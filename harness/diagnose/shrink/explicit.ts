@@ -1,0 +1,86 @@
+/**
+ * Converts a randomly generated run into a plan that lists every operation (time, client) and fault (time, nodes,
+ * links). Nothing else changes, so the plan usually still fails in simulation, and individual operations and faults can
+ * then be removed.
+ */
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { requiredKeyCount } from '../../plan/fill-in.ts';
+import {
+  roundToNanoseconds,
+  normalizeScheduledFault,
+  type Plan,
+  type PlanOperation,
+} from '../../plan/index.ts';
+import { KEY_PATTERN } from '../../plan/schema/operation-fields.ts';
+import { hasValidTimes, type Fault } from './change.ts';
+import type { FailingRun } from './failing.ts';
+
+export function isExplicit({ schedule, workload }: Plan): boolean {
+  return schedule !== undefined && workload.operations !== undefined;
+}
+
+export function explicitPlan({ plan, run }: FailingRun): Plan {
+  const { clients, keys, operations = generatedOperations(run.history, clients) } = plan.workload;
+  // A plan cannot list operations on anything but keys, such as the streams of `watch`. They stay generated.
+  const canBeListed = operations.every(({ key }) => key === undefined || KEY_PATTERN.test(key));
+  return {
+    ...plan,
+    // Raise `keys` if necessary, because some workloads add keys during the run.
+    ...(canBeListed && {
+      workload: { ...plan.workload, keys: Math.max(keys, requiredKeyCount(operations)), operations },
+    }),
+    nemesis: [],
+    schedule:
+      plan.schedule ??
+      run.schedule
+        .map((fault) => fitFaultToPlan(fault, plan.time))
+        .filter((fault) => hasValidTimes(fault, plan.time)),
+  };
+}
+
+/** Returns a recorded fault as a plan of the length `time` lists it. */
+export function fitFaultToPlan({ at, until, on, effect }: Fault, time: number): Fault {
+  return normalizeScheduledFault({
+    at: roundUpToNanosecond(at),
+    until: Math.min(roundUpToNanosecond(until), time),
+    on,
+    effect,
+  });
+}
+
+/** Rounds up to a whole nanosecond. Rounding down would move a fault triggered by a mark before its trigger. */
+function roundUpToNanosecond(ms: number): number {
+  return Math.ceil(ms * 1e6) / 1e6;
+}
+
+/** Returns the generated operations with their clients, excluding the final reads. */
+function generatedOperations(history: readonly Op[], clients: number): readonly PlanOperation[] {
+  const end = history.findIndex(({ process, f }) => process === 'runner' && f === 'final-reads');
+  const clientOps = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
+  // Measure times from the first operation, which is due when the load starts.
+  const start = clientOps[0]?.time ?? 0;
+  const clientOf = new Map<Op['process'], number>();
+  const free = new Map<number, number>();
+  let next = clients;
+  return clientOps.flatMap(({ process, type, time, f, key, value }): PlanOperation[] => {
+    // After an indeterminate operation, a client continues under the next process number.
+    const client = clientOf.get(process) ?? Number(process);
+    if (type === 'info') clientOf.set(next++, client);
+    if (type !== 'invoke') {
+      free.set(client, time);
+      return [];
+    }
+    // Schedule an operation that waited for its client slightly early, so that it waits again and starts at exactly the
+    // same time.
+    const waited = free.get(client) === time;
+    return [
+      {
+        at: roundToNanoseconds(Math.max(0, time - start - (waited ? 1 : 0)) / 1e6),
+        client,
+        f,
+        ...(key !== undefined && { key }),
+        ...(value !== undefined && { value }),
+      },
+    ];
+  });
+}

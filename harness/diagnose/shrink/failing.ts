@@ -1,0 +1,52 @@
+/** A plan that fails, with the failing run. */
+import { isClientOp } from '../../../history/op.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { TrialRun } from '../../run/plan/trial/trial.ts';
+
+export interface FailingRun {
+  readonly plan: Plan;
+  readonly run: TrialRun;
+}
+
+/** Converts a history time to plan time (ms since the load started). Returns undefined if no client ran. */
+export function toPlanTime({ plan, run }: FailingRun, time: number): number | undefined {
+  const first = run.history.find(isClientOp);
+  return first && (time - first.time) / 1e6 + (plan.workload.operations?.[0]?.at ?? 0);
+}
+
+/** Runs a candidate, possibly with other network seeds. Returns the plan and its run if it still fails. */
+export type CandidateRunner = (candidate: Plan) => Promise<FailingRun | undefined>;
+
+/** One way to make a failing plan smaller. */
+export interface Pass {
+  /** Name shown in the report, such as `fewer faults`. */
+  readonly name: string;
+  /** Minimum number of extra runs of a candidate that does not fail. */
+  readonly retries?: number;
+  /** Returns the smallest failing plan found, or `from` if no candidate failed. */
+  shrink(from: FailingRun, attempt: CandidateRunner): Promise<FailingRun>;
+}
+
+export interface PlanSize {
+  readonly nodes: number;
+  readonly clients: number;
+  readonly keys: number;
+  /** Number of faults injected. */
+  readonly faults: number;
+  /** Number of listed client operations (excluding final reads), or of all operations if the plan lists none. */
+  readonly ops: number;
+  /** Duration of the load, in ms of virtual time. */
+  readonly time: number;
+}
+
+export function measurePlanSize({ plan, run }: FailingRun): PlanSize {
+  const { clients, keys, operations } = plan.workload;
+  return {
+    nodes: plan.system.nodes,
+    clients,
+    keys,
+    faults: plan.schedule?.length ?? run.schedule.length,
+    ops: operations?.length ?? run.ops,
+    time: plan.time,
+  };
+}

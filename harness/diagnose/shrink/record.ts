@@ -1,0 +1,89 @@
+/**
+ * Provides the run folder of a shrunk plan, with a report of the steps that shrank it. A run on processes already has
+ * its folder. A simulation is recorded once more, and both that run and the saved plan file are verified.
+ */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { abortAfterGrace } from '../../../platform/node/grace.ts';
+import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../../plan/index.ts';
+import type { Op } from '../../../history/op.ts';
+import { readHistory } from '../../../history/reader.ts';
+import { runPlan, type RunOutcome } from '../../run/plan/run.ts';
+import { updateLatestLink, RunFolder } from '../../store/run-folder.ts';
+import { selectTrialRunner } from '../../run/plan/trial/index.ts';
+import { confirmInRealTime } from './confirm.ts';
+import { buildShrinkReport, type ShrinkReport } from './report.ts';
+import type { ShrinkResult } from './shrink.ts';
+import { matchingFinding, violationText } from './violation.ts';
+
+export interface RecordOptions {
+  /** The parent directory of run folders. */
+  readonly resultsFolder: string;
+  /** Stops the recording after a grace period. The folder then has the plan, and a verdict marked as interrupted. */
+  readonly signal?: AbortSignal;
+  readonly catalogue: Catalogue;
+  /** Number of real-time runs of a program's shrunk plan. */
+  readonly confirmations: number;
+  /** Returns the commands that repeat the run in `folder`. */
+  readonly reproduce: (folder: string) => readonly string[];
+}
+
+export interface RecordedShrink extends RunOutcome {
+  readonly report: ShrinkReport;
+}
+
+export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
+  const { resultsFolder, catalogue, confirmations, signal = new AbortController().signal } = options;
+  const { recording } = shrunk.smallestRun.run;
+  if (recording === undefined || !existsSync(recording.folder))
+    return rerunAndRecord(shrunk, options, signal);
+  const folder = new RunFolder(recording.folder);
+  updateLatestLink(resolve(resultsFolder), folder.path);
+  const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
+  const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
+  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  return { ...recording, report };
+}
+
+async function rerunAndRecord(
+  shrunk: ShrinkResult,
+  { resultsFolder, reproduce }: RecordOptions,
+  interrupt: AbortSignal,
+): Promise<RecordedShrink> {
+  const signal = abortAfterGrace(interrupt);
+  const outcome = await runPlan(shrunk.smallestRun.plan, {
+    resultsFolder,
+    reproduce,
+    signal,
+    onEvent: () => undefined,
+  });
+  const folder = new RunFolder(outcome.folder);
+  const report = buildShrinkReport(shrunk);
+  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  if (outcome.verdict.interrupted) return { ...outcome, report };
+  const history = [...readHistory(folder.history)];
+  if (matchingFinding(outcome.verdict, shrunk.violation) === undefined) {
+    throw new Error(
+      `the shrunk plan failed during shrinking, but not when it was recorded: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
+    );
+  }
+  await repeatFromFile(folder, history, interrupt);
+  return { ...outcome, report };
+}
+
+/**
+ * Verifies the saved plan by running it from its file. Throws if the plan cannot be loaded or produces another history.
+ */
+async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal: AbortSignal): Promise<void> {
+  const loaded = loadPlan(folder.plan, {}, await loadCatalogue([folder.plan]));
+  if ('problems' in loaded) {
+    throw new Error(`the saved shrunk plan is invalid:\n${formatProblems(loaded.problems)}`);
+  }
+  const rerun = await selectTrialRunner(loaded.plan).run(loaded.plan, { signal });
+  if (signal.aborted) return;
+  const isSame =
+    rerun.history.length === history.length &&
+    rerun.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
+  if (!isSame)
+    throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
+}

@@ -1,0 +1,89 @@
+/** End-to-end tests of shrinking, on real seeded bugs in simulation. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
+import { simulate } from '../../run/plan/run-in-memory.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { measurePlanSize } from './failing.ts';
+import { recordShrunkRun } from './record.ts';
+import { shrinkRun } from './shrink.ts';
+import { findingBySignature } from './violation.ts';
+
+const componentCatalogue = await loadCatalogue();
+const HOUR = 3_600_000;
+
+let resultsFolder: string;
+beforeEach(() => {
+  resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
+});
+afterEach(() => rmSync(resultsFolder, { recursive: true }));
+
+function planOf(file: string, seed: number): Plan {
+  const loaded = loadPlan(file, { host: 'sim', seed, time: '5s' }, componentCatalogue);
+  if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
+  return loaded.plan;
+}
+
+test(
+  'a seeded bug shrinks to a few operations and one fault, in a plan file that fails by itself',
+  { tags: ['deep'] },
+  async () => {
+    const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), {
+      catalogue: componentCatalogue,
+      budget: HOUR,
+    });
+    expect(shrunk?.isMinimal).toBe(true);
+    const size = measurePlanSize(shrunk!.smallestRun);
+    expect(size.ops).toBeLessThanOrEqual(5);
+    expect(size.faults).toBeLessThanOrEqual(2);
+
+    const { folder, verdict, report } = await recordShrunkRun(shrunk!, {
+      resultsFolder,
+      reproduce: () => [],
+      catalogue: componentCatalogue,
+      confirmations: 0,
+    });
+    expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
+    expect(report.to).toEqual(size);
+    expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(
+      JSON.parse(JSON.stringify(report)),
+    );
+
+    const reloaded = loadPlan(new RunFolder(folder).plan, {}, componentCatalogue);
+    if ('problems' in reloaded) throw new Error(JSON.stringify(reloaded.problems));
+    // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
+    const { rate, ops } = reloaded.plan.workload;
+    const { plan } = shrunk!.smallestRun;
+    expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
+    expect(findingBySignature(await simulate(reloaded.plan), shrunk!.targetSignature)).toBeDefined();
+  },
+);
+
+test('shrinking is deterministic', { tags: ['deep'] }, async () => {
+  const shrinkOnce = async () => {
+    const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
+      catalogue: componentCatalogue,
+      budget: HOUR,
+    });
+    return [shrunk?.smallestRun.plan, shrunk?.attemptCount, shrunk?.steps];
+  };
+  expect(await shrinkOnce()).toEqual(await shrinkOnce());
+});
+
+test('a plan that does not fail is not shrunk', async () => {
+  const plan = planOf('plans/bugs/raft-kv/no-dedup.yaml', 1);
+  const correct = { ...plan, system: { ...plan.system, bugs: [] } };
+  expect(await shrinkRun(correct, { catalogue: componentCatalogue, budget: HOUR })).toBeUndefined();
+});
+
+test('shrinking leaves a plan that is already minimal unchanged', { tags: ['deep'] }, async () => {
+  const first = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
+    catalogue: componentCatalogue,
+    budget: HOUR,
+  });
+  const second = await shrinkRun(first!.smallestRun.plan, { catalogue: componentCatalogue, budget: HOUR });
+  expect(second!.smallestRun.plan).toEqual(first!.smallestRun.plan);
+  expect([second!.steps, second!.isMinimal]).toEqual([[], true]);
+});

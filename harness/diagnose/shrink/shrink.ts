@@ -1,0 +1,181 @@
+/** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { revalidate } from '../../plan/revalidate.ts';
+import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
+import { isExpected } from '../../judge/findings/expectation.ts';
+import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { findingsOf } from '../../judge/findings.ts';
+import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../../plan/index.ts';
+import {
+  selectTrialRunner,
+  type Trial,
+  type TrialOptions,
+  type TrialRun,
+} from '../../run/plan/trial/index.ts';
+import type { FailingRun } from './failing.ts';
+import { KeptRuns } from './kept-runs.ts';
+import { selectShrinkPasses } from './passes/index.ts';
+import { search, type SearchResult, type Progress } from './search.ts';
+import { matchingFinding, findingBySignature } from './violation.ts';
+
+/** Limits for shrinking each kind of violation that an exploration finds. */
+export const FINDING_SHRINK_LIMITS = {
+  budget: { thread: 60_000, processes: 120_000 },
+  confirmations: 3,
+} as const;
+
+export interface ShrinkOptions {
+  readonly catalogue: Catalogue;
+  /** Time limit in ms. */
+  readonly budget: number;
+  /** Stops shrinking early. The result is the smallest plan so far. */
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (progress: Progress) => void;
+  /** Where to keep the folder of the smallest run on processes. */
+  readonly keepFolder?: TrialOptions['keepFolder'];
+  /** Gives up if the plan does not show the finding that it expects, instead of shrinking another. */
+  readonly isStrict?: boolean;
+  /** Defaults to the trial of the plan's host. */
+  readonly trial?: Trial;
+}
+
+export interface ShrinkResult extends SearchResult {
+  readonly start: FailingRun;
+  /** The finding of the smallest plan. */
+  readonly violation: Finding;
+  /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
+  readonly targetSignature: string;
+  /** Wall time in ms. */
+  readonly elapsedMs: number;
+}
+
+/** Number of real-time runs in which the original plan may show its violation. */
+const INITIAL_RUNS = 5;
+
+/**
+ * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
+ * if the plan shows no finding, or its first run is aborted. The shrunk plan is an ordinary
+ * standalone plan that normally lists its operations and faults, and expects `invalid`.
+ */
+export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<ShrinkResult | undefined> {
+  const { catalogue, budget, onProgress = () => undefined, trial = selectTrialRunner(plan) } = options;
+  const signal = options.signal ?? new AbortController().signal;
+  const begin = performance.now();
+  const elapsed = (): number => performance.now() - begin;
+  const system = systemEntryOf(plan, catalogue);
+  const keptRuns = new KeptRuns(options.keepFolder);
+  const run = (candidate: Plan): Promise<TrialRun> =>
+    trial.run(candidate, { signal, ...keptRuns.prepareNextRun() });
+  let result: FailingRun | undefined;
+  try {
+    const failing = prepareForShrinking(plan, resolveExecutionMode(plan).ordersMessages);
+    const [expectedSignature] = plan.expectedFindings ?? [];
+    const tries = {
+      times: trial.isDeterministic ? 1 : INITIAL_RUNS,
+      signal,
+      isStrict: options.isStrict === true,
+    };
+    const first = await firstFailure(failing, expectedSignature, run, tries);
+    if (first === undefined) return undefined;
+    const { finding, ...start } = first;
+    // In real time, the operation that first observes a wrong order varies from run to run.
+    const findingIn = (trialRun: TrialRun): Finding | undefined =>
+      trial.isDeterministic
+        ? findingBySignature(trialRun, signatureOf(finding))
+        : matchingFinding(trialRun, finding);
+    keptRuns.keepRun(start);
+    const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
+      run: async (candidate) =>
+        trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
+      passes: selectShrinkPasses(system, finding.checker, trial),
+      // In real time, a candidate that passed once gets a second run.
+      ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
+      hasTimeLeft: () => elapsed() < budget,
+      signal,
+      onProgress,
+      onFailing: (smaller) => keptRuns.keepRun(smaller),
+    });
+    // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
+    // generated operations then.
+    result =
+      stringifyPlan(found.smallestRun.plan).length > MAX_CHARS
+        ? found.smallestGeneratedRun
+        : found.smallestRun;
+    const targetSignature = expectedSignature ?? signatureOf(finding);
+    return {
+      ...found,
+      smallestRun: result,
+      start,
+      violation: findingIn(result.run) ?? finding,
+      targetSignature,
+      elapsedMs: elapsed(),
+    };
+  } finally {
+    keptRuns.removeAllBut(result);
+  }
+}
+
+/** Runs the plan until it shows the finding `expectedSignature`. Settles for another finding if it never does. */
+async function firstFailure(
+  givenPlan: Plan,
+  expectedSignature: string | undefined,
+  run: (plan: Plan) => Promise<TrialRun>,
+  {
+    times,
+    signal,
+    isStrict,
+  }: { readonly times: number; readonly signal: AbortSignal; readonly isStrict: boolean },
+): Promise<(FailingRun & { readonly finding: Finding }) | undefined> {
+  let plan = givenPlan;
+  let other: (FailingRun & { readonly finding: Finding }) | undefined;
+  for (let left = times; left > 0; left--) {
+    const result = await run(plan);
+    if (signal.aborted) return undefined;
+    const findings = findingsOf(result);
+    const finding =
+      expectedSignature === undefined ? findings[0] : findingBySignature(result, expectedSignature);
+    if (finding !== undefined)
+      return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
+    if (findings[0] === undefined) continue;
+    const [checker = '', kind = ''] = expectedSignature!.split(/: (.*)/s);
+    const similarFinding = matchingFinding(result, { checker, kind });
+    if (similarFinding !== undefined || (other === undefined && !isStrict))
+      other = {
+        plan: withExpectedFinding(plan, similarFinding ?? findings[0], findings),
+        run: result,
+        finding: similarFinding ?? findings[0],
+      };
+    // Another violation may have stopped the run before the finding occurred.
+    if (plan.onViolation === 'stop') [plan, left] = [{ ...plan, onViolation: 'continue' }, left + 1];
+  }
+  return other;
+}
+
+/** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
+function withExpectedFinding(plan: Plan, finding: Finding, findings: readonly Finding[]): Plan {
+  return isExpected(finding, plan)
+    ? plan
+    : { ...plan, expectedFindings: [...new Set([finding, ...findings].map(signatureOf))] };
+}
+
+/**
+ * Returns whether a candidate is still a valid plan. A program restricts its plans in ways that the passes do not know,
+ * such as the nodes that each kind needs.
+ */
+function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
+  return revalidate(plan, catalogue).plan?.system.nodes === plan.system.nodes;
+}
+
+/** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */
+const SETTLE_MS = 1000;
+
+/** Maximum length of a plan name before the suffix `-shrunk` is added, since folder names have a length limit. */
+const MAX_NAME_LENGTH = 93;
+
+function prepareForShrinking(plan: Plan, settlesSoon: boolean): Plan {
+  const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, MAX_NAME_LENGTH)}-shrunk`;
+  // Drop `explore`: a plan found by exploration already has concrete values.
+  const { explore: _, expectedFindings: __, ...fixed } = plan;
+  const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
+  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE_MS, SETTLE_MS) } : smaller;
+}

@@ -1,0 +1,49 @@
+/**
+ * Decides whether a run shows the finding that is being shrunk or replayed. A plan that loses acknowledged writes must not
+ * become one that reads unwritten values, which indicates a different bug.
+ */
+import { kindOfCrash } from '../../../checkers/run/exits.ts';
+import { reasonLine } from '../../../checkers/run/nodes.ts';
+import { listAt, getOwnProperty } from '../../../history/json.ts';
+import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
+import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
+import type { TrialRun } from '../../run/plan/trial/trial.ts';
+
+/** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
+const VALUE_VIOLATION_PATTERN = /^(phantom|early|dirty|duplicate) /;
+
+/** Returns the finding of a run that has the given signature, if any. */
+export function findingBySignature(run: CheckedRun, signature: string): Finding | undefined {
+  return findingsOf(run).find((finding) => matchesAnySignature(finding, new Set([signature])));
+}
+
+/**
+ * Returns the finding of a run that corresponds to `targetFinding`, if any. One wrong order of operations can appear as a stale
+ * read, a lost write or a failed compare-and-set, depending on which operation observes it first. These correspond to
+ * each other, but an equal kind is preferred.
+ */
+export function matchingFinding(
+  run: CheckedRun,
+  targetFinding: Pick<Finding, 'checker' | 'kind'>,
+): Finding | undefined {
+  const checkerFindings = findingsOf(run).filter(({ checker }) => checker === targetFinding.checker);
+  const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
+    targetFinding.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
+  return (
+    checkerFindings.find((finding) =>
+      matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
+    ) ?? (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
+  );
+}
+
+/** Returns the kinds of the exits of nodes that no fault excuses. */
+export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
+  const ended = listAt(checks.find(({ checker }) => checker === 'nodes')?.details, 'ended');
+  return ended
+    .filter((end) => getOwnProperty(end, 'because') === null)
+    .map((end) => kindOfCrash(reasonLine(String(getOwnProperty(end, 'reason')))));
+}
+
+export function violationText({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {
+  return `${checker} (${kind})`;
+}

@@ -1,0 +1,11 @@
+/** Host `sim`: all nodes of a JavaScript system run in one thread, in virtual time. */
+import type { HostDefinition } from '../../definition.ts';
+
+export const sim: HostDefinition = {
+  runs: 'modules',
+  faults: ['partition', 'pause', 'crash', 'delay', 'packet', 'clock', 'disk', 'flip', 'do', 'quiet', 'stall'],
+  cutModes: ['stall', 'reset', 'discard'],
+  isVirtual: true,
+  isDeterministic: true,
+  start: { kind: 'simulation' },
+};

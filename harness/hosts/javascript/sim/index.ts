@@ -1,0 +1,315 @@
+/**
+ * The simulated host. Nodes, clients, network and disks run in one thread on a virtual clock, without real processes,
+ * files or sockets. A run is fully determined by the seeds and the calls made to the host.
+ */
+import { createBranching, type Branch, type Branching } from '../../../../nemesis/branching.ts';
+import {
+  CLIENTS,
+  type CutMode,
+  type DiskCounters,
+  type DiskFault,
+  type Link,
+  type LinkCounters,
+  type NodeState,
+  type Shape,
+  type Skew,
+} from '../../../../nemesis/host.ts';
+import type {
+  ClientEnv,
+  Json,
+  Message,
+  Node,
+  NodeId,
+  NodeStatus,
+  System,
+  SystemConfig,
+} from '../../../../systems/contract.ts';
+import { runAction } from '../../act.ts';
+import type { Host, HostEvent } from '../../host.ts';
+import { LOSE_ALL_UNSYNCED, type CrashSurvival } from './disk.ts';
+import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
+import { driveSimulation } from './drive.ts';
+import { EventQueue } from './event-queue.ts';
+import { Marks } from './marks.ts';
+import { Network, type LinkState } from './network.ts';
+import { SimNode } from './node.ts';
+import { Requests } from './requests.ts';
+import { CLOSE_MESSAGE, serialise } from './serialise.ts';
+import type { SimSeeds, SimSettings } from './settings.ts';
+import { VirtualTimeline } from './timeline.ts';
+
+export interface SimOptions {
+  readonly system: System;
+  readonly config: SystemConfig;
+  readonly nodes: readonly NodeId[];
+  readonly settings: SimSettings;
+  readonly seeds: SimSeeds;
+  readonly branches?: readonly Branch[] | undefined;
+  readonly onEvent: (event: HostEvent) => void;
+  readonly onLog?: (node: NodeId, event: string, data: { readonly [key: string]: Json }) => void;
+  readonly onMark?: (node: NodeId, mark: string) => void;
+  readonly onFate?: FateListener;
+  /** Called for every event and every random draw. */
+  readonly trace?: TraceListener;
+  /** If true, node timers fire only through `SimNode.fireTimer`. */
+  readonly hasManualTimers?: boolean;
+}
+
+/** Called when a message is delivered or finally lost. `sent` is in ms. The receiver owns `body` afterwards. */
+export type FateListener = (
+  fate: 'ok' | 'cut' | 'lost' | 'down',
+  sent: number,
+  src: string,
+  dest: string,
+  body: Message,
+) => void;
+
+/** Route from one node to another. */
+interface Route {
+  readonly link: LinkState;
+  readonly from: NodeId;
+  readonly to: SimNode;
+}
+
+const callOnMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
+const deliverMessage = (json: Message, { from, to }: Route): void => to.runOnNode(callOnMessage, from, json);
+
+export class SimHost implements Host {
+  readonly nodes: readonly NodeId[];
+  readonly queue: EventQueue;
+  readonly timeline: VirtualTimeline;
+  readonly network: Network;
+  readonly #options: SimOptions;
+  readonly #nodes = new Map<NodeId, SimNode>();
+  readonly #requests: Requests;
+  readonly #marks = new Marks(() => this.queue.now);
+  readonly #crashRandomDraw: RandomDraw;
+  readonly #branching: Branching | undefined;
+  #isStopped = false;
+
+  constructor(options: SimOptions) {
+    const { system, config, settings, seeds, trace, hasManualTimers } = options;
+    const nodes = options.nodes.map(internString);
+    this.#options = options;
+    this.nodes = nodes;
+    this.queue = new EventQueue(trace);
+    this.timeline = new VirtualTimeline(this.queue);
+    const branching = (this.#branching = createBranching(options.branches, () => this.queue.now));
+    this.network = new Network(
+      this.queue,
+      settings,
+      allDirectedLinks(nodes),
+      seeds.network,
+      trace,
+      branching,
+    );
+    const { onFate } = options;
+    if (onFate !== undefined) {
+      this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
+        if (message === CLOSE_MESSAGE) return;
+        const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).node === undefined;
+        const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
+        onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
+      };
+    }
+    this.#crashRandomDraw = createRandomDraw(seeds.disks, 'crashes', trace, branching);
+    const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
+    for (const [id, routes] of allWays) {
+      const disk = createRandomDraw(seeds.disks, id, trace, branching);
+      const peers = nodes.filter((peer) => peer !== id).sort();
+      const { min, max } = settings.fsync;
+      const node = new SimNode({
+        id,
+        peers,
+        system,
+        config,
+        queue: this.queue,
+        draw: createRandomDraw(seeds.nodes, id, trace, branching),
+        fsync: () => {
+          const tail = disk('fsync');
+          return min + (max - min) * tail * tail * tail;
+        },
+        send: (_, to, message) => this.#send(routes, to, message),
+        reply: (from, request, response) => this.#requests.reply(from, request, response),
+        onLog: options.onLog,
+        onMark: (node, mark) => {
+          options.onMark?.(node, mark);
+          this.#marks.notifyReached(mark, node);
+        },
+        onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
+        ...(hasManualTimers !== undefined && { hasManualTimers }),
+      });
+      this.#nodes.set(id, node);
+    }
+    for (const [id, routes] of allWays) {
+      for (const [peer, to] of this.#nodes) {
+        if (peer !== id) routes.set(peer, { link: this.network.link(id, peer), from: id, to });
+      }
+    }
+    this.#requests = new Requests(this.queue, this.network, this.#nodes);
+  }
+
+  /** Starts every node, in order. */
+  start(): void {
+    for (const node of this.#nodes.values()) node.start();
+  }
+
+  /** Advances virtual time until `work` settles, up to `limit` ms. */
+  runUntilSettled<T>(limit: number, work: Promise<T>): Promise<T> {
+    return driveSimulation(this.queue, this.timeline, limit, work);
+  }
+
+  /** When each mark was first reached, in ms. */
+  get markTimes(): Marks['firstReachedAt'] {
+    return { ...this.#marks.firstReachedAt };
+  }
+
+  /** Number of times each mark was reached by any node, sorted by name. */
+  get marks(): { readonly [mark: string]: number } {
+    return this.#marks.counts;
+  }
+
+  /** Returns a node for inspection. */
+  getNode(id: NodeId): SimNode {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
+    return node;
+  }
+
+  clientEnv(seed: number): ClientEnv {
+    return this.#requests.clientEnv(createRandomDraw(seed, 'client', this.#options.trace, this.#branching));
+  }
+
+  async cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    this.network.cut(links, mode);
+    if (mode !== 'reset') return;
+    for (const { from, to } of links) {
+      if (from === CLIENTS) this.#requests.reset(to);
+      else if (to === CLIENTS) this.#requests.reset(from);
+    }
+  }
+
+  async heal(links: readonly Link[]): Promise<void> {
+    this.network.heal(links);
+  }
+
+  async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
+    this.network.shape(links, shape);
+  }
+
+  async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
+    return this.network.counters(links);
+  }
+
+  async pause(node: NodeId): Promise<void> {
+    this.getNode(node).pause();
+  }
+
+  async resume(node: NodeId): Promise<void> {
+    this.getNode(node).resume();
+  }
+
+  /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
+  async crash(node: NodeId): Promise<void> {
+    this.crashNow(
+      node,
+      this.#crashRandomDraw(`${node} loses all`) < 0.5 ? LOSE_ALL_UNSYNCED : this.#randomSurvival,
+    );
+  }
+
+  crashNow(node: NodeId, survival: CrashSurvival): void {
+    this.getNode(node).crash(survival);
+    this.#requests.disconnect(node);
+  }
+
+  async restart(node: NodeId): Promise<void> {
+    this.getNode(node).start();
+  }
+
+  state(node: NodeId): NodeState {
+    return this.getNode(node).state;
+  }
+
+  async status(node: NodeId): Promise<NodeStatus | undefined> {
+    const status = this.getNode(node).status();
+    if (status?.facts === undefined) return status;
+    // Copy the facts, as IPC would, so that a recorded status does not change with the node.
+    return { ...status, facts: JSON.parse(JSON.stringify(status.facts)) as Json };
+  }
+
+  reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
+    return new Promise((resolve) => {
+      this.#marks.wait(mark, signal, (node) => {
+        this.timeline.markSettled();
+        resolve(node);
+      });
+    });
+  }
+
+  async skew(node: NodeId, skew: Skew | null): Promise<void> {
+    this.getNode(node).skew = skew;
+  }
+
+  async clockError(node: NodeId): Promise<number | undefined> {
+    const simNode = this.getNode(node);
+    return simNode.state === 'up' ? simNode.now() - this.queue.now : undefined;
+  }
+
+  async trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
+    this.getNode(node).disk.setFault = diskFault ?? undefined;
+  }
+
+  async diskCounters(node: NodeId): Promise<DiskCounters> {
+    return this.getNode(node).disk.counters;
+  }
+
+  async flip(
+    node: NodeId,
+    relativePosition: number,
+  ): Promise<{ readonly file: string; readonly offset: number } | undefined> {
+    return this.getNode(node).disk.flipBitAtFraction(relativePosition);
+  }
+
+  act(node: NodeId, name: string): Promise<Json> {
+    return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.markSettled());
+  }
+
+  stopBackgroundFaults(): void {
+    this.network.stopBackgroundFaults();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.network.close();
+  }
+
+  readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
+    operations: Math.floor(this.#crashRandomDraw('operations that survive') * (pending + 1)),
+    tornBytes: Math.floor(this.#crashRandomDraw('torn bytes') * nextAppend),
+  });
+
+  #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
+    const route = routes.get(to);
+    if (route === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
+    this.network.send(route.link, serialise(message), false, deliverMessage, route);
+  }
+
+  #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {
+    this.#requests.disconnect(node);
+    if (!this.#isStopped) this.#options.onEvent({ node, state, reason });
+  }
+}
+
+/** Interns a string. V8 compares property names by address, but other strings character by character. */
+function internString(text: string): string {
+  return Object.keys({ [text]: 0 })[0]!;
+}
+
+/** Returns links for every directed pair of nodes, and in both directions between the clients and each node. */
+function allDirectedLinks(nodes: readonly NodeId[]): Link[] {
+  return nodes.flatMap((from) => [
+    { from: CLIENTS, to: from },
+    { from, to: CLIENTS },
+    ...nodes.flatMap((to) => (to === from ? [] : [{ from, to }])),
+  ]);
+}

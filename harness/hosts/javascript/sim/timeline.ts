@@ -1,0 +1,58 @@
+/**
+ * Virtual time for code that waits with promises and timers. The order in which promises settle never affects a
+ * simulation: each sleeper is woken by its own event, and the simulation waits until all woken code is idle
+ * (`drive.ts`).
+ */
+import type { Timeline } from '../../timeline.ts';
+import type { EventQueue } from './event-queue.ts';
+
+export class VirtualTimeline implements Timeline {
+  readonly isVirtual = true;
+  readonly #queue: EventQueue;
+  #isSettled = true;
+
+  constructor(queue: EventQueue) {
+    this.#queue = queue;
+  }
+
+  now(): number {
+    return this.#queue.now;
+  }
+
+  setTimer(ms: number, fire: () => void): () => void {
+    const event = this.#queue.scheduleAfter(Math.max(0, ms), 'runner timer', fire);
+    return () => this.#queue.cancel(event);
+  }
+
+  setImmediate(fire: () => void): () => void {
+    return this.setTimer(0, fire);
+  }
+
+  sleepUntil(ms: number, signal: AbortSignal): Promise<void> {
+    if (signal.aborted || ms <= this.now()) return Promise.resolve();
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        signal.removeEventListener('abort', abort);
+        this.markSettled();
+        resolve();
+      };
+      const sleeping = this.#queue.scheduleAt(ms, 'sleeper wakes', wake);
+      const abort = (): void => {
+        this.#queue.cancel(sleeping);
+        this.#queue.scheduleAfter(0, 'sleeper is woken', wake);
+      };
+      signal.addEventListener('abort', abort, { once: true });
+    });
+  }
+
+  markSettled(): void {
+    this.#isSettled = true;
+  }
+
+  /** Returns whether a promise has settled since the previous call. */
+  consumeSettledFlag(): boolean {
+    const is = this.#isSettled;
+    this.#isSettled = false;
+    return is;
+  }
+}

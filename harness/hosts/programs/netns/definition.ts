@@ -1,0 +1,40 @@
+/** Host `netns`: each node is an external program in its own network namespace. */
+import type { HostDefinition } from '../../definition.ts';
+
+export const netns: HostDefinition = {
+  runs: 'programs',
+  runsImages: true,
+  faults: [
+    'partition',
+    'pause',
+    'crash',
+    'power-loss',
+    'shutdown',
+    'upgrade',
+    'delay',
+    'packet',
+    'clock',
+    'disk',
+    'flip',
+    'do',
+    'quiet',
+    'stall',
+  ],
+  cutModes: ['stall', 'reset'],
+  isVirtual: false,
+  isDeterministic: false,
+  available: async (needs = { hasImages: false }) =>
+    (await import('../containers/place.ts')).sandboxRuntimeAvailability(needs),
+  diagnose: async () => (await import('./diagnose.ts')).diagnose(),
+  start: {
+    kind: 'sandbox',
+    launch: async (argv) => ({
+      argv: (await import('../../../../platform/sandbox/enter.ts')).sandboxCommand(argv),
+    }),
+    async backend({ nodes, identities, visiblePaths, faults }) {
+      const { Namespaces } = await import('./namespaces.ts');
+      const isShaped = faults.some(({ fault }) => fault === 'delay' || fault === 'packet');
+      return new Namespaces({ nodes, identities, neededPaths: visiblePaths, isShaped });
+    },
+  },
+};

@@ -1,0 +1,49 @@
+/** Sandbox setup shared by all hosts: a private folder and host name resolution. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { runSetup } from '../../../../platform/sandbox/setup-command.ts';
+import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
+
+/**
+ * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of
+ * the machine's services from the program under test.
+ */
+const TMPFS_CANDIDATES = ['/run', '/media', '/srv', '/mnt'];
+export const SHARED_MEMORY = '/dev/shm';
+
+/** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
+export async function createPrivateFolder(needed: readonly string[]): Promise<string> {
+  const place = TMPFS_CANDIDATES.find((folder) => isSafeToHide(folder, needed));
+  if (place === undefined)
+    throw new Error(`none of ${TMPFS_CANDIDATES.join(', ')} is usable as a mount point`);
+  await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
+  const folder = join(place, 'faultline');
+  mkdirSync(folder);
+  return folder;
+}
+
+/** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
+export async function mountPrivateSharedMemory(needed: readonly string[]): Promise<void> {
+  if (!isSafeToHide(SHARED_MEMORY, needed)) return;
+  await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
+}
+
+export function isSafeToHide(folder: string, needed: readonly string[]): boolean {
+  return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
+}
+
+/** Makes the node names and `clients` resolve for every program in the sandbox. */
+export async function addHostNames(run: AddressedNodes, folder: string): Promise<void> {
+  const names = run.nodes.map((node) =>
+    [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
+  );
+  const file = join(folder, 'hosts');
+  const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  await bindMount(file, '/etc/hosts');
+}
+
+/** Bind-mounts a file or folder. */
+export async function bindMount(from: string, to: string): Promise<void> {
+  await runSetup(['mount', '--bind', from, to]);
+}

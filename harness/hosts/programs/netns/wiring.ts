@@ -1,0 +1,79 @@
+/**
+ * The sandbox's network: a network namespace per node, a veth pair from each to the sandbox, and routes between them.
+ * Routing is used instead of bridging so that all packets pass one nftables table, which can also reply with a reset.
+ * Hardware addresses are fixed, so no packet waits for address resolution.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeId } from '../../../../systems/contract.ts';
+import { runSetup } from '../../../../platform/sandbox/setup-command.ts';
+import {
+  addressOf,
+  BLACKHOLE_ADDRESS,
+  CLIENTS_ADDRESS,
+  GATEWAY_ADDRESS,
+  STATUS_SOURCE_ADDRESS,
+  type AddressedNodes,
+} from '../../../../platform/sandbox/addresses.ts';
+import { setupScript, type TcpTuning } from '../../../../platform/sandbox/setup-script.ts';
+
+/** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
+const FIRST_DEVICE_INDEX = 1000;
+
+/** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
+export function namespaceFile(folder: string, node: NodeId): string {
+  return join(folder, `${node}.net`);
+}
+
+/** `folder` receives the namespace files. */
+export async function connectNamespaces(
+  run: AddressedNodes,
+  folder: string,
+  tcpTuning: TcpTuning,
+): Promise<void> {
+  const { routeOptions } = tcpTuning;
+  const cables = run.nodes.map((node, index) => ({
+    file: namespaceFile(folder, node),
+    address: addressOf(node, run),
+    device: `to-${index + 1}`,
+    deviceIndex: FIRST_DEVICE_INDEX + index,
+    near: hardwareAddress(0, index + 1),
+    far: hardwareAddress(1, index + 1),
+  }));
+  writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
+  for (const { file } of cables) writeFileSync(file, '');
+  await Promise.all(cables.map(({ file }) => runSetup(['unshare', `--net=${file}`, 'true'])));
+  const router = [
+    `addr add ${CLIENTS_ADDRESS}/32 dev lo`,
+    `addr add ${STATUS_SOURCE_ADDRESS}/32 dev lo`,
+    ...cables.flatMap(({ file, address, device, deviceIndex, near, far }) => [
+      `link add ${device} index ${deviceIndex} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
+      `link set ${device} up`,
+      `addr add ${GATEWAY_ADDRESS}/32 dev ${device}`,
+      `neighbor add ${address} lladdr ${far} dev ${device}`,
+      `route add ${address} dev ${device} src ${CLIENTS_ADDRESS} ${routeOptions}`,
+    ]),
+    // Route the black hole address to the first node with a wrong hardware address, so that the node discards the
+    // packets.
+    `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
+    `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
+  ];
+  await runSetup(['sh'], setupScript(tcpTuning, router));
+  await Promise.all(
+    cables.map(({ file, address, near }) => {
+      const input = setupScript(tcpTuning, [
+        `addr add ${address}/32 dev eth0`,
+        'link set eth0 up',
+        `neighbor add ${GATEWAY_ADDRESS} lladdr ${near} dev eth0`,
+        `route add ${GATEWAY_ADDRESS} dev eth0 scope link`,
+        `route add default via ${GATEWAY_ADDRESS} src ${address} ${routeOptions}`,
+        `route replace local ${address} dev eth0 table local src ${address} ${routeOptions}`,
+      ]);
+      return runSetup(['nsenter', `--net=${file}`, 'sh'], input);
+    }),
+  );
+}
+
+function hardwareAddress(side: number, number: number): string {
+  return `02:00:0a:09:0${side}:${number.toString(16).padStart(2, '0')}`;
+}

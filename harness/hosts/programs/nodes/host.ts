@@ -1,0 +1,401 @@
+/**
+ * Host for external programs, on any backend (`backend.ts`). Faults are injected from outside, by signalling all
+ * processes of a node and by having the backend manipulate the links between nodes.
+ */
+import {
+  NothingToDo,
+  type CutMode,
+  type DataLoss,
+  type DiskCounters,
+  type DiskFault,
+  type ShutdownResult,
+  type Link,
+  type LinkCounters,
+  type Losses,
+  type NodeState,
+  type Shape,
+  type Skew,
+} from '../../../../nemesis/host.ts';
+import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
+import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
+import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
+import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import { withTimeout } from '../../../../systems/programs/wire/within.ts';
+import { topologyOf, type Topology } from '../../topology.ts';
+import type { Host, HostStatus } from '../../host.ts';
+import { startOrCleanUp } from '../../start-host.ts';
+import { rethrowAsSetupError } from '../../prepare.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { uniformRandom } from '../../../../platform/os/random.ts';
+import { setTimer } from '../../../../platform/os/timer.ts';
+import type { FlippedBit } from '../../../../platform/disk/flip.ts';
+import type { Backend, NodeDisk } from './backend.ts';
+import { backdateFiles, startupSteps } from './cluster-copy.ts';
+import { createNodes } from './create-nodes.ts';
+import type { ProgramHostOptions } from './host-options.ts';
+import { Marks } from './marks.ts';
+import { holdFirstNodeAtMoment } from './moments.ts';
+import { NodeContainers } from './node-containers.ts';
+import { PrintedStatuses } from './printed-statuses.ts';
+import type { ProgramNode } from './program-node.ts';
+import { Readiness } from './readiness.ts';
+import type { Release } from './release.ts';
+import { startInOrder } from './start-order.ts';
+
+/** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
+export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
+  return startOrCleanUp(new ProgramHost(backend, options));
+}
+
+class ProgramHost implements Host {
+  readonly nodes: readonly NodeId[];
+  readonly groups: Topology['groups'];
+  readonly #backend: Backend;
+  readonly #options: ProgramHostOptions;
+  readonly #nodes = new Map<NodeId, ProgramNode>();
+  readonly #disks = new Map<NodeId, NodeDisk>();
+  readonly #containers: NodeContainers;
+  readonly #marks: Marks;
+  readonly #printedStatuses = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
+  readonly #stopController = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #readiness: Readiness;
+  /** Pending status requests. A node gets no new request until the previous one settles. */
+  readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
+  readonly #restartingNodes = new Set<NodeId>();
+  /** The nodes whose latest restart ended with an exit. */
+  readonly #failedRestarts = new Set<NodeId>();
+  #isUp = false;
+  readonly #topology: Topology;
+  #upgrades: ReadonlyMap<string, Release> = new Map();
+  /** Each entry is a node and the folder of a release that it was upgraded to. */
+  readonly #upgradedNodes = new Set<string>();
+
+  constructor(backend: Backend, options: ProgramHostOptions) {
+    this.#backend = backend;
+    this.nodes = options.nodes;
+    this.#options = options;
+    this.#containers = new NodeContainers(options);
+    this.#topology = options.topology ?? topologyOf(options.nodes);
+    this.groups = this.#topology.groups;
+    this.#signal = AbortSignal.any([
+      this.#stopController.signal,
+      ...(options.signal ? [options.signal] : []),
+    ]);
+    this.#readiness = new Readiness({
+      system: options.system,
+      env: this.#programEnv(0, 'harness'),
+      runOn: this.#runOnNode,
+      hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
+      signal: this.#signal,
+    });
+    this.#marks = new Marks(options.system.program.shows ?? {});
+    for (const mark of options.marks ?? []) {
+      void this.#marks.waitForMark(mark, this.#stopController.signal).then((node) => {
+        if (node !== undefined) options.onMark?.(mark, node);
+      });
+    }
+  }
+
+  async start(): Promise<void> {
+    void this.#backend.whenControlLost?.then((reason) => {
+      this.#stopController.abort(new SetupError(reason));
+      if (this.#isUp) this.#options.onLost?.(reason);
+    });
+    const env = this.#programEnv(0, 'harness');
+    this.#upgrades = await createNodes(this.#backend, this.#options, this.#topology, {
+      onCreated: (node, disk) => {
+        this.#nodes.set(node.id, node);
+        if (disk !== undefined) this.#disks.set(node.id, disk);
+      },
+      onLine: (id, line, incarnation) => {
+        this.#marks.matchLine(line, id);
+        if (incarnation === undefined || this.#stopController.signal.aborted) return;
+        const status = this.#node(id).program.statusIn?.(line, env, id);
+        if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
+      },
+      // An exit during startup is reported as a startup failure instead.
+      onEnd: (event) =>
+        this.#isUp &&
+        this.#options.onEvent(
+          this.#restartingNodes.has(event.node) ? { ...event, isRestarting: true } : event,
+        ),
+    });
+    const nodes = [...this.#nodes.values()];
+    await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
+    await untilAborted(this.#startNodes(nodes), this.#signal);
+    await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.makeDurable()));
+    for (const { function: name, node } of this.#options.moments ?? []) {
+      const problem =
+        name && this.#backend.functions?.problemWith(name, node === undefined ? this.nodes : [node]);
+      if (problem) throw new SetupError(`on.enter: ${problem}`);
+    }
+    this.#isUp = true;
+    this.#printedStatuses.start();
+  }
+
+  async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
+    const { system, options, copy, runStartupPhase = (_phase, _host, work) => work() } = this.#options;
+    const { program } = system;
+    const steps = startupSteps(program, copy);
+    const env = this.#programEnv(0, 'harness');
+    if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
+    const watching = async (step: Promise<void> | undefined): Promise<void> =>
+      step && this.#readiness.awaitWhileAlive(rethrowAsSetupError(step), nodes);
+    await runStartupPhase('forming', this, async () => {
+      await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
+      if (steps.settle) await watching(program.settle?.(env, this.#runOnNode, options));
+      await this.#readiness.awaitAtStart(nodes);
+    });
+    const clientEnv = { ...env, nodes: this.#topology.clientNodes };
+    if (steps.prepare && program.prepare !== undefined)
+      await runStartupPhase('preparing', this, () =>
+        watching(program.prepare?.(clientEnv, this.#runOnNode, options)),
+      );
+    const ended = nodes.find(({ reason }) => reason !== undefined);
+    if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
+    if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
+  }
+
+  /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */
+  clientEnv(seed: number, client = 0): ClientEnv {
+    const nodes = this.#topology.clientNodes;
+    return { ...this.#programEnv(seed, 'clients'), nodes, home: nodes[client % nodes.length]! };
+  }
+
+  cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    return this.#backend.cut(links, mode);
+  }
+
+  heal(links: readonly Link[]): Promise<void> {
+    return this.#backend.heal(links);
+  }
+
+  shape(links: readonly Link[], shape: Shape | null): Promise<void> {
+    return this.#backend.shape(links, shape);
+  }
+
+  counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
+    return this.#backend.counters(links);
+  }
+
+  async pause(id: NodeId): Promise<void> {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    await (process === undefined ? node.pause() : node.pauseProcess(process));
+  }
+
+  async resume(id: NodeId): Promise<void> {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    await (process === undefined ? node.resume() : node.releaseProcess(process));
+  }
+
+  async crash(id: NodeId): Promise<DataLoss> {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    if (process === undefined)
+      return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
+    await node.endProcess(process, 'kill');
+    return { loses: 'nothing', bytes: 0, files: [], names: [] };
+  }
+
+  async powerLoss(id: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
+    const node = this.#node(id);
+    const loss = await node.powerLoss(loses, seed);
+    this.#containers.afterPowerLoss(node);
+    return loss;
+  }
+
+  shutdown(id: NodeId): Promise<ShutdownResult> {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
+  }
+
+  upgrade(id: NodeId, to: string): { readonly from: string; readonly to: string } {
+    const node = this.#node(id);
+    const release = this.#upgrades.get(to);
+    if (release === undefined) throw new Error(`the plan has no upgrade to ${to}`);
+    const [before, after] = [node.release, release].map(
+      ({ version, programs }) => version ?? programs[0]?.version ?? 'unknown',
+    );
+    node.release = release;
+    this.#upgradedNodes.add(`${id} ${to}`);
+    return { from: before!, to: after! };
+  }
+
+  hasRun(id: NodeId, release: string): boolean {
+    return this.#upgradedNodes.has(`${id} ${release}`);
+  }
+
+  async restart(id: NodeId): Promise<void> {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    await (process === undefined ? node.start() : node.releaseProcess(process));
+    if (process !== undefined && node.state === 'halted') return;
+    this.#restartingNodes.add(node.id);
+    await this.#readiness.awaitAfterRestart(node);
+    this.#restartingNodes.delete(node.id);
+    if (node.reason === undefined) return void this.#failedRestarts.delete(node.id);
+    this.#failedRestarts.add(node.id);
+    throw new Error(`${id} ended when it was started again: ${node.reason}`);
+  }
+
+  hasExitedInRestart(node: NodeId): boolean {
+    return this.#failedRestarts.has(node) && this.state(node) === 'exited';
+  }
+
+  async skew(node: NodeId, skew: Skew | null): Promise<void> {
+    // Release the nodes that are suspended at a file operation first: setting a clock briefly stops the processes,
+    // which is impossible while they wait for the disk.
+    await Promise.all([
+      this.#node(node).clockAndDisk.setClockSkew(skew),
+      this.#disks.get(node)?.releaseHolds(),
+    ]);
+  }
+
+  clockError(node: NodeId): Promise<number | undefined> {
+    return this.#node(node).clockAndDisk.clockError();
+  }
+
+  trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {
+    return this.#node(node).setDiskFault(diskFault);
+  }
+
+  diskCounters(node: NodeId): Promise<DiskCounters> {
+    return this.#node(node).clockAndDisk.diskCounters();
+  }
+
+  flip(node: NodeId, relativePosition: number): Promise<FlippedBit | undefined> {
+    return this.#node(node).clockAndDisk.flipBit(relativePosition);
+  }
+
+  state(id: NodeId): NodeState {
+    const { node, process } = this.#resolveNodeAndProcess(id);
+    return process === undefined ? node.state : node.processState(process);
+  }
+
+  /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
+  async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
+    const { node } = this.#resolveNodeAndProcess(id);
+    if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
+    const { incarnation } = node;
+    if (node.program.status === undefined && node.program.statusIn !== undefined)
+      return this.#printedStatuses.currentStatus(node.id, incarnation);
+    // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
+    if (node.program.status === undefined && node.kind !== undefined)
+      return { role: node.kind, leader: null };
+    let question = this.#pendingStatuses.get(node.id);
+    if (question === undefined) {
+      question = Promise.resolve(
+        node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOnNode),
+      )
+        .then(
+          (status) =>
+            status && {
+              ...status,
+              ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
+            },
+        )
+        .catch(() => undefined)
+        .finally(() => this.#pendingStatuses.delete(node.id));
+      this.#pendingStatuses.set(node.id, question);
+    }
+    return withTimeout(timeout, question);
+  }
+
+  async act(node: NodeId, name: string): Promise<Json> {
+    const action = this.#options.system.program.actions?.[name];
+    if (action === undefined) throw new Error(`this program has no action ${JSON.stringify(name)}`);
+    try {
+      return await action.run(this.#programEnv(0, 'harness'), node, this.#runOnNode);
+    } catch (error) {
+      const state = this.state(node);
+      // Another fault stopped the node during the action, which says nothing about the action.
+      if (state === 'down' || state === 'paused')
+        throw new NothingToDo(`${node} is ${state}`, { cause: error });
+      throw error;
+    }
+  }
+
+  reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
+    return this.#marks.waitForMark(mark, signal);
+  }
+
+  holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
+    const [{ functions }, disks] = [this.#backend, this.#disks];
+    if (isFileMoment(moment))
+      return holdFirstNodeAtMoment(
+        [...disks.keys()],
+        (node) => disks.get(node)!.watch(moment, isUrgent),
+        moment,
+        signal,
+      );
+    if (functions === undefined) throw new Error('this host cannot stop a single thread');
+    return holdFirstNodeAtMoment(
+      this.nodes,
+      (node) => functions.watch(node, moment, isUrgent),
+      moment,
+      signal,
+    );
+  }
+
+  steps(): number | undefined {
+    return this.#backend.steps?.();
+  }
+
+  dumpNodes(): void {
+    this.#backend.dumpNodes?.();
+  }
+
+  async fileTraces(): Promise<FileTraces> {
+    const traces = [...this.#disks].map(async ([node, disk]) => [node, await disk.trace()] as const);
+    return Object.fromEntries(await Promise.all(traces));
+  }
+
+  async stop(): Promise<void> {
+    this.#stopController.abort();
+    await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
+    await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
+  }
+
+  readonly #runOnNode: RunOn = (node, command) => this.#node(node).run(command);
+
+  #programEnv(seed: number, caller: 'clients' | 'harness'): ProgramEnv {
+    const draw = uniformRandom(seed, this.#options.branching);
+    const { nodes } = this;
+    const { withCredentials = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
+    return {
+      nodes,
+      now: () => performance.now(),
+      after: setTimer,
+      random: (_label) => draw(),
+      request: () => {
+        throw new Error('a program has no such requests: connect to `reach(node, port)`');
+      },
+      kinds: this.#topology.kinds,
+      describe: (node) => this.#node(node).description,
+      versionOf: (node) => this.#node(node).release.version,
+      ...(aliasesOf && { resolved: aliasesOf }),
+      reach: (node, port) =>
+        withCredentials(this.#backend.addressFor(node, portOf?.(node, port) ?? port, caller), node),
+    };
+  }
+
+  /** Splits the ID of a node or of one of its processes. */
+  #resolveNodeAndProcess(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
+    const [node = '', process] = id.split('.');
+    return { node: this.#node(node), process };
+  }
+
+  #node(id: NodeId): ProgramNode {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
+    return node;
+  }
+}
+
+/** Rejects as soon as `signal` fires, without waiting for `work`. */
+function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    work.then(resolve, reject);
+    if (signal.aborted) reject(signal.reason);
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+  });
+}

@@ -1,0 +1,52 @@
+/** Follows the statuses that nodes print. */
+import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
+import type { PrintedStatus } from '../../../../systems/program.ts';
+import type { HostStatus } from '../../host.ts';
+
+const UNKNOWN_STATUS = { role: 'unknown', leader: null };
+
+export class PrintedStatuses {
+  readonly #report: (node: NodeId, status: HostStatus) => void;
+  /** Each node's last status, and its last status that named a role. */
+  readonly #nodes = new Map<
+    NodeId,
+    { readonly lastStatus: HostStatus; readonly withRole: HostStatus | undefined }
+  >();
+  #isReporting = false;
+
+  constructor(report: (node: NodeId, status: HostStatus) => void) {
+    this.#report = report;
+  }
+
+  /**
+   * Reports each node's current role, and from now on every status. Earlier ones are left out, because in some systems
+   * each node leads a cluster of its own until it is told to join the others.
+   */
+  start(): void {
+    this.#isReporting = true;
+    for (const [node, { withRole }] of this.#nodes) if (withRole !== undefined) this.#report(node, withRole);
+  }
+
+  add(node: NodeId, printedStatus: PrintedStatus, incarnation: number): void {
+    const nodeEntry = this.#nodes.get(node);
+    const before = nodeEntry?.lastStatus.incarnation === incarnation ? nodeEntry : undefined;
+    const earlier = before?.withRole;
+    // A line without a role keeps the last one, unless it is about another term or group.
+    const isSame = (['term', 'group'] as const).every(
+      (field) => printedStatus[field] === undefined || printedStatus[field] === earlier?.[field],
+    );
+    const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN_STATUS;
+    const lastStatus = { role, leader, ...printedStatus, incarnation, isPrinted: true };
+    this.#nodes.set(node, { lastStatus, withRole: printedStatus.role === undefined ? earlier : lastStatus });
+    if (this.#isReporting && JSON.stringify(lastStatus) !== JSON.stringify(before?.lastStatus))
+      this.#report(node, lastStatus);
+  }
+
+  /** Returns the role that the node last printed since its start. */
+  currentStatus(node: NodeId, incarnation: number | undefined): ProgramStatus {
+    const status = this.#nodes.get(node)?.withRole;
+    if (status === undefined || status.incarnation !== incarnation) return UNKNOWN_STATUS;
+    const { role, leader, term } = status;
+    return { role, leader, ...(term !== undefined && { term }) };
+  }
+}

@@ -1,0 +1,404 @@
+/** One node of an external program, with its folder and user. */
+import { join, resolve, sep } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorText } from '../../../../nemesis/holds.ts';
+import type { DataLoss, DiskFault, ShutdownResult, Losses, NodeState } from '../../../../nemesis/host.ts';
+import type { NodeId } from '../../../../systems/contract.ts';
+import type { Command, NodeProgram, ProgramNode as Described } from '../../../../systems/program.ts';
+import type { NodeContainer } from '../containers/node-container.ts';
+import type { HostEvent } from '../../host.ts';
+import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { ClockAndDisk } from './clock-and-disk.ts';
+import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
+import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
+import type { ProgramProcessOptions } from './program-process.ts';
+import { parseVersion, VERSION_TIMEOUT_MS, type Release } from './release.ts';
+import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
+import type { SdkOutput } from './sdk-output.ts';
+import type { User } from './user.ts';
+
+/** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
+const SETUP_TIMEOUT_MS = 120_000;
+/** Timeout of a graceful shutdown, in ms. Matches the usual default for containers. */
+const SHUTDOWN_TIMEOUT_MS = 10_000;
+/** Time to wait for a program to exit after a disk failure, in ms. */
+const HALT_TIMEOUT_MS = 1000;
+/** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
+const STARTUP_PERIOD_MS = 2000;
+
+export interface ProgramNodeOptions {
+  readonly program: NodeProgram;
+  readonly description: Omit<Described, 'restarted' | 'pathOf' | 'version'>;
+  /** The release of the first start. */
+  readonly release: Release;
+  readonly sandbox: NodeSandbox;
+  readonly user: User | undefined;
+  /** Disk mounted over the data folder, in runs with disk faults. */
+  readonly disk: NodeDisk | undefined;
+  readonly boot: NodeBoot | undefined;
+  /** The absolute path of the data folder, bypassing `disk`. */
+  readonly backingFolder: string;
+  /** Whether the data folder is a copy from an earlier run. The first start then counts as a restart. */
+  readonly isRestored?: boolean;
+  /** Folder for the node's logs. */
+  readonly logs: string;
+  readonly sdkOutput: SdkOutput;
+  /** Resolves when the node may start. */
+  readonly awaitTurn?: (() => Promise<void>) | undefined;
+  /** `incarnation` is undefined if no status should be read from the line. */
+  readonly onLine: (line: string, incarnation: number | undefined) => void;
+  /** Called when the program ends without the host asking it to. */
+  readonly onEnd: (event: HostEvent) => void;
+  /** Hides the plan's secrets in the output that explains an exit. */
+  readonly redact?: ((text: string) => string) | undefined;
+}
+
+export class ProgramNode {
+  readonly id: NodeId;
+  readonly kind: string | undefined;
+  readonly program: NodeProgram;
+  /** The release that the next start and all commands use. */
+  release: Release;
+  /** Set before the first command if the node runs from an image. */
+  container: NodeContainer | undefined;
+  readonly clockAndDisk: ClockAndDisk;
+  readonly #processFaultStates: ProcessFaultStates = new Map();
+  readonly #options: ProgramNodeOptions;
+  readonly #sdkOutput: SdkOutput;
+  readonly #lifecycle: NodeLifecycle<NodeProcess | ProcessSet>;
+  #startedAt = 0;
+  readonly #readyPattern: RegExp | undefined;
+  #hasLoggedReadyLine = false;
+  #spawnCount = 0;
+  #isShuttingDown = false;
+
+  constructor(options: ProgramNodeOptions) {
+    this.id = options.description.id;
+    this.kind = options.description.kind;
+    this.program = options.program;
+    this.release = options.release;
+    this.#options = options;
+    this.#sdkOutput = options.sdkOutput;
+    this.#lifecycle = new NodeLifecycle(this.id, {
+      onEnd: (end) => this.#onEnded(end),
+      endState: () => this.#stateAfterExit(),
+    });
+    this.clockAndDisk = new ClockAndDisk({
+      disk: options.disk,
+      boot: options.boot,
+      clock: options.sandbox.clock,
+      processes: () => options.sandbox.processes.list(),
+      runExclusively: (work) => this.#lifecycle.enqueueChange(work),
+    });
+    const { says } = options.program;
+    this.#readyPattern = says === undefined ? undefined : new RegExp(says);
+  }
+
+  get state(): NodeState {
+    return this.#lifecycle.state;
+  }
+
+  /** Changes whenever a process of the node starts. Undefined during a shutdown, when a program may clear its state. */
+  get incarnation(): number | undefined {
+    return this.#isShuttingDown ? undefined : this.#spawnCount;
+  }
+
+  /** Whether the program has logged its readiness line since its last start. True if none is configured. */
+  get hasLoggedReady(): boolean {
+    return this.#readyPattern === undefined || this.#hasLoggedReadyLine;
+  }
+
+  /** Reason for the last exit, if the program ended on its own. */
+  get reason(): string | undefined {
+    return this.#lifecycle.reason;
+  }
+
+  get recentOutput(): readonly string[] {
+    return this.#lifecycle.process?.recentOutput ?? [];
+  }
+
+  /** The information from which the node's next start is built. */
+  get description(): Described {
+    const { executables, version } = this.release;
+    const pathOf = (name: string): string => executables.get(name) ?? name;
+    const { description, isRestored = false } = this.#options;
+    return { ...description, pathOf, version, restarted: isRestored || this.hasStarted };
+  }
+
+  get hasStarted(): boolean {
+    return this.#lifecycle.startCount > 0;
+  }
+
+  get hasHeldProcess(): boolean {
+    return this.#processFaultStates.size > 0;
+  }
+
+  async setUp(): Promise<void> {
+    await this.#sdkOutput.create(this.#options.user);
+    await this.#detectImageVersion();
+    if (this.#options.isRestored === true) return;
+    try {
+      await this.program.setup?.(this.description, (command) => this.run(command));
+    } catch (error) {
+      throw new SetupError(`the setup of ${this.id} failed: ${errorText(error)}`);
+    }
+  }
+
+  /** Starts the program without waiting for readiness. */
+  start(): Promise<void> {
+    return this.#lifecycle.enqueueChange(async () => {
+      this.#lifecycle.checkStartable();
+      const { program, description } = this;
+      const { redact } = this.#options;
+      await this.#writeFiles(program.files?.(description) ?? {});
+      await this.clockAndDisk.beforeStart();
+      await this.container?.files.mount();
+      await this.#options.awaitTurn?.();
+      this.#hasLoggedReadyLine = false;
+      this.#startedAt = performance.now();
+      this.#lifecycle.start((incarnation, ended) => {
+        const onEnd = (reason: string | undefined): void =>
+          ended(
+            reason === undefined
+              ? undefined
+              : { state: this.#stateAfterExit(), reason: this.#appendJobsHint(redact?.(reason) ?? reason) },
+          );
+        const { sandbox } = this.#options;
+        const { processes } = program;
+        if (processes === undefined)
+          return this.#spawn(program.command!(description), { incarnation, sandbox, onEnd });
+        const names = Object.keys(processes);
+        const started = new Set<string>();
+        return new ProcessSet({
+          names,
+          sandbox,
+          holds: this.#processFaultStates,
+          onEnd,
+          spawn: (name, processSandbox, onProcessEnd) => {
+            const command = processes[name]!(started.has(name) ? this.description : description);
+            started.add(name);
+            const output = name === names[0] ? undefined : `output.${name}.log`;
+            return this.#spawn(command, {
+              incarnation,
+              output,
+              sandbox: processSandbox,
+              onEnd: onProcessEnd,
+            });
+          },
+        });
+      });
+      for (const name of this.#processFaultStates.keys()) await this.#processSet?.applyPauseState(name);
+    });
+  }
+
+  /** Returns the state of one process. Ignores faults on the whole node, which are held and released separately. */
+  processState(name: string): NodeState {
+    if (this.state === 'exited') return 'exited';
+    const hold = this.#processFaultStates.get(name);
+    const observed = this.#processSet?.member(name)?.observe();
+    if (hold === undefined) return 'up';
+    return observed === undefined ? hold : observed === 'stopped' ? 'paused' : 'up';
+  }
+
+  /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
+  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
+    return this.#lifecycle.enqueueChange(async () => {
+      this.#processFaultStates.set(name, 'down');
+      const process = this.#processSet?.member(name);
+      if (process === undefined) return { how: 'the node was down', isKilled: false };
+      if (how === 'shutdown') return this.#shutDown(process);
+      await process.kill();
+      return { how: 'it was killed', isKilled: true };
+    });
+  }
+
+  /** Pauses one process until `releaseProcess`. */
+  pauseProcess(name: string): Promise<void> {
+    return this.#lifecycle.enqueueChange(async () => {
+      this.#processFaultStates.set(name, 'paused');
+      await Promise.all([this.#processSet?.applyPauseState(name), this.#options.disk?.releaseHolds()]);
+    });
+  }
+
+  /** Restarts or resumes one process, unless the whole node is down or paused. */
+  releaseProcess(name: string): Promise<void> {
+    return this.#lifecycle.enqueueChange(async () => {
+      this.#processFaultStates.delete(name);
+      if (this.#processSet !== undefined && this.#processSet.member(name) === undefined) {
+        this.#startedAt = performance.now();
+        this.#processSet.start(name);
+      }
+      await this.#processSet?.applyPauseState(name);
+    });
+  }
+
+  pause(): Promise<void> {
+    // Send the signal before releasing the disk, so that a thread suspended in a file operation stops as its system
+    // call returns.
+    return this.#lifecycle.pause(() => this.#options.disk?.releaseHolds());
+  }
+
+  resume(): Promise<void> {
+    return this.#lifecycle.resume();
+  }
+
+  /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
+  kill(): Promise<DataLoss> {
+    return this.#lifecycle.enqueueChange(async () => {
+      await Promise.all([this.#lifecycle.kill(), this.#options.disk?.failWaitingSyncs()]);
+      this.#lifecycle.markDown();
+      return { loses: 'nothing', bytes: 0, files: [], names: [] };
+    });
+  }
+
+  powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
+    return this.#lifecycle.enqueueChange(async () => {
+      // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
+      // off.
+      const [, loss] = await Promise.all([this.#lifecycle.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      return loss;
+    });
+  }
+
+  /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
+  shutdown(): Promise<ShutdownResult> {
+    return this.#lifecycle.shutDown((process) => this.#shutDown(process));
+  }
+
+  /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_TIMEOUT_MS` ms for a resulting exit. */
+  async setDiskFault(diskFault: DiskFault | null): Promise<void> {
+    const wasTold = await this.clockAndDisk.setDiskFault(diskFault);
+    if (diskFault !== null || !wasTold) return;
+    const timerController = new AbortController();
+    await Promise.race([
+      this.#lifecycle.process?.gone,
+      sleep(HALT_TIMEOUT_MS, undefined, timerController).catch(() => undefined),
+    ]);
+    timerController.abort();
+  }
+
+  /** Stops the node permanently. */
+  async stop(): Promise<void> {
+    // Stop the disk too, so that the program cannot stay blocked on it.
+    await Promise.all([this.#lifecycle.stop(), this.clockAndDisk.stop()]);
+    await this.#options.sandbox.processes.kill();
+    this.#sdkOutput.removeIfEmpty();
+  }
+
+  /** Runs a command to completion in the node's environment and data folder, as the node's user. */
+  async run(command: Command): Promise<string> {
+    this.#lifecycle.checkNotStopped();
+    const { argv, env = {} } = this.#commandInNode(command);
+    return this.#machine.run(argv, {
+      cwd: this.#options.description.data,
+      env,
+      timeout: command.timeout ?? SETUP_TIMEOUT_MS,
+      displayArgv: command.argv,
+    });
+  }
+
+  /** If the command fails, the version stays unknown, and the program assumes its newest release. */
+  async #detectImageVersion(): Promise<void> {
+    const argv = this.program.versionCommand;
+    if (argv === undefined) return;
+    const output = await this.run({ argv, timeout: VERSION_TIMEOUT_MS }).catch(() => '');
+    this.release = { ...this.release, version: parseVersion(output) };
+  }
+
+  async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
+    this.#isShuttingDown = true;
+    try {
+      return await process.end(this.#stopSignal, SHUTDOWN_TIMEOUT_MS);
+    } finally {
+      this.#isShuttingDown = false;
+    }
+  }
+
+  get #machine(): NodeMachine {
+    return this.#options.sandbox.machine ?? localMachine;
+  }
+
+  get #stopSignal(): NodeJS.Signals {
+    return (this.program.stop ?? 'SIGTERM') as NodeJS.Signals;
+  }
+
+  get #processSet(): ProcessSet | undefined {
+    const { process } = this.#lifecycle;
+    return process instanceof ProcessSet ? process : undefined;
+  }
+
+  #spawn(
+    givenCommand: Command,
+    options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> & {
+      readonly sandbox: NodeSandbox;
+    },
+  ): NodeProcess {
+    const { description, logs, disk, onLine } = this.#options;
+    const { argv, env } = this.#commandInNode(givenCommand, options.sandbox);
+    this.#spawnCount++;
+    return (options.sandbox.machine ?? localMachine).spawn({
+      ...options,
+      fifo: this.container?.outputPipePath(options.output ?? 'output.log'),
+      node: this.id,
+      command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
+      cwd: description.data,
+      logs,
+      onLine: (line, isCut) => {
+        this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
+        onLine(line, isCut === true ? undefined : this.incarnation);
+      },
+    });
+  }
+
+  #commandInNode(command: Command, place = this.#options.sandbox): Required<Omit<Command, 'timeout'>> {
+    const { argv, env = {} } = this.container?.wrapCommand(command) ?? command;
+    const { user, boot } = this.#options;
+    const [program = '', ...args] = argv;
+    return {
+      argv: [
+        ...(boot?.wrapper(this.container?.files.root) ?? []),
+        ...place.commandPrefix,
+        ...(user?.commandPrefix ?? []),
+        this.release.executables.get(program) ?? program,
+        ...args,
+      ],
+      env: { ...place.env, ...user?.env, ...this.release.env, ...env },
+    };
+  }
+
+  /** Writes below the mounted disk, so that disk faults neither fail these writes nor undo them. */
+  async #writeFiles(files: { readonly [path: string]: string }): Promise<void> {
+    const { backingFolder, user } = this.#options;
+    for (const [path, text] of Object.entries(files)) {
+      const file = resolve(backingFolder, path);
+      if (!file.startsWith(backingFolder + sep))
+        throw new SetupError(`the file ${path} is outside the node's folder`);
+      await this.#machine.writeFile(file, text);
+    }
+    const createdPaths = [
+      ...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!))),
+    ];
+    if (user !== undefined && createdPaths.length > 0) await user.takeOwnership(createdPaths);
+  }
+
+  /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
+  #appendJobsHint(reason: string): string {
+    const mayBeJob =
+      this.container !== undefined && this.kind !== undefined && reason.includes('with code 0');
+    return mayBeJob
+      ? `${reason} (if this service of a compose file is meant to exit, list it in \`system.jobs\`)`
+      : reason;
+  }
+
+  #onEnded({ state, reason }: NodeEnd): void {
+    const isRestarting =
+      this.#lifecycle.startCount > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD_MS;
+    this.#options.onEnd({ node: this.id, state, reason, isRestarting });
+  }
+
+  /** Returns the state of a program that ended on its own: 'halted' if a disk fault justifies the exit. */
+  #stateAfterExit(): 'halted' | 'exited' {
+    return this.clockAndDisk.mayHalt ? 'halted' : 'exited';
+  }
+}

@@ -1,0 +1,54 @@
+/** Starts the nodes of a program for the first time and runs its jobs, in the order that their dependencies require. */
+import type { Program } from '../../../../systems/program.ts';
+import { deferred } from '../../../../platform/os/deferred.ts';
+import type { ProgramNode } from './program-node.ts';
+import type { Readiness } from './readiness.ts';
+
+/** Resolves when all nodes run and all jobs are complete. Waits for a node to be ready only if something depends on that. */
+export async function startInOrder(
+  { kinds = {}, jobs = {} }: Program,
+  nodes: readonly ProgramNode[],
+  readiness: Readiness,
+  runJob: (name: string) => Promise<void>,
+): Promise<void> {
+  const started = new Map<string | undefined, Promise<void>>();
+  const running = new Map<string, Promise<void>>();
+  const jobFailure = deferred<never>();
+  const nodesOf = (kind: string | undefined): readonly ProgramNode[] =>
+    nodes.filter((node) => node.kind === kind);
+  const start = async (node: ProgramNode): Promise<void> => {
+    await node.setUp();
+    await node.start();
+  };
+  const completion = async (names: readonly string[]): Promise<void> => {
+    const pending = names.flatMap((name) => running.get(name) ?? []);
+    if (pending.length > 0) await readiness.awaitWhileAlive(Promise.all(pending), nodes);
+  };
+  /** `name` is a kind or a job. */
+  const startNamed = async (name: string | undefined): Promise<void> => {
+    const isJob = name !== undefined && Object.hasOwn(jobs, name);
+    const { after = [], afterStart = [] } =
+      (name === undefined ? undefined : (isJob ? jobs : kinds)[name]) ?? {};
+    await Promise.all([...after, ...afterStart].map(startOnce));
+    await completion(after);
+    const earlier = after.flatMap(nodesOf);
+    if (earlier.length > 0) await readiness.awaitAtStart(earlier, nodes);
+    if (isJob) {
+      running.set(name, runJob(name));
+      running.get(name)!.catch(jobFailure.reject);
+      return;
+    }
+    const nodesOfKind = nodesOf(name);
+    if (nodesOfKind[0]?.program.inTurn !== true) return void (await Promise.all(nodesOfKind.map(start)));
+    for (const [index, node] of nodesOfKind.entries()) {
+      await start(node);
+      await readiness.awaitAtStart(nodesOfKind.slice(0, index + 1), nodes);
+    }
+  };
+  const startOnce = (name: string | undefined): Promise<void> => {
+    if (!started.has(name)) started.set(name, startNamed(name));
+    return started.get(name)!;
+  };
+  const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(startOnce));
+  await Promise.race([all.then(() => completion(Object.keys(jobs))), jobFailure.promise]);
+}

@@ -1,0 +1,88 @@
+import { execa } from 'execa';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from 'vitest';
+import { buildInterruptedReport } from './cut-short.ts';
+import type { PartialReport } from './protocol.ts';
+import { reportLines } from '../../views/terminal/check-lines.ts';
+
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'supervised-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const runCheck = (args: readonly string[], input: string | PassThrough = '') =>
+  execa(process.execPath, [CLI_PATH, 'check', ...args], { cwd: folder, input, reject: false });
+
+const operationLines = (f: string, value: number): string =>
+  `{"process":0,"type":"invoke","f":"${f}","value":${f === 'read' ? null : value}}\n` +
+  `{"process":0,"type":"ok","f":"${f}","value":${value}}\n`;
+const STALE_READ_HISTORY =
+  operationLines('write', 1) + operationLines('write', 2) + operationLines('read', 1);
+writeFileSync(join(folder, 'stale.jsonl'), STALE_READ_HISTORY);
+
+test('--timeout and --memory do not change the result if they are not reached, also for standard input', async () => {
+  const [unlimited, limited] = await Promise.all([
+    runCheck(['-'], STALE_READ_HISTORY),
+    runCheck(['-', '--timeout', '1m', '--memory', '1GB'], STALE_READ_HISTORY),
+  ]);
+  expect(unlimited.stdout).toContain('stale read');
+  expect([limited.exitCode, limited.stdout]).toEqual([1, unlimited.stdout]);
+});
+
+test('`check` reports a malformed history as a usage error, also with a resource limit', async () => {
+  const { exitCode, stderr } = await runCheck(
+    ['-', '--timeout', '1m'],
+    `${STALE_READ_HISTORY}{"process":\n${STALE_READ_HISTORY}`,
+  );
+  expect(exitCode).toBe(254);
+  expect(stderr).toContain('/dev/stdin:7:');
+});
+
+test('--timeout ends a check whose input never ends', async () => {
+  const input = new PassThrough();
+  input.write(STALE_READ_HISTORY);
+  const { exitCode, stdout } = await runCheck(['-', '--timeout', '50ms', '--json'], input);
+  expect(exitCode).toBe(2);
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: 'unknown',
+    checks: [{ summary: expect.stringContaining('the time limit of 50ms') as string }],
+  });
+});
+
+test('--memory ends a check that exceeds the limit while reading', { tags: ['deep'] }, async () => {
+  // Records of whole operations are held in memory for sorting, so reading this file exceeds the limit.
+  const rows = Array.from({ length: 400_000 }, (_, at) => `0,${2 * at},${2 * at + 1},write,${at}`);
+  writeFileSync(join(folder, 'large.csv'), `client,start,end,op,value\n${rows.join('\n')}`);
+  const { exitCode, stdout } = await runCheck(['large.csv', '--memory', '64MB']);
+  expect(exitCode).toBe(2);
+  expect(stdout).toContain('no verdict within the memory limit of 64 MB');
+});
+
+test.each([
+  ['linearizable', 'invalid', [], 'invalid', true],
+  ['invariants', 'invalid', ['linearizable'], 'invalid', true],
+  ['invariants', 'valid', ['linearizable'], 'unknown', false],
+  ['transactions', 'valid', [], 'valid', false],
+] as const)(
+  '`check` gives unknown at its time limit unless it found a violation or finished (%s: %s; unfinished: %j; verdict: %s)',
+  (checker, verdict, pending, expected, isOmitted) => {
+    const checks = [{ checker, verdict, summary: '', details: null }];
+    const judgeResult = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
+    const partialReport: PartialReport = {
+      prepared: undefined,
+      explanation: undefined,
+      judged: judgeResult,
+      pending,
+    };
+    const report = buildInterruptedReport(
+      'h',
+      { limit: 'timeout', partialReport, bytes: 0 },
+      { timeout: 5000, memory: 1 },
+    );
+    expect(report.judged.verdict).toBe(expected);
+    expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
+  },
+);

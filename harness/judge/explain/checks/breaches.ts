@@ -1,0 +1,59 @@
+/** Explains a violation found by the `watch` or `lease` check. */
+import type { BreachDetails } from '../../../../checkers/breaches.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
+
+const RULE_TEXTS: { readonly [kind: string]: string } = {
+  'position went back': 'A write that is invoked after another was acknowledged must get a higher position.',
+  'position reused': 'Each write must get a unique position.',
+  'conflicting event': 'Writers and all watchers must agree on the change at each position.',
+  'phantom event': 'Every event must come from a write that was invoked earlier and did not fail.',
+  'event before the start': 'A stream must deliver no change below the position from which it was opened.',
+  'event out of order': 'Positions in a stream must increase.',
+  'duplicate event': 'A stream must deliver each change once.',
+  'missed event': 'A stream must deliver every change up to the position that it has reached.',
+  'progress past a gap':
+    'A stream must deliver every change up to the position of a progress notice before that notice.',
+  'partial batch': 'The changes of one position must arrive together.',
+  'wrong end of stream':
+    'A stream may end with a trimmed-history error only if a trim has removed positions that it needs.',
+  'duplicate token': 'Each lease must get a unique token.',
+  'token went back': 'An acquire that is invoked after another was acknowledged must get a higher token.',
+  'two holders':
+    'A lease must last for its time to live after the request that acquired or renewed it, unless it is released.',
+  'stale renewal': 'A lease must not be renewed after another holder has acquired its lock.',
+  'lock without a lease': 'An acquire must fail if its lease ended while it waited for the lock.',
+  'lost update':
+    'A holder cannot know that its lease has ended, so a resource is safe only if it refuses old tokens.',
+};
+
+const OUTCOME_PHRASES = {
+  ok: 'was answered',
+  refused: 'failed',
+  mismatch: 'failed',
+  unknown: 'ended with an unknown outcome',
+};
+
+export function ruleViolationExplainer({ details }: CheckResult): ViolationExplainer {
+  const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
+  return {
+    retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
+    explain: (citedOperations) => ({
+      pattern: kind,
+      sentences: [
+        `${/^h\d/.test(what) ? what : capitalize(what)}.`,
+        ...citedOperations.map(describeWithOrigin),
+        RULE_TEXTS[kind]!,
+      ],
+      citedOperations,
+    }),
+  };
+}
+
+function describeWithOrigin(operation: ObservedOperation): string {
+  const { op, process, f, key, outcome, node } = operation;
+  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${formatCompletionTime(operation)}`;
+  return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${formatInvocationTime(operation)}; it ${ended}.`;
+}

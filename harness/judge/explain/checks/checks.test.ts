@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest';
+import { checkersByName, type CheckerName } from '../../../../checkers/catalogue.ts';
+import type { Op } from '../../../../history/op.ts';
+import { historyOf } from '../testing/explained.ts';
+import { CheckExplainer } from './index.ts';
+
+const CRASH_OPS: readonly Partial<Op>[] = [
+  { type: 'invoke', f: 'crash.start' },
+  { type: 'ok', f: 'crash.start', value: { targets: ['n1'] } },
+  { type: 'invoke', f: 'crash.stop' },
+  { type: 'ok', f: 'crash.stop' },
+].map((op) => ({ ...op, process: 'nemesis-0' }) as Partial<Op>);
+
+/** Joins two parts of a history with a crash of n1 and the mark of the final reads. */
+async function judgeAroundCrash(name: CheckerName, before: string, after: string): Promise<string> {
+  const [first, second] = [before, after].map((text) => historyOf(text.split('; ')));
+  const mark = { process: 'runner', type: 'info', f: 'final-reads' };
+  const ops = [...first!, ...CRASH_OPS, mark, ...second!].map(
+    (op, index) => ({ ...op, index, time: index * 1e7, ...(op.type === 'ok' && { node: 'n1' }) }) as Op,
+  );
+  const checker = checkersByName[name].make({ model: undefined, timeout: 60_000 });
+  for (const op of ops) checker.push(op);
+  const result = await checker.finish();
+  if (result.verdict !== 'invalid') return result.verdict;
+  const explainer = new CheckExplainer(result);
+  for (const op of ops) explainer.push(op);
+  const { pattern, sentences } = explainer.finish();
+  return [pattern, ...sentences].join('\n');
+}
+
+const APPEND_TRANSACTION = '0 txn [["append","x",1]]; 0 ok [["append","x",1]]';
+const readTransaction = (list: string): string => `1 txn [["r","x",null]]; 1 ok [["r","x",${list}]]`;
+
+test.each(['set', 'set-full'] as const)(
+  'the explanation of the check %s lists the lost elements',
+  async (name) => {
+    expect(
+      (await judgeAroundCrash(name, '0 add 1; 0 ok; 0 add 2; 0 ok; 0 add 3; 0 ok', '1 read; 1 ok [1]')).split(
+        '\n',
+      ),
+    ).toEqual([
+      'lost element',
+      '2 acknowledged elements are lost: 2 and 3.',
+      "They were acknowledged by n1 from 0.030 s to 0.050 s, starting with process 0's add of 2 (op 2).",
+      "The last read lacks all of them: process 1's read (op 11), answered by n1 at 0.120 s.",
+      'n1 had been killed by 0.070 s and was started again at 0.080 s.',
+    ]);
+  },
+);
+
+test.each<[CheckerName, string, string, RegExp]>([
+  [
+    'set',
+    '0 add 1; 0 fail timeout',
+    '1 read; 1 ok [1]',
+    /^dirty read\n.*\n.*\(op 0\), was reported as `fail`/,
+  ],
+  ['set-full', '0 add 1; 0 ok', '1 read; 1 ok [1,1]', /^duplicate element\n.*contains 1 twice/],
+  ['set-full', '0 add 1; 0 ok', '1 read; 1 ok [1,7]', /^phantom element\n.*\n7 was never added/],
+  [
+    'total-queue',
+    '0 enqueue 1; 0 ok',
+    '1 drain; 1 ok []',
+    /^lost element\n1 acknowledged element is lost: 1\./,
+  ],
+  [
+    'unique-ids',
+    '0 generate; 0 ok 7',
+    '1 generate; 1 ok 7',
+    /^duplicate id\n[^]*\(op 0\) returned 7[^]*\(op 7\) returned 7/,
+  ],
+  [
+    'counter',
+    '0 add 2; 0 ok',
+    '1 read; 1 ok 0',
+    /^impossible count\n[^]*\(op 7\), answered by n1 .* returned 0\.[^]*exactly 2/,
+  ],
+  [
+    'durability',
+    APPEND_TRANSACTION,
+    readTransaction('[]'),
+    /^lost append\n1 acknowledged append is lost: 1 in x\.[^]*n1 had been killed/,
+  ],
+  ['durability', APPEND_TRANSACTION, `${readTransaction('[]')}; ${readTransaction('[1]')}`, /^valid$/],
+  ['durability', '0 txn [["append","x",1]]; 0 info', readTransaction('[]'), /^valid$/],
+])(
+  'the check %s explains an anomaly across a crash only if there is one (before: "%s"; after: "%s")',
+  async (name, before, after, expected) => {
+    expect(await judgeAroundCrash(name, before, after)).toMatch(expected);
+  },
+);

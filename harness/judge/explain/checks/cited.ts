@@ -1,0 +1,70 @@
+/** Explains a violation by the rule that it breaks and by the operations that the checker's result cites. */
+import { checkersByName, type CheckerName } from '../../../../checkers/catalogue.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { isList, getOwnProperty } from '../../../../history/json.ts';
+import type { Json } from '../../../../history/op.ts';
+import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
+
+const MAX_CITED_OPS = 6;
+
+/** The name of a violation that has no more specific explanation. */
+export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
+  linearizable: 'no order explains it',
+  sequential: 'no order explains it',
+  answers: 'malformed answer',
+  draws: 'wrong token',
+  logs: 'inconsistent log',
+  'gfs-regions': 'impossible read',
+  'record-append': 'misplaced record',
+  'mapreduce-output': 'wrong output',
+  invariants: 'broken invariant',
+  'log-pattern': 'forbidden log line',
+  assertions: 'failed assertion',
+  recovery: 'stuck',
+  nodes: 'crash',
+  goals: 'missed goal',
+};
+
+export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
+  const { checker, summary } = check;
+  const citedIndices = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
+  const rule = Object.hasOwn(checkersByName, checker)
+    ? checkersByName[checker as CheckerName].summary
+    : undefined;
+  return {
+    retain: (operation, completion = -1) =>
+      citedIndices.has(operation.op) || citedIndices.has(completion) ? operation : undefined,
+    explain(operations) {
+      const citedOperations = operations.slice(-MAX_CITED_OPS);
+      return {
+        pattern:
+          (checker === 'recovery' ? check.anomalies?.[0]?.kind : undefined) ??
+          GENERAL_PATTERNS[checker] ??
+          `${checker} violation`,
+        sentences: [
+          ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),
+          `${capitalize(`result: ${summary}`)}.`,
+          ...citedOperations.map(outcomeSentence),
+        ],
+        citedOperations,
+      };
+    },
+  };
+}
+
+/** Extracts op indices from phrases such as `op 3`, `ops 3, 7` and `ops 3 and 7`. */
+function indicesInText(text: string): readonly number[] {
+  return [...text.matchAll(/\bops? (\d+(?:(?:, | and )\d+(?=[,)]| and))*)/g)].flatMap(([, list]) =>
+    list!.split(/\D+/).map(Number),
+  );
+}
+
+function indicesInDetails({ details }: CheckResult): readonly number[] {
+  const list = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
+  const counterexample = getOwnProperty(list(getOwnProperty(details, 'keys'))[0], 'counterexample');
+  const operations = [
+    ...list(getOwnProperty(details, 'conflict')),
+    ...list(getOwnProperty(counterexample, 'operations')),
+  ];
+  return operations.map((one) => getOwnProperty(one, 'invoke')).filter((index) => typeof index === 'number');
+}

@@ -1,0 +1,97 @@
+/** Explains the violation of any checker that has no counterexample of linearizability. */
+import { faultSentences } from '../../../../checkers/run/fault-sentences.ts';
+import { FaultLog } from '../../../../checkers/run/faults.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
+import { observedOperationOf, type ObservedOperation } from '../operation.ts';
+import { periodOf, WHOLE_RUN, type ProofPeriod } from '../power-losses.ts';
+import type { ViolationText } from '../phrases.ts';
+import { bankExplainer } from './bank.ts';
+import { ruleViolationExplainer } from './breaches.ts';
+import { citedOperationsExplainer } from './cited.ts';
+import { queueExplainer, setExplainer } from './collections.ts';
+import { counterExplainer, finalSumExplainer } from './counters.ts';
+import { invariantsExplainer } from './invariants.ts';
+import { lostAppends } from './loss.ts';
+import { drawsCheckExplainer, sequentialExplainer } from './orders.ts';
+import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './responses.ts';
+import type { CheckExplanation, ViolationExplainer } from './topic.ts';
+
+const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => ViolationExplainer } = {
+  set: setExplainer,
+  'set-full': setExplainer,
+  'total-queue': queueExplainer,
+  durability: lostAppends,
+  bank: bankExplainer,
+  counter: counterExplainer,
+  'final-sum': finalSumExplainer,
+  ticks: ticksCheckExplainer,
+  'unique-ids': uniqueIdsExplainer,
+  echo: echoExplainer,
+  sequential: sequentialExplainer,
+  draws: drawsCheckExplainer,
+  watch: ruleViolationExplainer,
+  lease: ruleViolationExplainer,
+  invariants: invariantsExplainer,
+};
+
+/** Takes all ops of the history in order. */
+export class CheckExplainer {
+  /** Ordered from most to least specific. The last topic always produces an explanation. */
+  readonly #explainers: readonly {
+    readonly topic: ViolationExplainer;
+    readonly operations: ObservedOperation[];
+  }[];
+  readonly #openOperations = new Map<ProcessId, Op>();
+  readonly #faults = new FaultLog();
+  /** The time span of the operations that the explanation cites. Set by `finish`. */
+  period: ProofPeriod = WHOLE_RUN;
+
+  constructor(check: CheckResult) {
+    const specific = EXPLAINER_BY_CHECKER[check.checker]?.(check);
+    this.#explainers = [...(specific ? [specific] : []), citedOperationsExplainer(check)].map((topic) => ({
+      topic,
+      operations: [],
+    }));
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return void this.#faults.push(op);
+    if (op.type === 'invoke') return void this.#openOperations.set(op.process, op);
+    const invocation = this.#openOperations.get(op.process);
+    this.#openOperations.delete(op.process);
+    if (invocation !== undefined) this.#dispatchOperation(invocation, op);
+  }
+
+  finish(): ViolationText {
+    for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
+    const account = this.#explainers.reduce<CheckExplanation | undefined>(
+      (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
+      undefined,
+    )!;
+    this.period = periodOf(account.citedOperations);
+    return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
+  }
+
+  #dispatchOperation(invocation: Op, completion: Op | undefined): void {
+    const operation = observedOperationOf({ invocation, completion });
+    for (const { topic, operations } of this.#explainers) {
+      const retained = topic.retain(operation, completion?.index);
+      if (retained !== undefined) operations.push(retained);
+    }
+  }
+
+  #faultSentences({ citedOperations, isLoss = false, span }: CheckExplanation): readonly string[] {
+    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
+    if (citedOperations.length === 0) return [];
+    return faultSentences(this.#faults.faults, {
+      from: citedOperations.reduce((first, { op }) => Math.min(first, op), Infinity),
+      completionIndex: citedOperations.reduce(
+        (last, { op, end }) => Math.max(last, end === Infinity ? op : end),
+        0,
+      ),
+      nodes: [...new Set(citedOperations.flatMap(({ node }) => node ?? []))],
+      isLoss,
+    });
+  }
+}

@@ -1,0 +1,104 @@
+/** Explains results that no order of the operations allows: violations of sequential consistency, and wrong tokens. */
+import type { LinearizableDetails } from '../../../../checkers/linearizable/linearizable.ts';
+import type { SequentialDetails } from '../../../../checkers/sequential/sequential.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { isList } from '../../../../history/json.ts';
+import type { Json } from '../../../../history/op.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeOperation } from '../phrases.ts';
+import { isSameValue, displayValue } from '../value.ts';
+import { outcomeSentence, type ViolationExplainer } from './topic.ts';
+
+const MAX_CITED_OPS = 6;
+const READ_FUNCTIONS = ['read', 'get'];
+const WRITE_FUNCTIONS = ['write', 'put', 'cas'];
+
+const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
+  f === 'cas' && isList(value) ? value[1]! : value;
+const keySuffix = ({ key }: ObservedOperation): string =>
+  key === undefined ? '' : ` to key ${displayValue(key)}`;
+
+export function sequentialExplainer({ details }: CheckResult): ViolationExplainer {
+  const { conflict, model } = details as SequentialDetails;
+  const citedIndices = new Set(conflict?.map(({ invoke }) => invoke));
+  return {
+    // Keep every operation. That is affordable, because the `sequential` check supports only small histories.
+    retain: (operation) => operation,
+    explain(operations) {
+      const results = operations.filter(({ op }) => citedIndices.has(op));
+      if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
+      const hasPlainWrites =
+        ['kv', 'register'].includes(model) &&
+        operations.every(({ f }) => READ_FUNCTIONS.includes(f) || WRITE_FUNCTIONS.includes(f));
+      const writes = hasPlainWrites
+        ? operations.filter((operation) => WRITE_FUNCTIONS.includes(operation.f) && mayTakeEffect(operation))
+        : undefined;
+      const sentences = results.flatMap((operation, index) => {
+        const earlier = results.slice(0, index).findLast(({ process }) => process === operation.process);
+        const ownWrite = writes?.findLast(
+          ({ process, op }) => process === operation.process && op < operation.op,
+        );
+        const sentence = outcomeSentence(operation);
+        return [
+          operation.key === undefined
+            ? sentence
+            : `Key ${displayValue(operation.key)}: ${sentence.replace(/^P/, 'p')}`,
+          ...(writes === undefined ? [] : describeWriteOfRead(operation, writes)),
+          ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
+          ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
+            ? []
+            : [`It comes after ${describeOperation(ownWrite)}${keySuffix(ownWrite)}.`]),
+        ];
+      });
+      const resultsText = results.length === 1 ? 'this result' : 'all of these results';
+      const rule = `No order of the operations preserves the order of each process and produces ${resultsText}.`;
+      return { pattern: 'no order explains it', sentences: [...sentences, rule], citedOperations: results };
+    },
+  };
+}
+
+/** Names the write whose value a read returned, if there is exactly one. */
+function describeWriteOfRead(
+  read: ObservedOperation,
+  writes: readonly ObservedOperation[],
+): readonly string[] {
+  if (!READ_FUNCTIONS.includes(read.f) || read.result === null) return [];
+  const [write, ...otherWrites] = writes.filter(
+    (one) => one.key === read.key && isSameValue(valueWrittenBy(one), read.result),
+  );
+  const value = `${displayValue(read.result)}${keySuffix(read)}`;
+  if (write === undefined) return [`No operation wrote ${value}.`];
+  return otherWrites.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
+}
+
+export function drawsCheckExplainer({ details }: CheckResult): ViolationExplainer {
+  const proof = (details as LinearizableDetails | null)?.keys?.[0]?.counterexample;
+  const citedIndices = new Set(proof?.operations.map(({ invoke }) => invoke));
+  return {
+    retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),
+    explain(operations) {
+      const read = operations.find(({ op, f }) => op === proof?.blocked && f === 'read');
+      if (read === undefined) return undefined;
+      const draws = operations.filter(({ f, outcome }) => f === 'draw' && outcome === 'ok');
+      const old = draws.find(({ result }) => isSameValue(result, read.result));
+      if (old === undefined && read.result !== null) return undefined;
+      const newer = draws.findLast(
+        (draw) => isBefore(draw, read) && (old === undefined || isBefore(old, draw)),
+      );
+      if (newer === undefined) return undefined;
+      const citedOperations = [...(old ? [old] : []), newer, read];
+      const order = citedOperations
+        .slice(1)
+        .map(
+          (operation, index) =>
+            `Op ${operation.op} was invoked after op ${citedOperations[index]!.op} had completed.`,
+        );
+      const rule = 'A read must return the most recently drawn token.';
+      return {
+        pattern: 'wrong token',
+        sentences: [...citedOperations.map(outcomeSentence), ...order, rule],
+        citedOperations,
+      };
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** The interface between a checker's explanation and the pass over the history. */
+import type { ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
+import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import type { Json } from '../../../../history/op.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
+import { isSameValue, displayValue } from '../value.ts';
+
+export interface CheckExplanation extends ViolationText {
+  /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
+  readonly citedOperations: readonly ObservedOperation[];
+  readonly isLoss?: boolean;
+  /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
+  readonly span?: ProofSpan;
+}
+
+export interface ViolationExplainer {
+  /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
+  retain(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  /** Builds the explanation from `operations`, the retained operations in invocation order. */
+  explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
+}
+
+/** Returns the first invalid object of a checker that judges each key separately. */
+export function firstInvalidObject<Details extends Json>({
+  details,
+}: CheckResult): { key: string; details: Details } {
+  const { key, details: found } = (details as ObjectsDetails<Details>).objects[0]!;
+  return { key, details: found! };
+}
+
+/** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
+export function outcomeSentence(operation: ObservedOperation): string {
+  const { outcome, result, value, node, error } = operation;
+  const hasResult = value === null || (result !== null && !isSameValue(result, value));
+  const ended =
+    outcome === 'ok'
+      ? hasResult
+        ? `returned ${displayValue(result)}`
+        : 'was acknowledged'
+      : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
+  return `${capitalize(describeOperation(operation))} ${ended}${node === undefined ? '' : ` on ${node}`}${formatCompletionTime(operation)}.`;
+}
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -1,0 +1,36 @@
+/** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
+import { reasonLine, type NodesDetails } from '../../../checkers/run/nodes.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
+import type { ProofPeriod } from './power-losses.ts';
+import type { ViolationText } from './phrases.ts';
+
+const STOP_CAUSES: Readonly<Record<string, string>> = {
+  crash: 'a crash',
+  'power-loss': 'a power loss',
+  shutdown: 'a shutdown',
+  disk: 'a disk fault',
+};
+
+export function explainFailedRestart(
+  checks: readonly CheckResult[],
+): (ViolationText & { readonly period: ProofPeriod }) | undefined {
+  const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
+  const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
+  if (end?.failedRestart === undefined) return undefined;
+  const { node, time, reason } = end;
+  const { fault, faultTime, restartTime, isSecond } = end.failedRestart;
+  const at = (ns: number): string => formatRunTime(ns / 1e6);
+  const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
+  return {
+    pattern: 'failed restart',
+    period: { from: faultTime, endTime: time, node },
+    sentences: [
+      isSecond
+        ? `${stop}, and exited during its restart. It was started once more at ${at(restartTime)}, after all faults were healed.`
+        : `${stop}, and its restart was requested at ${at(restartTime)}.`,
+      `It exited at ${at(time)}: ${reasonLine(reason)}`,
+      `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
+    ],
+  };
+}

@@ -1,0 +1,196 @@
+/**
+ * Explains a violation, using the checker's result and the history.
+ *
+ * Each sentence follows from the recorded operations on the violated object. Claims are checked against all of those
+ * operations, not just the few in the counterexample. `checks/` covers checkers other than linearizability.
+ */
+import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
+import { explanationOf } from '../../../checkers/transactions/explain.ts';
+import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Json, Op } from '../../../history/op.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
+import { observedOperationOf, type ObservedOperation } from './operation.ts';
+import { CheckExplainer } from './checks/index.ts';
+import { Excerpt } from './excerpt.ts';
+import { explainFailedRestart } from './failed-restart.ts';
+import { LostElementExplainer } from './lost/index.ts';
+import { LostUpdates } from './lost/updates.ts';
+import { familyOf, formatNodeAndTime } from './families.ts';
+import { periodOf, powerLossSentences, WHOLE_RUN, type ProofPeriod } from './power-losses.ts';
+import type { ViolationText } from './phrases.ts';
+import { ViolationContext } from './violation-context.ts';
+import { faultContextOf } from './surroundings.ts';
+import { displayValue } from './value.ts';
+
+export interface Explanation {
+  /**
+   * The kind of violation, such as `stale read` or `lost write`. Prefixed with `split brain` if there were also two
+   * leaders.
+   */
+  readonly pattern: string;
+  readonly sentences: readonly string[];
+}
+
+export interface ExplainOptions {
+  /** The `NodeStatus.role` of a leader. */
+  readonly leaderRole?: string;
+}
+
+const GENERAL_EXPLANATION: ViolationText = {
+  pattern: 'no order explains it',
+  sentences: ['No order of the operations that respects real time produces this result.'],
+};
+
+/** The model whose registers form one object, regardless of an op's key. */
+const KEYLESS_MODEL = 'multi-register';
+
+/** Explains a linearizability violation in a second pass over the history. */
+export class Explainer {
+  readonly #violationContext: ViolationContext;
+  readonly #details: LinearizableDetails;
+  readonly #key: KeyDetails;
+  readonly #options: ExplainOptions;
+
+  private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
+    this.#details = details;
+    this.#key = key;
+    this.#violationContext = new ViolationContext(objectKeyOf(key, details));
+    this.#options = options;
+  }
+
+  /** Returns undefined if there is no linearizability counterexample. */
+  static forChecks(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
+    const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
+    // The cast is safe: `details` has the type that the checker documents for its result.
+    return Explainer.forFirstKey(found?.details as unknown as LinearizableDetails | undefined, options);
+  }
+
+  /** Returns the explainer of the first key in `details`, if that key has a counterexample. */
+  static forFirstKey(
+    details: LinearizableDetails | undefined,
+    options: ExplainOptions = {},
+  ): Explainer | undefined {
+    const key = details?.keys?.[0];
+    return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
+  }
+
+  get period(): ProofPeriod {
+    return periodOf(this.#key.counterexample!.operations);
+  }
+
+  push(op: Op): void {
+    this.#violationContext.push(op);
+  }
+
+  finish(): Explanation {
+    const { blocked, operations } = this.#key.counterexample!;
+    const scene = this.#violationContext;
+    const proof = new Set(operations.map(({ invoke }) => invoke));
+    const acts = scene.operations
+      .map(observedOperationOf)
+      .map((operation) => ({ ...operation, isInProof: proof.has(operation.op) }));
+    const failingOperation = acts.find(({ op }) => op === blocked)!;
+    const family = familyOf(this.#details.model);
+    const at = formatNodeAndTime(failingOperation);
+    const { description } = operations.find(({ invoke }) => invoke === blocked)!;
+    const resultText =
+      family?.describeResult(failingOperation, at) ??
+      `process ${failingOperation.process} got the result ${description}${at}`;
+    const objectContext = {
+      initialValue: parseInitialState(this.#details.initial),
+      isFaultlineRun: scene.isFaultlineRun,
+      finalReads: scene.finalReads,
+      crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
+        firstStopBetween(scene.faults, write.node, write.end, read.end)?.index,
+      otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
+    };
+    const { pattern, sentences } =
+      family?.findExplanation({ failingOperation, operations: acts, context: objectContext }) ??
+      GENERAL_EXPLANATION;
+    const key = objectKeyOf(this.#key, this.#details) ?? '';
+    const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
+    const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    return {
+      pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
+      sentences: [
+        `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
+        ...sentences,
+        ...faultContext.sentences,
+      ],
+    };
+  }
+}
+
+/**
+ * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
+ * under one key as separate objects.
+ */
+export function objectKeyOf(
+  { key, counterexample }: KeyDetails,
+  { model }: LinearizableDetails,
+): string | undefined {
+  if (model === KEYLESS_MODEL) return undefined;
+  const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
+  return last?.key === undefined ? key : (last.key ?? '');
+}
+
+/** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */
+function parseInitialState(state: string | undefined): Json | undefined {
+  if (state === undefined) return undefined;
+  const jsonState = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
+  try {
+    return JSON.parse(jsonState) as Json;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Explains the violation, and adds what power losses undid. */
+export async function explainFile(
+  ...args: Parameters<typeof explainViolation>
+): Promise<Explanation | undefined> {
+  const found = await explainViolation(...args);
+  if (found === undefined) return undefined;
+  const [, checks] = args;
+  const { pattern, sentences, period = WHOLE_RUN } = found;
+  return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
+}
+
+type TimedExplanation = Explanation & { readonly period?: ProofPeriod };
+
+/** Rereads the history with the options that the judge used, and explains the violation. */
+async function explainViolation(
+  file: string,
+  checks: readonly CheckResult[],
+  translatedReadOptions: TranslatedReadOptions = {},
+  options: ExplainOptions = {},
+): Promise<TimedExplanation | undefined> {
+  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
+  const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
+  if (check === undefined) return undefined;
+  const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
+  if (explainer === undefined) return explainCheck(file, check, translatedReadOptions);
+  const excerpt = Excerpt.forChecks(checks);
+  await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), translatedReadOptions);
+  for (const op of excerpt?.ops() ?? []) explainer.push(op);
+  if (explainer instanceof LostElementExplainer) return explainer.finish(file);
+  return { ...explainer.finish(), period: explainer.period };
+}
+
+async function explainCheck(
+  file: string,
+  check: CheckResult,
+  translatedReadOptions: TranslatedReadOptions,
+): Promise<TimedExplanation> {
+  if (check.checker === 'transactions') {
+    const anomaly = (check.details as TransactionsDetails).broken[0]!;
+    return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
+  }
+  const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
+  if (specific !== undefined) return specific;
+  const explainer = new CheckExplainer(check);
+  await readTranslatedOps(file, (op) => explainer.push(op), translatedReadOptions);
+  return { ...explainer.finish(), period: explainer.period };
+}

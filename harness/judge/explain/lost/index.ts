@@ -1,0 +1,185 @@
+/**
+ * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
+ * between the nodes.
+ */
+import type { ConvergenceDetails, LostElement } from '../../../../checkers/objects/convergence.ts';
+import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
+import { FaultLog, displayedStartTime, type Fault } from '../../../../checkers/run/faults.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { identityKey } from '../../../../checkers/identity.ts';
+import type { Op, ProcessId } from '../../../../history/op.ts';
+import type { ViolationText } from '../phrases.ts';
+import { formatNsAsSeconds } from '../phrases.ts';
+import { displayValue } from '../value.ts';
+import { PayloadMatcher } from '../messages/payload-matcher.ts';
+import { isService, findMessageLog, readMessages, type RecordedMessage } from '../messages/recorded.ts';
+
+/** The number of lost elements to explain. */
+const MAX_EXPLAINED_ELEMENTS = 3;
+
+const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
+
+type SendAttempts = readonly RecordedMessage[];
+
+export class LostElementExplainer {
+  readonly #details: ConvergenceDetails;
+  readonly #faults = new FaultLog();
+  readonly #faultDescriptions = new Map<Fault, string>();
+  readonly #elements = new Set<number | string>();
+  /** When each client invoked its current operation, ns. */
+  readonly #invocationTimes = new Map<ProcessId, number>();
+  /** When each node's last successful read began and ended, ns. */
+  readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
+
+  private constructor(details: ConvergenceDetails) {
+    this.#details = details;
+  }
+
+  /** Returns undefined if nothing was lost. */
+  static forChecks(checks: readonly CheckResult[]): LostElementExplainer | undefined {
+    const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
+    const details = found?.details as ConvergenceDetails | null | undefined;
+    return details && details.lost.count > 0 ? new LostElementExplainer(details) : undefined;
+  }
+
+  push(op: Op): void {
+    if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
+      this.#elements.add(identityKey(op.value));
+    if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
+    if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
+      this.#lastRead.set(op.node, {
+        began: this.#invocationTimes.get(op.process) ?? op.time,
+        ended: op.time,
+      });
+    const fault = this.#faults.push(op);
+    const description =
+      typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
+    if (fault !== undefined && typeof description === 'string')
+      this.#faultDescriptions.set(fault, description);
+  }
+
+  /** `history` is the path of the history; the messages are in the same folder. */
+  async finish(history: string): Promise<ViolationText> {
+    const { lost } = this.#details;
+    const explained = lost.first.slice(0, MAX_EXPLAINED_ELEMENTS);
+    const file = findMessageLog(history);
+    const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
+    const omittedCount = lost.count - explained.length;
+    return {
+      pattern: 'lost element',
+      sentences: [
+        ...explained.flatMap((element) =>
+          this.#explainElement(element, carrying?.get(identityKey(element.element))),
+        ),
+        ...(omittedCount > 0 ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost.`] : []),
+      ],
+    };
+  }
+
+  /** Returns the messages that contain each element, in the order in which they were sent. */
+  async #messagesContaining(
+    lost: readonly LostElement[],
+    file: string,
+  ): Promise<ReadonlyMap<number | string, SendAttempts>> {
+    const payloadMatcher = new PayloadMatcher(this.#elements);
+    for await (const { message } of readMessages(file)) payloadMatcher.learnFields(message.body);
+    const found = new Map<number | string, RecordedMessage[]>(
+      lost.map(({ element }) => [identityKey(element), []]),
+    );
+    for await (const recorded of readMessages(file)) {
+      const elements = payloadMatcher.findCarriedElements(recorded.message.body);
+      for (const [element, messages] of found) if (elements.has(element)) messages.push(recorded);
+    }
+    for (const messages of found.values()) messages.sort((a, b) => a.sent - b.sent);
+    return found;
+  }
+
+  #explainElement(
+    { element, missing, acknowledged }: LostElement,
+    messages: SendAttempts | undefined,
+  ): string[] {
+    const originText =
+      acknowledged === null
+        ? 'seen in a read'
+        : `acknowledged by ${acknowledged.node ?? 'a node'} at ${formatNsAsSeconds(acknowledged.time)}`;
+    const sentenceStart = `${displayValue(element)}, ${originText}, never reached`;
+    if (messages === undefined) return [`${sentenceStart} ${missing.join(', ')}.`];
+    // Group nodes with the same cause.
+    const byCause = new Map<string, string[]>();
+    for (const node of missing) {
+      const cause = this.#causeSentence(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
+      byCause.set(cause, [...(byCause.get(cause) ?? []), node]);
+    }
+    const causes = [...byCause].sort(
+      ([one], [other]) => Number(one === NEVER_SENT_TEXT) - Number(other === NEVER_SENT_TEXT),
+    );
+    return causes.map(([cause, nodes], index) =>
+      index === 0 ? `${sentenceStart} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
+    );
+  }
+
+  #causeSentence(
+    node: string,
+    messages: SendAttempts,
+    acknowledgedBy: string | undefined,
+    sinceTime: number | undefined,
+  ): string {
+    const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
+    if (node === acknowledgedBy && sinceTime !== undefined)
+      return `${node} acknowledged it, ${this.#describeLossOnNode(node, sinceTime)}`;
+    const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
+    const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
+    const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
+    if (arrived !== undefined) {
+      const { message, at } = arrived;
+      const arrival = `it arrived from ${message.src} at ${formatNsAsSeconds(at)}`;
+      if (at < began) return `${arrival}, ${this.#describeLossOnNode(node, at)}`;
+      const read =
+        at > ended ? `ended at ${formatNsAsSeconds(ended)}` : `began at ${formatNsAsSeconds(began)}`;
+      return `${arrival}, after the last read of ${node} ${read}`;
+    }
+    const last = tries.at(-1);
+    if (last === undefined) return NEVER_SENT_TEXT;
+    const senders = [...new Set(tries.map(({ message }) => message.src))];
+    const timesText = tries.length > senders.length ? ` ${tries.length} times` : '';
+    const timeText =
+      tries.length === 1
+        ? ` at ${formatNsAsSeconds(last.sent)}`
+        : `${timesText}, last at ${formatNsAsSeconds(last.sent)},`;
+    return `${senders.join(' and ')} sent it${timeText} ${this.#describeDelivery(node, last)}, and did not send it again`;
+  }
+
+  #describeDelivery(node: string, { at, fate }: RecordedMessage): string {
+    if (fate === 'lost') return 'and the network lost it';
+    if (fate === 'down') return `while ${node} was down`;
+    const descriptions = this.#activeFaults('partition', at).map((fault) =>
+      this.#faultDescriptions.get(fault),
+    );
+    return `into the partition${descriptions[0] === undefined ? '' : ` ${descriptions[0]}`}`;
+  }
+
+  /** Explains why a node that received the element at `sinceTime` did not return it in its last read. */
+  #describeLossOnNode(node: string, sinceTime: number): string {
+    const read = this.#lastRead.get(node)?.ended ?? Infinity;
+    const stop = this.#faults.faults.find((fault) => {
+      const { from, targets } = fault;
+      return (
+        stopKindOf(fault) &&
+        from >= sinceTime &&
+        from <= read &&
+        Array.isArray(targets) &&
+        targets.includes(node)
+      );
+    });
+    if (stop === undefined) return `but the last read of ${node} does not contain it`;
+    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${formatNsAsSeconds(displayedStartTime(stop))}`;
+  }
+
+  #activeFaults(name: string, time: number): readonly Fault[] {
+    return this.#faults.faults.filter(
+      (fault) => fault.name === name && fault.from <= time && (fault.endTime ?? Infinity) >= time,
+    );
+  }
+}
+
+const NEVER_SENT_TEXT = 'it was never sent there';

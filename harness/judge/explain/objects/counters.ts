@@ -1,0 +1,148 @@
+/** Explains why a counter cannot have had the value that was read. */
+import type { Json } from '../../../../history/op.ts';
+import type { ViolationInput } from '../object-context.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeProcess, type ViolationText } from '../phrases.ts';
+import { describeType } from '../value.ts';
+
+export function explainCounter({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  const read = failingOperation.result;
+  if (failingOperation.f !== 'read')
+    return explainWrongUpdateResult({ failingOperation, operations, context });
+  if (typeof read !== 'number') {
+    const hint =
+      typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
+        ? `: the client must return ${read.trim()}`
+        : '';
+    return {
+      pattern: 'no number',
+      sentences: [
+        `A counter holds a number, but ${read === null ? 'nothing' : describeType(read)} was read${hint}.`,
+      ],
+    };
+  }
+  const initial = typeof context.initialValue === 'number' ? context.initialValue : 0;
+  const changes = operations.filter(
+    (operation) =>
+      counterDeltaOf(operation) !== 0 && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
+  const completedChanges = changes.filter((operation) => isBefore(operation, failingOperation));
+  const open = changes.filter((operation) => !isBefore(operation, failingOperation));
+  const certainTotal = initial + sum(completedChanges);
+  const [low, high] = [
+    certainTotal + sum(open.filter(isDecrement)),
+    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
+  ];
+  if (read < low || read > high)
+    return explainOutOfBounds(read, [low, high], completedChanges, open, initial, context.isFaultlineRun);
+  return explainCounterJump(read, failingOperation, operations, changes);
+}
+
+/** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
+function explainWrongUpdateResult({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  const { result } = failingOperation;
+  if (typeof result !== 'number') return undefined;
+  const changes = operations.filter(
+    (operation) =>
+      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
+  );
+  const open = changes.filter((operation) => !isBefore(operation, failingOperation));
+  const certainTotal =
+    (typeof context.initialValue === 'number' ? context.initialValue : 0) + sum(changes) - sum(open);
+  const [low, high] = [
+    certainTotal + sum(open.filter(isDecrement)),
+    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
+  ];
+  if ([result, result - counterDeltaOf(failingOperation)].some((before) => before >= low && before <= high))
+    return undefined;
+  const range = low === high ? `${low}` : `between ${low} and ${high}`;
+  return {
+    pattern: 'wrong result',
+    sentences: [
+      `The counter was ${range} before this ${failingOperation.f}, so ${result} is neither its old nor its new value.`,
+    ],
+  };
+}
+
+function explainOutOfBounds(
+  read: number,
+  [low, high]: readonly [number, number],
+  over: readonly ObservedOperation[],
+  openOperations: readonly ObservedOperation[],
+  initial: number,
+  isOurs: boolean,
+): ViolationText {
+  const could = low === high ? `${low}` : `between ${low} and ${high}`;
+  const before =
+    over.length === 0
+      ? 'no addition had completed when the read began'
+      : `the additions before the read began total ${sum(over)}`;
+  const concurrentText =
+    openOperations.length === 0
+      ? ''
+      : `, and ${openOperations.length === 1 ? 'one more change' : `${openOperations.length} more changes`} may have taken effect before it ended`;
+  const start = initial === 0 ? '' : `it started at ${initial}; `;
+  const from = read - (low - initial);
+  return {
+    pattern: read < low ? 'count too low' : 'count too high',
+    sentences: [
+      `The counter could only have been ${could}: ${start}${before}${concurrentText}.`,
+      ...(over.length === 0 && openOperations.length === 0 && !isOurs
+        ? [`If its initial value was ${from}, pass --init ${from}.`]
+        : []),
+    ],
+  };
+}
+
+/** Detects a change between two reads that the updates in between cannot account for. */
+function explainCounterJump(
+  read: number,
+  failingOperation: ObservedOperation,
+  operations: readonly ObservedOperation[],
+  changes: readonly ObservedOperation[],
+): ViolationText | undefined {
+  for (const operation of operations.toReversed()) {
+    const before: Json = operation.result;
+    if (
+      operation.f !== 'read' ||
+      operation.outcome !== 'ok' ||
+      !isBefore(operation, failingOperation) ||
+      typeof before !== 'number'
+    )
+      continue;
+    const laterChanges = changes.filter((change) => change.end > operation.op);
+    const [low, high] = [
+      before + sum(laterChanges.filter(isDecrement)),
+      before + sum(laterChanges.filter((one) => !isDecrement(one))),
+    ];
+    if (read >= low && read <= high) continue;
+    const allowed = low === high ? `only ${low}` : `only ${low} to ${high}`;
+    const laterChangesText =
+      laterChanges.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
+    return {
+      pattern: read < low ? 'count went back' : 'count jumped',
+      sentences: [
+        `${before} had been read before this operation began, by ${describeProcess(operation)}, and ${laterChangesText}.`,
+      ],
+    };
+  }
+  return undefined;
+}
+
+function counterDeltaOf({ f, value }: ObservedOperation): number {
+  if (f === 'inc') return 1;
+  if (f === 'dec') return -1;
+  return f === 'add' && typeof value === 'number' ? value : 0;
+}
+
+const isDecrement = (operation: ObservedOperation): boolean => counterDeltaOf(operation) < 0;
+const sum = (operations: readonly ObservedOperation[]): number =>
+  operations.reduce((total, operation) => total + counterDeltaOf(operation), 0);

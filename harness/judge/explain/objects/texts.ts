@@ -1,0 +1,125 @@
+/** Explains reads of appended strings by splitting them into the pieces that were appended. */
+import type { Json } from '../../../../history/op.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { lostWriteSentence } from '../lost-write.ts';
+import type { ViolationText } from '../phrases.ts';
+import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
+import { explainSettledValue } from '../settled.ts';
+import type { ViolationInput } from '../object-context.ts';
+import { displayValue } from '../value.ts';
+import { valueObservedBy } from '../versions.ts';
+
+/** Explains why the operation `last` cannot have read the string `readText`. */
+export function explainText(readText: string, subject: ViolationInput): ViolationText | undefined {
+  const { failingOperation, operations, context } = subject;
+  const adders = operations.filter(
+    ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
+  );
+  const resets = operations.filter(
+    ({ f, outcome }) => (f === 'put' || f === 'delete' || f === 'cas') && outcome !== 'mismatch',
+  );
+  const pieces = new Set(adders.map(({ value }) => value as string));
+  const lossOf = (write: ObservedOperation): string | undefined => {
+    const hasWrite = (text: Json): boolean =>
+      typeof text === 'string' && text.includes(write.value as string);
+    const sights = operations.flatMap((operation) => {
+      const text = operation === failingOperation ? readText : valueObservedBy(operation);
+      return text === undefined ? [] : [{ operation, observedValue: text }];
+    });
+    return lostWriteSentence(
+      { write, failingOperation, observations: sights, hasWrite, lacksWrite: (text) => !hasWrite(text) },
+      context,
+    );
+  };
+  // Split the string only if all its text came from known writes: a compare-and-set or an initial value adds other
+  // text.
+  if (!resets.some(({ f }) => f === 'cas') && (context.initialValue ?? '') === '') {
+    const parts = decomposeText(readText, pieces);
+    if ('rest' in parts) return explainUnwrittenText(readText, parts.rest);
+    const seen = (operation: ObservedOperation): Sequence | undefined => {
+      const text = operation === failingOperation ? readText : valueObservedBy(operation);
+      const found = typeof text === 'string' ? decomposeText(text, pieces) : undefined;
+      return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
+    };
+    const finding = explainSequence({
+      failingOperation,
+      appends: adders,
+      resets,
+      operations,
+      sequenceReadBy: seen,
+      describeLoss: lossOf,
+    });
+    if (finding !== undefined) return finding;
+  }
+  const changes = [...new Set([...adders, ...resets])];
+  const lost = findMissingWrite(readText, failingOperation, adders, resets);
+  return lost
+    ? missedAppend(lost, failingOperation, lossOf(lost))
+    : explainSettledValue(readText, subject, changes, resets);
+}
+
+/** Returns an acknowledged write whose text occurs nowhere in `readText`. Needs no boundaries between pieces. */
+function findMissingWrite(
+  readText: string,
+  failingOperation: ObservedOperation,
+  adders: readonly ObservedOperation[],
+  resets: readonly ObservedOperation[],
+): ObservedOperation | undefined {
+  return lastCompleted(
+    adders.filter(
+      (operation) =>
+        operation.outcome === 'ok' &&
+        isBefore(operation, failingOperation) &&
+        !readText.includes(operation.value as string) &&
+        resets.every(
+          (reset) =>
+            reset === operation ||
+            !mayTakeEffect(reset) ||
+            isBefore(reset, operation) ||
+            reset.op > failingOperation.end,
+        ),
+    ),
+  );
+}
+
+function explainUnwrittenText(readText: string, from: number): ViolationText {
+  const [before, after] = [readText.slice(0, from), readText.slice(from)];
+  const mismatchText =
+    before === ''
+      ? `${displayValue(after)} does not start with any string that was written.`
+      : `${displayValue(before)} is followed by ${displayValue(after)}, which does not start with any string that was written.`;
+  return { pattern: 'phantom value', sentences: [mismatchText] };
+}
+
+type TextDecomposition =
+  | { readonly only: readonly Json[] }
+  /** The string can be split in several ways. */
+  | { readonly isAmbiguous: true }
+  /** The string cannot be split. `rest` is the length of the longest prefix that can be split. */
+  | { readonly rest: number };
+
+/** Splits `text` into consecutive members of `pieces`. */
+function decomposeText(text: string, pieces: ReadonlySet<string>): TextDecomposition {
+  const lengths = [...new Set([...pieces].map(({ length }) => length))];
+  /** For each position: the number of ways to split the prefix, capped at 2, and the length of a last piece. */
+  const decompositionCounts = new Uint8Array(text.length + 1);
+  const last = new Uint32Array(text.length + 1);
+  decompositionCounts[0] = 1;
+  let furthest = 0;
+  for (let at = 0; at < text.length; at++) {
+    if (decompositionCounts[at] === 0) continue;
+    furthest = at;
+    for (const length of lengths) {
+      const end = at + length;
+      if (end > text.length || !pieces.has(text.slice(at, end))) continue;
+      decompositionCounts[end] = Math.min(2, decompositionCounts[end]! + decompositionCounts[at]!);
+      last[end] = length;
+    }
+  }
+  if (decompositionCounts[text.length] === 0) return { rest: furthest };
+  if (decompositionCounts[text.length]! > 1) return { isAmbiguous: true };
+  const uniquePieces: string[] = [];
+  for (let end = text.length; end > 0; end -= last[end]!)
+    uniquePieces.push(text.slice(end - last[end]!, end));
+  return { only: uniquePieces.reverse() };
+}

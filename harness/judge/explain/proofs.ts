@@ -1,0 +1,38 @@
+/** Extracts proofs of isolation violations from a run's checks, one for each of the weakest violated levels. */
+import { titleOf } from '../../../checkers/transactions/explain.ts';
+import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
+
+/** A run with an SQL client adds the `statements` of the proof's transactions. */
+export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
+
+/** Returns a suffix such as ` · 3 more like it`, or '' if `similarCount` is 0. */
+export function similarCountSuffix(similarCount = 0): string {
+  return similarCount === 0 ? '' : ` · ${formatWithCommas(similarCount)} more like it`;
+}
+
+/** Formats the heading of a proof, such as `write skew (G2-item)`. */
+export function headingOf(proof: Proof): string {
+  return `${titleOf(proof)}${proof.adya === undefined ? '' : ` (${proof.adya})`}`;
+}
+
+/** Returns whether an explanation only repeats a proof or a check's summary, so that a view which shows those can omit it. */
+export function repeatsProof(
+  { sentences }: { readonly sentences: readonly string[] },
+  checks: Parameters<typeof extractTransactionProofs>[0],
+): boolean {
+  if (sentences.length === 1 && sentences[0]!.startsWith('Result: ')) return true;
+  const [proof] = extractTransactionProofs(checks);
+  return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
+}
+
+/** Returns no proofs if the `transactions` check found nothing or did not run. */
+export function extractTransactionProofs(
+  checks: readonly Pick<CheckResult, 'checker' | 'details'>[],
+): readonly Proof[] {
+  const found = checks.find(({ checker }) => checker === 'transactions')?.details;
+  // The checker documents this type for its details, but a crashed checker has different ones.
+  const { broken = [], others = [] } = (found ?? {}) as Partial<TransactionsDetails>;
+  return [...broken, ...others];
+}

@@ -1,0 +1,96 @@
+/**
+ * Collects the context of a violation: all operations on its key, the faults and the nodes' statuses. This takes a
+ * second pass over the history, which only invalid runs pay for.
+ */
+import { getOwnProperty } from '../../../history/json.ts';
+import { FaultLog, isFaultlineFault, type Fault } from '../../../checkers/run/faults.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
+import { canonicalText } from './value.ts';
+
+/** An operation on the key: its invocation and its completion, if any. */
+export interface KeyOperation {
+  readonly invocation: Op;
+  completion: Op | undefined;
+}
+
+/** The role and term that a node reported at `time` (ns). */
+export interface ReportedRole {
+  readonly time: number;
+  readonly role: string;
+  readonly term: number;
+}
+
+export class ViolationContext {
+  readonly operations: KeyOperation[] = [];
+  /** Index of the `final-reads` entry, after which the runner reads the final state. */
+  finalReads: number | undefined;
+  /** Whether Faultline recorded the history. */
+  isFaultlineRun = false;
+  readonly #key: string | undefined;
+  readonly #openOperations = new Map<ProcessId, KeyOperation>();
+  readonly #faults = new FaultLog();
+  readonly #reportedRoles = new Map<string, ReportedRole[]>();
+  /** Maps each value written to other keys to the first such key. */
+  readonly #otherKeyByValue = new Map<string, string>();
+
+  /** `key` is the violated key: '' if ops have no keys, undefined if all keys form one object. */
+  constructor(key: string | undefined) {
+    this.#key = key;
+  }
+
+  push(op: Op): void {
+    this.isFaultlineRun ||= isFaultlineFault(op);
+    if (isClientOp(op)) this.#recordClientOp(op);
+    else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
+    else if (op.process === 'host' && op.f === 'node.status') this.#recordRole(op);
+    else this.#faults.push(op);
+  }
+
+  get faults(): readonly Fault[] {
+    return this.#faults.faults;
+  }
+
+  /** Returns each node's latest status at `time`, unless that status is older than `maxAge`. Both are in ns. */
+  reportedRolesAt(time: number, maxAge: number): ReadonlyMap<string, ReportedRole> {
+    const last = new Map<string, ReportedRole>();
+    for (const [node, beliefs] of this.#reportedRoles) {
+      const belief = beliefs.findLast((one) => one.time <= time);
+      if (belief !== undefined && time - belief.time <= maxAge) last.set(node, belief);
+    }
+    return last;
+  }
+
+  /** Returns another key to which `value` was written, if any. */
+  otherKeyWithValue(value: Json): string | undefined {
+    return this.#otherKeyByValue.get(canonicalText(value));
+  }
+
+  #recordClientOp(op: Op): void {
+    const isOfKey = this.#key === undefined || (op.key ?? '') === this.#key;
+    if (op.type === 'invoke') {
+      if (!isOfKey) return this.#recordWrite(op);
+      const happening = { invocation: op, completion: undefined };
+      this.operations.push(happening);
+      this.#openOperations.set(op.process, happening);
+      return;
+    }
+    const happening = this.#openOperations.get(op.process);
+    this.#openOperations.delete(op.process);
+    if (happening !== undefined) happening.completion = op;
+  }
+
+  #recordWrite({ key = '', value }: Op): void {
+    const written = Array.isArray(value) ? (value as readonly Json[])[1] : value;
+    if (written === undefined || written === null) return;
+    const name = canonicalText(written);
+    if (!this.#otherKeyByValue.has(name)) this.#otherKeyByValue.set(name, key);
+  }
+
+  #recordRole({ node = '', time, value }: Op): void {
+    const [role, term] = [getOwnProperty(value, 'role'), getOwnProperty(value, 'term')];
+    if (typeof role !== 'string' || typeof term !== 'number') return;
+    const beliefs = this.#reportedRoles.get(node) ?? [];
+    beliefs.push({ time, role, term });
+    this.#reportedRoles.set(node, beliefs);
+  }
+}

@@ -1,0 +1,52 @@
+/** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
+import { CRASH_PREFIX } from '../../../checkers/run/exits.ts';
+import { matchesAnySignature, type Finding } from './finding.ts';
+
+export interface Expectation {
+  readonly expect: 'valid' | 'invalid';
+  /** The signatures that `expect` lists. Undefined if it is a bare `valid` or `invalid`. */
+  readonly expectedFindings?: readonly string[] | undefined;
+}
+
+/** The checks that report a failure of the program itself instead of a wrong result. */
+const PROGRAM_FAILURE_CHECKS = ['nodes', 'log-pattern', 'assertions', 'recovery'];
+/** The checks whose findings leave the other checks without the operations that they need. */
+const PREREQUISITE_CHECKS = ['nodes', 'recovery', 'unreadable'];
+
+/** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
+export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
+  if (expectedFindings !== undefined) return matchesAnySignature(finding, new Set(expectedFindings));
+  return expect === 'invalid' && !(finding.checker === 'nodes' && finding.kind.startsWith(CRASH_PREFIX));
+}
+
+/** A bare `expect: invalid` in a variant stands for a weak guarantee, so it covers only wrong results. */
+export function isDocumented(finding: Finding, variant: Expectation): boolean {
+  return (
+    isExpected(finding, variant) &&
+    (variant.expectedFindings !== undefined || !PROGRAM_FAILURE_CHECKS.includes(finding.checker))
+  );
+}
+
+/** Returns whether findings fulfil an expectation of `invalid`. A list of signatures allows no other finding. */
+export function fulfilsExpectation(findings: readonly Finding[], expectation: Expectation): boolean {
+  const expected = findings.filter((finding) => isExpected(finding, expectation));
+  return (
+    expected.length > 0 && (expectation.expectedFindings === undefined || expected.length === findings.length)
+  );
+}
+
+/** Returns whether the findings of a run explain why some of its checks have no verdict. */
+export function explainsUnknown(findings: readonly Finding[]): boolean {
+  return findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
+}
+
+/** Returns whether a run that should be valid has findings, all of which `--known` lists. */
+export function hasOnlyKnownFindings({
+  findings = [],
+  expect,
+}: {
+  readonly findings?: readonly { readonly known?: true | undefined }[] | undefined;
+  readonly expect?: Expectation['expect'];
+}): boolean {
+  return expect === 'valid' && findings.length > 0 && findings.every(({ known }) => known);
+}

@@ -1,0 +1,33 @@
+/** Decides the verdict of many seeds. `explore`, `merge`, `exec` and `go-test` derive their exit codes from it. */
+import type { Verdict } from '../../../checkers/types.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
+
+/** The share of unknown seeds that is tolerated by default. */
+export const MAX_UNKNOWN_FRACTION = 0.2;
+
+export interface SeedCounts {
+  /** All finished seeds. */
+  readonly seeds: number;
+  /** Seeds with a finding that is not known. */
+  readonly invalid: number;
+  /** Seeds without such a finding that were inconclusive. */
+  readonly unknown: number;
+}
+
+/** The verdict is valid only if every finding is known and enough seeds were conclusive. */
+export function verdictOfSeeds(counts: SeedCounts, maxUnknown = MAX_UNKNOWN_FRACTION): Verdict {
+  if (counts.invalid > 0) return 'invalid';
+  return whyInconclusive(counts, maxUnknown) === undefined ? 'valid' : 'unknown';
+}
+
+/** Returns why the seeds tested too little, or undefined if they tested enough. */
+export function whyInconclusive(
+  { seeds, unknown }: SeedCounts,
+  maxUnknown = MAX_UNKNOWN_FRACTION,
+): string | undefined {
+  if (seeds === 0) return 'no seed ran, so nothing was tested';
+  if (unknown === seeds) return 'every seed was unknown, so nothing was tested';
+  if (unknown / seeds <= maxUnknown) return undefined;
+  const limit = Number((100 * maxUnknown).toFixed(2));
+  return `${formatWithCommas(unknown)} of ${plural(seeds, 'seed')} ${unknown === 1 ? 'was' : 'were'} unknown, and at most ${limit}% may be`;
+}

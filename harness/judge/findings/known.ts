@@ -1,0 +1,82 @@
+/**
+ * A file of known findings: a YAML list of signatures, each with an optional note. A finding with a listed signature does
+ * not fail a command.
+ */
+import { existsSync, writeFileSync } from 'node:fs';
+import { isSeq, parseDocument, type Document, type YAMLSeq } from 'yaml';
+import { z } from 'zod';
+import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
+import { quotedSignature, signatureOf, type Finding } from './finding.ts';
+
+export type KnownSignatures = ReadonlySet<string>;
+
+const signatureSchema = z
+  .string()
+  .trim()
+  .regex(/^[^:]+: ./s);
+const entrySchema = z.union([
+  signatureSchema,
+  z.object({ signature: signatureSchema }).transform((entry) => entry.signature),
+]);
+
+/** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
+const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
+
+export function readKnownSignatures(
+  file: string,
+): { readonly knownSignatures: KnownSignatures } | { readonly problem: string } {
+  let doc: Document;
+  try {
+    doc = readDocument(file);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return { problem: `${file} does not exist; --update-known creates it` };
+    return { problem: error instanceof TextEncodingError ? message : `${file}: ${message}` };
+  }
+  const [error] = doc.errors;
+  if (error !== undefined) return { problem: `${file}: ${syntaxProblem(error)}` };
+  const expected = `expected a YAML list of entries such as { signature: 'set: lost element', note: TEXT }`;
+  const entries: unknown = doc.toJS() ?? [];
+  if (!Array.isArray(entries)) return { problem: `${file}: ${expected}` };
+  const read = entries.map((entry) => entrySchema.safeParse(entry).data);
+  const invalidIndex = read.indexOf(undefined);
+  if (invalidIndex >= 0)
+    return {
+      problem: `${file}: entry ${invalidIndex + 1} has no signature of the form CHECK: KIND; ${expected}`,
+    };
+  return { knownSignatures: new Set(read as string[]) };
+}
+
+/** Appends findings to the file, and keeps its comments. Returns how many were added. */
+export function addKnownFindings(file: string, findings: readonly Finding[]): number {
+  const doc: Document = existsSync(file) ? readDocument(file) : parseDocument('');
+  if (findings.length === 0 && existsSync(file)) return 0;
+  if (!isSeq(doc.contents)) doc.contents = doc.createNode([]);
+  for (const finding of findings) doc.add({ signature: signatureOf(finding), note: finding.summary });
+  if (findings.length > 0) (doc.contents as YAMLSeq).flow = false;
+  writeFileSync(file, doc.toString({ lineWidth: 0 }));
+  return findings.length;
+}
+
+function readDocument(file: string): Document {
+  // YAML accepts neither the no-break spaces of text from a web page nor tabs as indentation.
+  const text = readTextFile(file)
+    .replaceAll(/[\u00a0\u202f]/g, ' ')
+    .replaceAll(/^\t+/gm, (tabs) => '  '.repeat(tabs.length));
+  const doc = parseDocument(text);
+  const entries: unknown = doc.errors.length === 0 ? doc.toJS() : undefined;
+  if (Array.isArray(entries) && entries.every((entry) => entrySchema.safeParse(entry).success)) return doc;
+  // The rest of the line is the signature, including any "#", which stands for a number there.
+  return parseDocument(
+    text.replaceAll(
+      UNQUOTED_ENTRY,
+      (_, start: string, checker: string, kind: string) => start + quotedSignature({ checker, kind }),
+    ),
+  );
+}
+
+function syntaxProblem({ code, message }: Document['errors'][number]): string {
+  const first = message.split('\n', 1)[0]!.replace(/:$/, '');
+  if (code === 'MULTIPLE_DOCS') return 'the file has several YAML documents; remove the "---" between them';
+  return code === 'BLOCK_AS_IMPLICIT_KEY' ? `${first}; put text that contains ": " in quotes` : first;
+}

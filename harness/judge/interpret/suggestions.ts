@@ -1,0 +1,59 @@
+/** Finds the models and checks that can read a history, for messages that ask the user to choose. */
+import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
+import { matchingFunction, type FunctionNames } from './operations/function-names.ts';
+import { findSupportingModels } from './models.ts';
+import type { Shape } from './operations/shapes.ts';
+import type { HistoryProfile } from './history-profile.ts';
+
+/** What a read returns, for the models and checks that share their function names. */
+const READ_SHAPES: { readonly [name: string]: Shape } = {
+  set: 'list',
+  'set-full': 'list',
+  everywhere: 'list',
+  counter: 'plain',
+  'final-sum': 'plain',
+};
+
+/** Checks of a single replicated object, which do not split a history by key. */
+export const KEYLESS_CHECKS: readonly CheckerName[] = ['everywhere', 'final-sum'];
+
+/** For example `--model set, --checker set or --checker set-full`. Returns undefined if nothing fits. */
+export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
+  const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
+  const read = [...profile.functions]
+    .filter(([f]) => matchingFunction(map.get(f) ?? f, ['read']) !== undefined)
+    .flatMap(([, use]) => [
+      ...(profile.keysInValues === 'yes' ? (use.pairedResultShapes ?? []) : use.resultShapes),
+    ])
+    .filter((shape) => shape !== 'nothing');
+  const fitsReads = (name: string): boolean =>
+    !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
+  const hasKeys = profile.hasKeys || profile.keysInValues === 'yes';
+  const checks = CHECKER_NAMES.filter((check) => {
+    const { functions, importedFunctions = [] } = checkersByName[check];
+    if (typeof functions !== 'object' || (hasKeys && KEYLESS_CHECKS.includes(check))) return false;
+    if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
+    if (check === 'watch' && !names.includes('open')) return false;
+    if (check === 'lease' && !names.includes('renew')) return false;
+    if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
+    return (
+      fitsReads(check) &&
+      names.every((f) => matchingFunction(f, [...functions, ...importedFunctions]) !== undefined)
+    );
+  });
+  const models = findSupportingModels(names).filter(fitsReads);
+  const options = [...models.map((name) => `--model ${name}`), ...checks.map((name) => `--checker ${name}`)];
+  const last = options.pop();
+  return options.length === 0 ? last : `${options.join(', ')} or ${last}`;
+}
+
+/** Returns the advice for a history whose functions are numeric codes, or undefined if they have names. */
+export function adviceForNumericFunctions(
+  { functions }: HistoryProfile,
+  map: FunctionNames = new Map(),
+): string | undefined {
+  const codes = [...functions.keys()].filter((f) => /^(?:-?\d+|true|false)$/.test(f) && !map.has(f)).sort();
+  if (codes.length === 0) return undefined;
+  const example = codes.map((code) => `NAME=${code}`).join(',');
+  return `the functions are codes (${codes.join(', ')}) that only the recording program knows; name them with --map ${example}, where each NAME is a function such as get, put, append or cas`;
+}

@@ -1,0 +1,40 @@
+/**
+ * Explains a violation during a run by rechecking the violated key in the history so far. The final explanation uses
+ * the whole history and may say more: a lost write, for example, shows only in the final reads.
+ */
+import type { Model } from 'porcupine-ts';
+import { LinearizabilityChecker } from '../../../checkers/linearizable/linearizable.ts';
+import { loadSystem } from '../../hosts/system.ts';
+import { explainFile, type Explanation } from '../explain/index.ts';
+import { isClientOp } from '../../../history/op.ts';
+import { readOps } from '../../../history/reader.ts';
+import type { SeenViolation } from './online-protocol.ts';
+
+/** The timeout of the recheck, in ms. */
+const TIMEOUT_MS = 20_000;
+
+/** Returns undefined if no explanation is available. An invariant violation needs only its description. */
+export async function explainOnlineViolation(
+  file: string,
+  { checker, key, index }: SeenViolation,
+  options: {
+    readonly model: Model | undefined;
+    readonly system: string;
+    readonly leaderRole: string | undefined;
+  },
+): Promise<Explanation | undefined> {
+  const { model, system } = options;
+  if (checker !== 'linearizable' || model === undefined) return undefined;
+  const check = new LinearizabilityChecker(model, { timeout: TIMEOUT_MS });
+  // Stop after the violating operation completes, because later ops may contain unrelated violations.
+  let isOver = false;
+  let process: unknown;
+  await readOps(file, (op) => {
+    if (isOver || !isClientOp(op) || (op.key ?? '') !== key) return;
+    check.push(op);
+    if (op.index === index) process = op.process;
+    else if (op.process === process) isOver = true;
+  });
+  const leaderRole = options.leaderRole ?? (await loadSystem(system)).leaderRole;
+  return explainFile(file, [await check.finish()], {}, { leaderRole });
+}

@@ -1,0 +1,70 @@
+/** Describes faults in words, both as configured in a plan and as recorded in a history. */
+import { isObject } from '../../../history/json.ts';
+import type { Json, Op } from '../../../history/op.ts';
+import type { Span, Timing } from '../../../nemesis/entry.ts';
+import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
+import { definitionOf, faultDefinitions } from './index.ts';
+import { lookup } from '../fields/diagnostic.ts';
+import { formatMilliseconds } from '../../../platform/text/text.ts';
+import { momentText } from '../../../nemesis/moments/moment.ts';
+
+/** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
+export function describeNemesis(entry: NemesisEntry): string {
+  const end = entry.timing.until === undefined ? '' : ` until ${formatMilliseconds(entry.timing.until)}`;
+  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${describeTiming(entry.timing)}${end}`;
+}
+
+function describeTiming(timing: Timing): string {
+  switch (timing.kind) {
+    case 'always':
+      return 'all the time';
+    case 'clock':
+      return `every ${formatSpan(timing.every)}${timing.for.max === 0 ? '' : ` for ${formatSpan(timing.for)}`}`;
+    case 'moment':
+      return `${timing.after ? `${formatMilliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${formatSpan(timing.for)}`;
+    case 'mark':
+      return `${timing.after ? `${formatMilliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${formatSpan(timing.for)}`;
+  }
+}
+
+function formatSpan({ min, max }: Span): string {
+  return min === max ? formatMilliseconds(min) : `${formatMilliseconds(min)}…${formatMilliseconds(max)}`;
+}
+
+/** In ns. */
+const NOTICEABLE_LAG_NS = 1e8;
+
+/** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
+export function describeFault(op: Op): string | undefined {
+  const [name, step] = op.f.split('.');
+  const fault = op.process === `nemesis-${MANUAL_LANE_NAME}` ? `${name} by hand` : name;
+  const value = objectOrEmpty(op.value);
+  if (op.type === 'info' || op.type === 'fail') return `✗ ${op.f}: ${op.error ?? 'did not work'}`;
+  if (op.type === 'invoke') return undefined;
+  if (typeof value['skipped'] === 'string') return `· ${fault} skipped: ${value['skipped']}`;
+  if (step === 'start') {
+    const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
+    const since = objectOrEmpty(value['since'])['time'];
+    const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG_NS;
+    return `▼ ${fault} ${stringOrEmpty(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
+  }
+  if (step === 'stop') {
+    const seen =
+      value['observed'] === true
+        ? ''
+        : value['idle'] === true
+          ? '; it had nothing to affect'
+          : ', but no effect was observed';
+    return `▲ ${fault} over${seen}${lookup(faultDefinitions, name)?.evidence(objectOrEmpty(value['evidence'])) ?? ''}`;
+  }
+  return undefined;
+}
+
+function objectOrEmpty(value: Json | undefined): { readonly [name: string]: Json } {
+  return isObject(value) ? value : {};
+}
+
+function stringOrEmpty(value: Json | undefined): string {
+  return typeof value === 'string' ? value : '';
+}

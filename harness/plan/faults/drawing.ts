@@ -1,0 +1,87 @@
+/** Helpers that generate random fault parameters for exploration. */
+import {
+  LINK_SETS,
+  NAMED_TARGETS,
+  MIN_NODES_BY_TARGET,
+  type LinkSet,
+  type NamedTarget,
+} from '../../../nemesis/entry.ts';
+import type { FaultName } from '../../../nemesis/faults.ts';
+import type { CutMode } from '../../../nemesis/host.ts';
+import type { Random } from '../../../nemesis/random.ts';
+import { chance, pick, roundToThreeDigits } from './draw.ts';
+import { formatDuration } from '../fields/units.ts';
+
+/** The run for which faults are generated. */
+export interface RunDimensions {
+  readonly nodes: number;
+  /** The run's duration in ms. */
+  readonly time: number;
+  /** The timeout of the run's clients in ms, if it is known. */
+  readonly opTimeout?: number;
+}
+
+export interface FaultSpace {
+  readonly families: readonly FaultName[];
+  readonly modes: readonly CutMode[];
+  /** Marks that a fault may wait for. */
+  readonly triggers: readonly string[];
+  /** Present for an external program. */
+  readonly program?: {
+    /** False if no fault can find the leader. */
+    readonly hasRoles: boolean;
+    /** Whether the plan has not asked for its faults. Disks are then only slow, and clocks jump only a little. */
+    readonly isMild?: boolean;
+    /** Present unless each seed is to have only a few faults. */
+    readonly dense?: DenseSpace;
+  };
+}
+
+/** What seeds with dense faults may contain besides faults of the families. */
+interface DenseSpace {
+  readonly actions: readonly string[];
+  /** Whether `explore.nemesis` runs actions. */
+  readonly hasOwnActions: boolean;
+  /** Whether the host has the network moments. */
+  readonly stopsThreads: boolean;
+  readonly hasStartup: boolean;
+  readonly hasBursts: boolean;
+}
+
+export interface FaultDrawContext {
+  readonly space: FaultSpace;
+  readonly dimensions: RunDimensions;
+  /** Whether a mark triggers the fault. */
+  readonly isTriggered: boolean;
+  /** Whether the fault is active during the whole run. */
+  readonly isAlwaysActive: boolean;
+  readonly random: Random;
+}
+
+/** Generated fields of an entry, in plan syntax. */
+export type DrawnFields = {
+  readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
+};
+
+export function drawTarget({ dimensions, isTriggered, random }: FaultDrawContext): NamedTarget {
+  if (isTriggered && chance(60, random)) return 'trigger';
+  return pick(
+    NAMED_TARGETS.filter(
+      (name) => name !== 'trigger' && (MIN_NODES_BY_TARGET[name] ?? 1) <= dimensions.nodes,
+    ),
+    random,
+  );
+}
+
+export function drawLinks({ random }: FaultDrawContext): LinkSet {
+  return pick<LinkSet>(LINK_SETS, random);
+}
+
+/** Returns the longest delay to generate, in ms. */
+export function longestDelay({ time }: RunDimensions): number {
+  return Math.min(75, time / 32);
+}
+
+export function formatRoundedDuration(ms: number): string {
+  return formatDuration(roundToThreeDigits(ms));
+}

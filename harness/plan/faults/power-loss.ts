@@ -1,0 +1,76 @@
+import { z } from 'zod';
+import { DATA_LOSS_KINDS } from '../../../nemesis/entry.ts';
+import { faults } from '../../../nemesis/faults.ts';
+import { MAX_SEED } from '../../../nemesis/power-loss.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
+import { crashEvidence } from './crash.ts';
+import { pick } from './draw.ts';
+import { drawTarget } from './drawing.ts';
+import type { FaultDefinition } from './definition.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
+import { describeTarget } from './words.ts';
+
+const { defaults } = faults['power-loss'];
+const SEED_ERROR_TEXT = `an integer from 0 to ${MAX_SEED}`;
+
+const lossesSchema = z
+  .enum(DATA_LOSS_KINDS)
+  .prefault(defaults.loses)
+  .describe(
+    'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',
+  );
+
+const planEntrySchema = strictObjectSchema({
+  fault: faultField('power-loss'),
+  target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
+  loses: lossesSchema,
+  ...timingFields('power-loss', {}),
+});
+
+const scheduleEntrySchema = strictObjectSchema({
+  ...commonScheduleFields('power-loss', false),
+  nodes: scheduledNodesSchema,
+  loses: lossesSchema,
+  seed: z
+    .int({ error: SEED_ERROR_TEXT })
+    .min(0, { error: SEED_ERROR_TEXT })
+    .max(MAX_SEED, { error: SEED_ERROR_TEXT })
+    .prefault(0)
+    .describe('Chooses the pages and names that survive.'),
+});
+
+export const powerLoss: FaultDefinition<
+  'power-loss',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  entrySchema: planEntrySchema,
+  toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
+  toPlanFields: ({ timing: _, ...entry }) => entry,
+  validate: () => [],
+
+  scheduleSchema: scheduleEntrySchema,
+  toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
+  toScheduleFields: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
+
+  describe: ({ target, loses }) => `cut the power of ${describeTarget(target)} (loses: ${loses})`,
+  evidence: crashEvidence,
+
+  exploration: {
+    takesEffectAtOnce: true,
+    mayBeInstant: true,
+    // The modes `pages` and `folders` are not generated, because file systems and programs differ in what they assume.
+    draw: (drawing) => ({
+      target: drawTarget(drawing),
+      loses: pick(['unsynced', 'unsynced', 'torn', 'names'], drawing.random),
+    }),
+  },
+  manualFaults: () => [],
+};

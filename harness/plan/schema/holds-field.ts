@@ -1,0 +1,76 @@
+/** The plan's `holds`, and the host that thread holds and failpoints need. */
+import { z } from 'zod';
+import { isThreadMoment } from '../../../nemesis/moments/moment.ts';
+import { rawOperationOf } from '../faults/moment-fields.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
+import { strictObjectSchema, oneOrMore } from '../fields/fields.ts';
+import { STARTUP_PHASES } from '../../hosts/host.ts';
+import { holdSchema } from '../../../tracer/client/holds/hold-schema.ts';
+import type { Hold, HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import { findHost, HOST_NAMES } from '../../hosts/registry.ts';
+
+export type PlanHolds =
+  | boolean
+  | { readonly in?: string | readonly string[] | undefined; readonly list?: readonly Hold[] | undefined };
+
+/** Looking up source lines takes time, and a longer list is not shown. */
+const MAX_LOCATED_HOLDS = 50;
+
+export const holdsSchema = z
+  .union(
+    [
+      z.boolean(),
+      strictObjectSchema({
+        in: oneOrMore('an executable, a library or a function')
+          .optional()
+          .describe('Holds threads only in these executables, libraries or functions. `*` is any text.'),
+        list: z
+          .array(holdSchema, { error: 'a list of holds' })
+          .optional()
+          .describe('The holds to repeat instead of drawing them, as `shrink` writes them.'),
+      }),
+    ],
+    { error: 'true, false, or a mapping such as { in: [libsqlite3] }' },
+  )
+  .describe(
+    'Holds threads of the nodes for a moment at instructions that the seed picks, in lockstep. Defaults to true in `explore`, and otherwise to false.',
+  );
+
+export const canHoldThreads = (host: string): boolean => findHost(host)?.faults.includes('hold') === true;
+
+/** The host that can hold threads. */
+export const threadHoldingHost = HOST_NAMES.find(canHoldThreads)!;
+
+/** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
+export function needsHoldingHost(data: unknown): boolean {
+  const entries: unknown[] = [
+    ...['nemesis', 'schedule'].flatMap((field) => ownProperty(data, field) ?? []),
+    ...STARTUP_PHASES.flatMap((phase) => ownProperty(ownProperty(data, 'startup'), phase) ?? []),
+  ];
+  return (
+    Boolean(ownProperty(data, 'holds')) ||
+    entries.some(
+      (entry) =>
+        ownProperty(entry, 'fault') === 'hold' ||
+        isThreadMoment({ operation: rawOperationOf(ownProperty(entry, 'on')) }),
+    )
+  );
+}
+
+export function serializeHolds(holds: PlanHolds): z.input<typeof holdsSchema> {
+  if (typeof holds === 'boolean') return holds;
+  return {
+    ...(holds.in && { in: [holds.in].flat() }),
+    ...(holds.list && { list: holds.list.map((hold) => ({ ...hold })) }),
+  };
+}
+
+export function holdOptionsOf(holds: PlanHolds | undefined): HoldOptions | undefined {
+  if (typeof holds !== 'object') return holds === true ? {} : undefined;
+  const { in: only, list } = holds;
+  return {
+    only: only === undefined ? undefined : [only].flat(),
+    list,
+    locates: list !== undefined && list.length <= MAX_LOCATED_HOLDS,
+  };
+}

@@ -1,0 +1,123 @@
+import { expect, onTestFinished, test } from 'vitest';
+import type { Completion, Invocation } from '../../../../systems/contract.ts';
+import { createAdapterClient } from '../../../../systems/programs/kit/client.ts';
+import {
+  envWithPorts,
+  httpResponse,
+  invokeAndWait,
+  mockServer,
+} from '../../../../systems/programs/testing/mock.ts';
+import type { HttpOperation } from '../fields/fields.ts';
+import { HttpAdapter } from './http-client.ts';
+
+async function invokeWithResponse(
+  invocation: Invocation,
+  operation: HttpOperation,
+  status: number,
+  body = '',
+) {
+  const { port, receivedChunks } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
+  const env = envWithPorts(port);
+  const client = createAdapterClient(
+    env,
+    new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }),
+  );
+  onTestFinished(() => client.close());
+  const { node: _, ...completion } = await invokeAndWait(client, invocation, 60_000);
+  return { request: receivedChunks.join(''), completion };
+}
+
+test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
+  [{ f: 'get', key: 'a/b' }, { do: 'GET /kv/{key}' }, /^GET \/kv\/a%2Fb /],
+  [{ f: 'put', value: 12 }, { do: 'PUT /', body: '{value}' }, /\r\n12$/],
+  [
+    { f: 'cas', value: [3, '4'] },
+    { do: 'POST /', json: { was: '{old}', text: 'to {new}' } },
+    /\{"was":3,"text":"to 4"\}$/,
+  ],
+  [{ f: 'cas', value: [3, 4] }, { do: 'PUT /', headers: { 'if-match': '{old}' } }, /\r\nif-match: 3\r\n/],
+  [
+    { f: 'transfer', value: { from: 'a', to: 'b', amount: 2 } },
+    { do: 'POST /{from}/{to}?n={amount}' },
+    /^POST \/a\/b\?n=2 /,
+  ],
+  [
+    { f: 'txn', value: [['r', 'k1', null]] },
+    { do: 'POST /', json: { ops: '{value}' } },
+    /\{"ops":\[\["r","k1",null\]\]\}$/,
+  ],
+])(
+  'the fields of the invocation %j are substituted into the HTTP request %j',
+  async (invocation, operation, expected) => {
+    expect((await invokeWithResponse(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
+  },
+);
+
+const okCompletion = (value?: Completion['value']): Completion => ({
+  type: 'ok',
+  ...(value !== undefined && { value }),
+});
+const failCompletion = (error: string): Completion => ({ type: 'fail', error });
+const infoCompletion = (error: string): Completion => ({ type: 'info', error });
+
+test.each<[string, string | null, string, Completion]>([
+  ['get', 'json.data.value', '{"data":{"value":"7"}}', okCompletion('7')],
+  ['get', 'json.value', '{}', failCompletion('the response has no json.value')],
+  ['get', null, 'ignored', okCompletion(null)],
+  ['read set', 'text', '[1,2]', okCompletion([1, 2])],
+  ['read set', null, '', okCompletion([])],
+  ['read counter', 'text', '12\n', okCompletion(12)],
+  ['cas', 'json.succeeded', '{"succeeded":true}', okCompletion()],
+  ['cas', 'json.succeeded', '{"succeeded":false}', failCompletion('mismatch')],
+  ['cas', 'json.succeeded', '{}', failCompletion('mismatch')],
+  ['cas', 'json.rows', '{"rows":0}', failCompletion('mismatch')],
+  ['cas', 'json.succeeded', 'oops', infoCompletion('the response is not JSON: oops')],
+  ['cas', 'text', 'False\n', failCompletion('mismatch')],
+  ['cas', 'text', 'OK', okCompletion()],
+  ['cas', null, 'false', okCompletion()],
+  ['put', 'json.ok', '{"ok":true}', okCompletion()],
+  ['put', 'json.ok', '{"ok":false}', infoCompletion('json.ok is not true in the response: {"ok":false}')],
+  ['put', 'text', '', okCompletion()],
+  ['add counter', 'json.sum', '{"sum":0}', okCompletion()],
+  ['acquire', 'json.token', '{"token":"12"}', okCompletion(12)],
+  ['acquire', 'json.token', '{}', failCompletion('held')],
+  ['release', 'json.released', '{"released":false}', failCompletion('not held')],
+  ['dequeue', 'json.item', '{"item":3}', okCompletion(3)],
+  ['dequeue', 'json.item', '{}', infoCompletion('the response has no json.item')],
+  ['generate', 'text', 'id-1', okCompletion('id-1')],
+  ['pop', 'json', '[5]', okCompletion([5])],
+])(
+  'the HTTP client derives the result of %s from the configured part of the response (`ok: { 200: %s }`, body %j)',
+  async (name, part, body, expected) => {
+    const [f = '', object] = name.split(' ');
+    const invocation = { f, value: [1, 2], ...(object && { object }) };
+    expect(
+      (await invokeWithResponse(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion,
+    ).toEqual(expected);
+  },
+);
+
+test.each<[string, number, string, Completion]>([
+  ['cas', 409, '', failCompletion('mismatch')],
+  ['acquire', 409, '', failCompletion('held')],
+  ['put', 503, 'not the\nleader', failCompletion('status 503: not the leader')],
+  ['put', 500, '<html>', infoCompletion('status 500')],
+  ['get', 500, '', failCompletion('status 500')],
+])(
+  'an HTTP error has the outcome fail, unless it answers a write that may have taken effect (%s, status %i)',
+  async (f, status, body, expected) => {
+    expect(
+      (await invokeWithResponse({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion,
+    ).toEqual(expected);
+  },
+);
+
+test('a response of more than 16 MB is an error', async () => {
+  const { completion } = await invokeWithResponse(
+    { f: 'get' },
+    { do: 'GET /', ok: 200 },
+    200,
+    'x'.repeat(16 * 2 ** 20 + 1),
+  );
+  expect(completion).toEqual(failCompletion('the response is longer than 16 MB'));
+});

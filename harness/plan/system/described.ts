@@ -1,0 +1,105 @@
+/** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
+import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../../systems/program.ts';
+import type { LaunchSpecs } from './compose/launches.ts';
+import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
+import { containerizeSystem } from './contained.ts';
+import { imagesOf } from './fields/container-fields.ts';
+import { fieldsOfKind, type NodeFields } from './extended-node.ts';
+import { extendedSystem, type PlanProgramFields } from './extended.ts';
+import { expandTemplate } from './template-vars.ts';
+import { expandCommand } from './node-templates.ts';
+
+export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
+/** Matches shells, whose versions are not worth recording. */
+const SHELL_NAME = /^(env|(ba|da|z)?sh)$/;
+/** Interpreters, which run the user's code but are not part of a release of that code. */
+const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
+
+export interface ProgramSpec extends PlanProgramFields {
+  readonly name: string;
+}
+
+/** `args` are added to the command of every node. */
+export function createSystemFromSpec(
+  programSpec: ProgramSpec,
+  args: readonly string[] = [],
+  launches?: LaunchSpecs,
+): ProgramSystem {
+  const { name, leader = 'leader', kinds } = programSpec;
+  const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
+    kind,
+    {
+      ...commandsOf(fieldsOfKind(programSpec, kind)),
+      nodes: { ...NODE_COUNT_LIMITS, default: 1 },
+      after: [after].flat(),
+    },
+  ]);
+  const commands = (programSpec.at ?? programSpec.compose) === undefined ? commandLinesOf(programSpec) : [];
+  const bareSystem: ProgramSystem = {
+    name,
+    about: programSpec.at
+      ? `a running system at ${Object.values(programSpec.at).join(', ')}`
+      : programSpec.compose
+        ? `the services ${Object.keys(kinds ?? {}).join(', ')}`
+        : `a program of your own: ${[...imagesOf(programSpec), ...commands.map((words) => words.join(' '))].join('; ')}`,
+    roles: [leader],
+    leaderRole: leader,
+    nodes: NODE_COUNT_LIMITS,
+    operations: [],
+    bugs: {},
+    options: {},
+    createClient: () => {
+      throw new Error(`the plan defines no client for ${name}`);
+    },
+    program: {
+      needs: executablesOf(commands, programSpec),
+      ports: [],
+      ...(kinds ? { kinds: Object.fromEntries(parts) } : commandsOf(programSpec)),
+    },
+  };
+  const fields = { ...programSpec, args };
+  return extendedSystem(containerizeSystem(bareSystem, fields, launches, true), fields);
+}
+
+function commandsOf(fields: NodeFields): NodeProgram {
+  const { command = [], processes } = fields;
+  const starting = (words: readonly string[]) => (node: ProgramNode) => expandCommand(node, words, fields);
+  if (processes === undefined) return { command: starting(command) };
+  return {
+    processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])),
+  };
+}
+
+/** Returns the command of every process that does not run from an image. */
+function commandLinesOf(programSpec: ProgramSpec): readonly (readonly string[])[] {
+  const kinds = programSpec.kinds === undefined ? [undefined] : Object.keys(programSpec.kinds);
+  return kinds
+    .map((kind) => fieldsOfKind(programSpec, kind))
+    .filter(({ image }) => image === undefined)
+    .flatMap(({ command = [], processes }) =>
+      processes === undefined ? [command] : Object.values(processes),
+    );
+}
+
+function executablesOf(
+  commands: readonly (readonly string[])[],
+  { version, folder }: ProgramSpec,
+): readonly Executable[] {
+  const nameOf = (words: readonly string[]): string =>
+    expandTemplate(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
+  const versionExecutable = version === undefined ? undefined : nameOf(version);
+  const names = new Set([
+    ...commands.map(nameOf),
+    ...(versionExecutable === undefined ? [] : [versionExecutable]),
+  ]);
+  return [...names]
+    .filter((name) => !name.includes('{'))
+    .map((name) => ({
+      name,
+      isTool: SHELL_NAME.test(name) || INTERPRETER_NAME.test(name),
+      version:
+        version !== undefined && name === versionExecutable
+          ? withAbsoluteFiles(version, folder).slice(1)
+          : !SHELL_NAME.test(name),
+    }));
+}

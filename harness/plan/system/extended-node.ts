@@ -1,0 +1,106 @@
+/** Applies a plan's fields to the definition of a node: arguments, variables, files, setup and probes. */
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../../systems/program.ts';
+import type { KindFields, ProgramFields } from './fields/fields.ts';
+import { pathsReadByRules } from './fields/invariant-fields.ts';
+import { expandCommand, expandTexts, expandWords, type TemplateFields } from './node-templates.ts';
+import { acceptsConnections, sendProbe, probeAndMatch, type ProbeTarget } from './probes.ts';
+import { createStatusLineParser } from './status-lines.ts';
+import { statusContextOf, hasProbe, fetchStatus } from './status.ts';
+
+/** The fields of a plan's `system` that apply to one kind of node. */
+export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args'>;
+
+/** Returns the system's fields, overridden by those of `kind`. */
+export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {
+  const kindFields = kind === undefined ? undefined : system.kinds?.[kind];
+  if (kindFields === undefined) return system;
+  const hasCommand = (kindFields.command ?? kindFields.processes) !== undefined;
+  return {
+    ...system,
+    ...(hasCommand && { command: undefined, processes: undefined }),
+    ...kindFields,
+    args: [...(system.args ?? []), ...(kindFields.args ?? [])],
+    env: { ...system.env, ...kindFields.env },
+    files: { ...system.files, ...kindFields.files },
+  };
+}
+
+export function extendedNode<Base extends NodeProgram>(
+  base: Base,
+  fields: NodeFields,
+  leaderRole: string,
+): Base {
+  const { args = [], files, setup, ready, status, stop, user } = fields;
+  const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
+    argv: isFirst ? [...argv, ...expandWords(node, args, fields)] : argv,
+    env: { ...env, ...expandTexts(node, fields.env, fields) },
+  });
+  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): ProbeTarget => ({
+    node,
+    env,
+    runOn,
+    templates: fields,
+  });
+  const reading = { leaderRole, factPaths: pathsReadByRules(fields.invariants) };
+  const readLine = status?.log === undefined ? undefined : createStatusLineParser(status);
+  const additions: NodeProgram = {
+    ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
+    ...(base.processes && {
+      processes: Object.fromEntries(
+        Object.entries(base.processes).map(([name, command], index) => [
+          name,
+          (node: ProgramNode) => extended(node, command(node), index === 0),
+        ]),
+      ),
+    }),
+    files: (node) => ({ ...base.files?.(node), ...expandTexts(node, files, fields) }),
+    async setup(node, run) {
+      await base.setup?.(node, (command) => run(extended(node, command, false)));
+      if (setup !== undefined) await run(expandCommand(node, setup, fields));
+    },
+    async ready(env, nodes, runOn) {
+      if (base.ready !== undefined && !(await base.ready(env, nodes, runOn))) return false;
+      await Promise.all(nodes.map((node) => checkReady(fields, probed(env, node, runOn))));
+      return true;
+    },
+    ...(ready && {
+      async readyAfterRestart(env, node, runOn) {
+        await checkReady(fields, probed(env, node, runOn));
+        return (await base.readyAfterRestart?.(env, node, runOn)) ?? true;
+      },
+    }),
+    ...(ready?.log !== undefined && { says: ready.log }),
+    ...(ready?.within !== undefined && { within: ready.within }),
+    ...(status &&
+      hasProbe(status) && {
+        status: (env, node, runOn) => fetchStatus(status, probed(env, node, runOn), reading),
+      }),
+    ...(readLine && {
+      statusIn: (line, env, node) => readLine(line, () => statusContextOf(env, node, reading)),
+    }),
+    ...(stop && { stop }),
+    ...(user !== undefined && { user }),
+  };
+  return { ...base, ...additions };
+}
+
+/** Rejects with the reason if the node is not ready. Every condition in `ready` must hold. */
+async function checkReady(
+  { ready = {}, status, client }: NodeFields,
+  probeTarget: ProbeTarget,
+): Promise<void> {
+  const { port, http, body, command, send, match, log } = ready;
+  const { env, node } = probeTarget;
+  if (send !== undefined) await probeAndMatch({ send, port, match }, probeTarget);
+  else if (port !== undefined) await acceptsConnections(env.reach(node, port));
+  if (http !== undefined) await probeAndMatch({ http, body, match }, probeTarget);
+  if (command !== undefined) await probeAndMatch({ command, match }, probeTarget);
+  if ((port ?? http ?? command ?? log) !== undefined) return;
+  const servesClients = [client?.to ?? node]
+    .flat()
+    .some((name) => name === node || env.kinds?.[name]?.includes(node));
+  if (status !== undefined && hasProbe(status)) await sendProbe(status, probeTarget);
+  else if (client?.http !== undefined && servesClients)
+    await acceptsConnections(env.reach(node, client.http));
+}

@@ -1,0 +1,124 @@
+/** Schemas of the requests that a plan sends to a node outside the workload: readiness, status, actions and preparation. */
+import { z } from 'zod';
+import { duration, strictObjectSchema, nonEmptyStringSchema } from '../../fields/fields.ts';
+import { commandLineSchema } from '../command-line.ts';
+import { statementsSchema } from './sql-fields.ts';
+
+export const HTTP_METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
+const ENDPOINT_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
+
+export const portSchema = z.codec(
+  z.unknown().meta({
+    anyOf: [
+      { type: 'integer', minimum: 1, maximum: 65_535 },
+      { type: 'string', pattern: '^:?\\d+$' },
+    ],
+  }),
+  z.custom<number>(),
+  {
+    decode: (input, { issues }): number => {
+      const number = Number(String(input).replace(/^:/, ''));
+      if (Number.isInteger(number) && number >= 1 && number <= 65_535) return number;
+      issues.push({
+        code: 'custom',
+        input,
+        message: 'a port such as 8080',
+        params: { hint: 'from 1 to 65535' },
+      });
+      return z.NEVER;
+    },
+    encode: (number) => number,
+  },
+);
+
+const endpointSchema = z
+  .string({ error: 'a request such as GET :8080/status' })
+  .regex(ENDPOINT_PATTERN, { error: 'a request such as GET :8080/status' });
+
+const probeFields = {
+  http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
+  body: nonEmptyStringSchema('a string').optional().describe('Body of the `http` request.'),
+  command: commandLineSchema
+    .optional()
+    .describe("A command that must exit with 0. It runs in the node's environment."),
+  send: z.string({ error: 'a string' }).optional().describe('A line of text to send to `port`.'),
+  port: portSchema.optional().describe('The TCP port for `send`.'),
+  match: nonEmptyStringSchema('a regular expression')
+    .optional()
+    .describe('A regular expression that the response must match.'),
+};
+
+export const actionSchema = strictObjectSchema({
+  ...probeFields,
+  sql: statementsSchema
+    .optional()
+    .describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
+});
+export type Probe = Omit<z.output<typeof actionSchema>, 'sql'>;
+
+export const readySchema = strictObjectSchema({
+  ...probeFields,
+  port: portSchema.optional().describe('A port that must accept connections, or the port for `send`.'),
+  log: nonEmptyStringSchema('a regular expression')
+    .optional()
+    .describe('A regular expression that a line of output must match.'),
+  within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
+});
+
+const responseFieldSchema = nonEmptyStringSchema('a field of the response').optional();
+
+export const statusSchema = strictObjectSchema({
+  ...probeFields,
+  match: probeFields.match.describe(
+    'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term`, `commit` and so on. Without a group, a match means that the node leads.',
+  ),
+  log: z
+    .union(
+      [
+        nonEmptyStringSchema('a regular expression'),
+        z.array(nonEmptyStringSchema('a regular expression')).min(1),
+      ],
+      {
+        error: 'a regular expression, or a list of them',
+      },
+    )
+    .optional()
+    .describe(
+      'Regular expressions for lines of output that state a status. The named groups are the fields. Without one, the line must end with a JSON object.',
+    ),
+  role: responseFieldSchema.describe(
+    "Field of the JSON response that holds the node's role, such as `raft.state`.",
+  ),
+  roles: z
+    .record(z.string(), nonEmptyStringSchema('a role'), { error: 'a mapping such as { true: leader }' })
+    .optional()
+    .describe('Translates the values of `role` to role names: `{ 2: leader }`.'),
+  leads: responseFieldSchema.describe(
+    "Field that is true on the leader, or that holds the leader's name, address or ID. An alternative to `role`.",
+  ),
+  id: responseFieldSchema.describe("Field that holds the node's own ID, if `leads` holds the leader's ID."),
+  term: responseFieldSchema.describe("Field that holds the node's term or epoch."),
+  commit: responseFieldSchema.describe("Field that holds the node's commit position."),
+  commitTerm: responseFieldSchema.describe('Field that holds the term of the entry at the commit position.'),
+  commitHash: responseFieldSchema.describe(
+    'Field that holds a hash of the entry at the commit position, or of the log up to it.',
+  ),
+  group: responseFieldSchema.describe(
+    'Field that names the replica group or shard that the status is about.',
+  ),
+});
+export type StatusFields = z.output<typeof statusSchema>;
+
+const prepareStepSchema = strictObjectSchema({
+  on: nonEmptyStringSchema('a node or kind')
+    .optional()
+    .describe(
+      'The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.',
+    ),
+  ...probeFields,
+  within: duration({ positive: true }).optional().describe('How long to retry the step. Defaults to 30s.'),
+});
+export type PrepareStep = z.output<typeof prepareStepSchema>;
+
+/** One step or a list of steps. */
+export const prepareSchema = z.union([prepareStepSchema, z.array(prepareStepSchema)]);

@@ -1,0 +1,80 @@
+/** The engine of `faultline exec`: its only test is a command. It keeps the folder of each seed that does not pass. */
+import { createHash } from 'node:crypto';
+import { realpathSync, renameSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { OUTPUT_FILE } from '../../../tracer/client/command.ts';
+import { compareRuns, type Comparison } from '../../../tracer/client/comparison.ts';
+import { dropCores } from '../../../tracer/client/stacks/dump.ts';
+import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
+import { CoreQuota } from './core-quota.ts';
+import type { Engine, SeedRun } from './engine.ts';
+import { saveCommand } from './saved-command.ts';
+import type { HoldDropReason } from './sound-run.ts';
+import {
+  createTracedRuns,
+  type SeedSettings,
+  type TracedRunOptions,
+  type TracedRuns,
+} from './traced-runs.ts';
+
+export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
+  readonly steps: number;
+  readonly hash: string;
+  /** The file with the command's output. Absent for a seed that passed. */
+  readonly output?: string;
+  /** The comparison with an earlier failure of this seed. */
+  readonly comparisonWithEarlier?: Comparison;
+  /** How many times a thread was held. */
+  readonly holds: number;
+  /** Set if the result is that of a run without holds. */
+  readonly holdsDropped?: HoldDropReason;
+}
+
+export interface CommandEngine extends Engine<CommandRun> {
+  readonly runs: TracedRuns;
+}
+
+/** Returns the folder for the results of a command. */
+export function commandFolder(argv: readonly string[], resultsFolder: string): string {
+  const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
+  return join(resultsFolder, 'exec', `${basename(argv[0]!)}-${id}`);
+}
+
+export function commandEngine(
+  argv: readonly string[],
+  settings: SeedSettings,
+  { parent, onOutput }: Pick<TracedRunOptions, 'parent' | 'onOutput'>,
+): CommandEngine {
+  const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
+  const cores = new CoreQuota();
+  return {
+    runs,
+    tests: [basename(argv[0]!)],
+    run: ({ test, seed }, signal) =>
+      runs.run(argv, seed, signal, (traced) => {
+        const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
+        const keptFolder = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
+        const comparisonWithEarlier = compareRuns(keptFolder, folder);
+        const outcome = determineCommandOutcome(traced, settings.timeout, settings.failOnCrash === true);
+        const run = {
+          test,
+          seed,
+          ...outcome,
+          virtualMs,
+          steps,
+          hash,
+          ...(comparisonWithEarlier && { comparisonWithEarlier }),
+          holds: holds?.count ?? 0,
+          ...(holdDropReason && { holdsDropped: holdDropReason }),
+        };
+        rmSync(keptFolder, { recursive: true, force: true });
+        if (run.status === 'passed') return run;
+        if (!cores.shouldKeepCoreFiles(run)) dropCores(folder);
+        saveCommand(folder, { argv, seed, settings });
+        runs.surroundings.save(folder, join(realpathSync(parent), basename(keptFolder)));
+        renameSync(folder, keptFolder);
+        return { ...run, output: join(keptFolder, OUTPUT_FILE) };
+      }),
+    close: runs.close,
+  };
+}

@@ -1,0 +1,46 @@
+/** The interface between the seed loop and a way of running tests. */
+import type { Finding } from '../../judge/findings/finding.ts';
+
+export interface TestCase {
+  /** A top-level Go test, or the name of a command. */
+  readonly test: string;
+  readonly seed: number;
+}
+
+export interface SeedFinding extends Finding {
+  /** The source location, such as `config.go:601`. */
+  readonly place?: string;
+}
+
+export interface SeedRun extends TestCase {
+  /** `hung` is a failure in which the test used up its CPU time without blocking. */
+  readonly status: 'passed' | 'failed' | 'hung' | 'unknown' | 'skipped';
+  /** A failed run has at least one. An unknown run has those that it showed before it ended. */
+  readonly findings: readonly SeedFinding[];
+  /** Why the run is unknown. */
+  readonly reason?: string;
+  readonly virtualMs: number;
+}
+
+export interface Engine<Run extends SeedRun> {
+  readonly tests: readonly string[];
+  /** Runs one test in a fresh instance of the program. Rejects if `signal` aborts. */
+  run(testCase: TestCase, signal: AbortSignal): Promise<Run>;
+  close(): Promise<void>;
+}
+
+/** The settings that affect a run besides its seed. `cli/shared/seed-options.ts` defines an option for each. */
+export interface RunSettings {
+  /** The limit of virtual time, in ms. */
+  readonly timeout: number;
+  /** The CPU time for which a thread or goroutine may run without blocking, in ms. */
+  readonly limit: number;
+  /** The number of processors that a program sees. Defaults to one that the seed picks. */
+  readonly cpus?: number;
+  /** Whether threads are held between system calls. */
+  readonly holds?: boolean;
+  /** The executables, libraries and functions to which holds are limited. */
+  readonly holdsIn?: readonly string[];
+  /** A file with the holds to repeat, instead of those that the seed draws. */
+  readonly holdsFrom?: string;
+}

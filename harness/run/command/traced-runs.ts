@@ -1,0 +1,178 @@
+/** Runs commands under the tracer for `exec` and `go-test`. This is the only place that passes their settings to it. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import type { CommandOptions } from '../../../tracer/client/command.ts';
+import { readSummary } from '../../../tracer/client/comparison.ts';
+import { enableTracerReuse, OUTPUT_FILE, runInLockstep } from '../../../tracer/index.ts';
+import type { ReplaySettings } from '../plan/executor.ts';
+import { recordCommandSurroundings, type CommandSurroundings } from '../plan/sandbox/surroundings.ts';
+import { makeFolder } from '../../store/make-folder.ts';
+import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { hasCommandPassed } from './command-findings.ts';
+import type { RunSettings } from './engine.ts';
+import { HoldNotes } from './hold-notes.ts';
+import { holdOptionsOf } from './hold-settings.ts';
+import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-runs.ts';
+import { followOutput, lastLines } from './output-file.ts';
+import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
+
+/** Only `replay --nearby` gives a seed branches. */
+export interface SeedSettings extends RunSettings, Pick<CommandOptions, 'branches'> {
+  /** Whether a crash in the output fails a command that exits with 0. */
+  readonly failOnCrash?: boolean;
+}
+
+export interface TracedRun extends JudgedRun {
+  /** Holds the output and the tracer's files. */
+  readonly folder: string;
+  readonly outputFile: string;
+  /** Set if this is the seed's run without holds. */
+  readonly holdDropReason?: HoldDropReason | undefined;
+}
+
+export interface TracedRunOptions extends ReplaySettings {
+  /** The folder in which each run gets a temporary one. */
+  readonly parent: string;
+  /** The working directory. Defaults to that of the harness. */
+  readonly cwd?: string;
+  /** Called with a command's output as it appears. The holds of such a run get their functions and lines. */
+  readonly onOutput?: ((text: string) => void) | undefined;
+  /** Whether `run` takes dumps. */
+  readonly dumps?: boolean;
+}
+
+/** The run's folder is removed after this returns, unless it moves the folder. */
+type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
+
+type SingleRunFunction = (
+  holds: HoldOptions | undefined,
+  options?: {
+    readonly isShown: boolean;
+    readonly dumps: boolean | undefined;
+    readonly control: ControlSeed | undefined;
+  },
+) => Promise<TracedRun>;
+
+/** What one run does differently from the others of its seed. */
+type RunVariation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
+
+export interface TracedRuns {
+  /** What the user should know about the holds of the seeds so far. */
+  readonly notes: HoldNotes;
+  readonly surroundings: CommandSurroundings;
+  /** Runs a seed. Rejects if `signal` aborts. */
+  run<T>(
+    argv: readonly string[],
+    seed: number,
+    signal: AbortSignal | undefined,
+    use: RunCallback<T>,
+  ): Promise<T>;
+  /** Runs a seed once with other holds, and without showing its output. */
+  runWithHolds<T>(
+    argv: readonly string[],
+    seed: number,
+    holds: HoldOptions | undefined,
+    signal: AbortSignal | undefined,
+    use: RunCallback<T>,
+    variation?: RunVariation,
+  ): Promise<T>;
+  close(): Promise<void>;
+}
+
+export function createTracedRuns(
+  settings: SeedSettings,
+  { parent, cwd, onOutput, dumps, ...replaying }: TracedRunOptions,
+): TracedRuns {
+  makeFolder(parent);
+  const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
+  const { env, alias } = surroundings;
+  const options = {
+    timeout: settings.timeout,
+    spinLimit: settings.limit / 1000,
+    branches: settings.branches,
+    env,
+    alias,
+    ...(cwd && { cwd }),
+  };
+  const configured = holdOptionsOf(settings);
+  const notes = new HoldNotes(configured);
+  const recordedLoops =
+    replaying.recording === undefined ? undefined : readSummary(replaying.recording)?.holds?.loops;
+  const loopRuns = new SpinLoopAwareRunner(settings.limit, recordedLoops?.endless);
+
+  /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
+  async function withRuns<T>(
+    argv: readonly string[],
+    seed: number,
+    signal: AbortSignal | undefined,
+    work: (once: SingleRunFunction) => Promise<T>,
+    variation?: RunVariation,
+  ): Promise<T> {
+    const folders: string[] = [];
+    try {
+      return await work(async (holds, once) => {
+        const { isShown, dumps, control } = once ?? {};
+        makeFolder(parent);
+        const folder = mkdtempSync(join(parent, '.running-'));
+        folders.push(folder);
+        const outputFile = join(folder, OUTPUT_FILE);
+        const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
+        const summary = await runInLockstep(argv, {
+          ...options,
+          tools: { dumps },
+          ...variation,
+          seed: (seed + (control?.seedOffset ?? 0)) >>> 0,
+          cpus: control?.cpus ?? settings.cpus,
+          holds,
+          folder,
+          ...(signal && { signal }),
+        }).finally(stopFollowing);
+        signal?.throwIfAborted();
+        if (summary === undefined)
+          throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
+        const run = { ...summary, folder, outputFile };
+        return { ...run, hasPassed: hasCommandPassed(run, settings.failOnCrash === true) };
+      });
+    } finally {
+      for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  return {
+    notes,
+    surroundings,
+    run: (argv, seed, signal, use) =>
+      withRuns(argv, seed, signal, async (runOnce) => {
+        const first = configured && { ...configured, locates: onOutput !== undefined };
+        let shownRun: Promise<TracedRun> | undefined;
+        const { run, holdDropReason } = await runWithHoldFallback(first, loopRuns, (holds, control) => {
+          const started = runOnce(holds, { isShown: shownRun === undefined, dumps, control });
+          shownRun ??= started;
+          return started;
+        });
+        notes.add([seed, ...argv].join('\0'), run, holdDropReason);
+        if (run.folder !== (await shownRun)?.folder && onOutput !== undefined) {
+          onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
+          followOutput(run.outputFile, onOutput)();
+        }
+        return use({ ...run, holdDropReason });
+      }),
+    runWithHolds: (argv, seed, holds, signal, use, variation) =>
+      withRuns(
+        argv,
+        seed,
+        signal,
+        async (runOnce) =>
+          use(await runOnce(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
+        variation,
+      ),
+    close: enableTracerReuse(),
+  };
+}
+
+function describeRerun({ holds }: TracedRun, dropped: HoldDropReason | undefined): string {
+  if (dropped !== undefined) return 'without holds';
+  if (holds?.hasPreemptedLoops === true) return 'with a loop preempted that makes no system call';
+  return holds?.hasSlowedLoops === true ? 'with busy loops slowed later' : 'without slowing busy loops';
+}

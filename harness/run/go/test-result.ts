@@ -1,0 +1,88 @@
+/**
+ * Decides the result of one Go test from its output. The exit code is not enough, because it is also 0 if the test was
+ * skipped, if no subtest matched, or if the code under test ended the process.
+ */
+import type { SeedFinding } from '../command/engine.ts';
+import { kindOfMessage } from '../command/message-pattern.ts';
+import type { GoFinding, TestRun } from './engine.ts';
+import { extractTestFailure, hasCrashed, type Failure } from './failure.ts';
+
+export interface ProcessOutcome {
+  readonly status: 'exited' | 'failed' | 'hung';
+  readonly output: string;
+  readonly assertions: readonly SeedFinding[];
+}
+
+/** A test that prints without a final newline leaves its text before the result. */
+const RESULT_LINE = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
+const SECTION_LINE = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
+const NO_TESTS_PATTERN = /^testing: warning: no tests to run$/m;
+
+/** `status` is `exited` for exit code 0. */
+export function testResult(
+  test: string,
+  { status, output, assertions }: ProcessOutcome,
+): Pick<TestRun, 'status' | 'findings' | 'skips'> {
+  const results = new Map(
+    [...output.matchAll(RESULT_LINE)]
+      .filter(([, , name]) => name === test || name!.startsWith(`${test}/`))
+      .map(([, result, name]) => [name!, result!]),
+  );
+  const parents = new Set(
+    [...results.keys()].flatMap((name) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index))),
+  );
+  const leaves = [...results.keys()].filter((name) => !parents.has(name));
+  const having = (result: string): string[] => leaves.filter((name) => results.get(name) === result);
+  const skips = having('SKIP').map((name) => ({
+    test: name,
+    reason: skipReason(extractTestOutput(name, output)),
+  }));
+  const asserted = assertions.map((finding) => ({ ...finding, test }));
+  const ownResult = results.get(test);
+  const hasStarted = ownResult !== undefined || output.includes('=== RUN');
+
+  if (status !== 'exited' || ownResult === 'FAIL' || (ownResult === undefined && hasStarted)) {
+    const failed = status === 'hung' ? 'hung' : 'failed';
+    const subtests = having('FAIL').filter((name) => name !== test);
+    const isFatal = failed === 'hung' || subtests.length === 0 || hasCrashed(output);
+    const ofSubtests = subtests
+      .map((name) =>
+        findingOf(
+          name,
+          extractTestFailure({ status: 'failed', output: `${extractTestOutput(name, output)}\n--- FAIL` }),
+        ),
+      )
+      // A subtest that panics is reported by the finding of the whole test.
+      .filter(({ place }) => !isFatal || place !== undefined);
+    const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }))] : [];
+    return { status: failed, findings: [...fatalFindings, ...ofSubtests, ...asserted], skips };
+  }
+  if (asserted.length > 0) return { status: 'failed', findings: asserted, skips };
+  if (!hasStarted || NO_TESTS_PATTERN.test(output)) {
+    const reason = hasStarted ? 'no subtest matches --run' : 'TestMain did not run it';
+    return { status: 'skipped', findings: [], skips: [{ test, reason }] };
+  }
+  if (ownResult === 'SKIP')
+    return {
+      status: 'skipped',
+      findings: [],
+      skips: [{ test, reason: skipReason(extractTestOutput(test, output)) }],
+    };
+  return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
+}
+
+/** The signature has no line number, so that it survives edits. */
+function findingOf(test: string, { message, place }: Failure): GoFinding {
+  const kind = `${test.replace(/(?<=\/.*)\d+/g, '#')}: ${kindOfMessage(message)}`;
+  return { checker: 'test', kind, summary: message, test, ...(place !== undefined && { place }) };
+}
+
+/** Returns the output of one test or subtest. */
+function extractTestOutput(name: string, output: string): string {
+  const parts = output.split(SECTION_LINE);
+  return parts.filter((_, at) => at % 2 === 0 && parts[at - 1] === name).join('');
+}
+
+function skipReason(log: string): string {
+  return [...log.matchAll(/^ +[\w.-]+\.go:\d+: (.+)/gm)].at(-1)?.[1] ?? 'no reason given';
+}

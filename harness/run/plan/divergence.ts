@@ -1,0 +1,53 @@
+/**
+ * The first event or random value that differs between two traces of what should be the same simulation. Later
+ * differences are only its consequences.
+ */
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { readRunChunksSync } from '../../../history/chunks.ts';
+
+export interface Divergence {
+  /** 1-based line number. */
+  readonly line: number;
+  /** The line in each trace, or undefined if that trace had ended. */
+  readonly first: string | undefined;
+  readonly second: string | undefined;
+  /** The last lines that both traces share, oldest first. */
+  readonly before: readonly string[];
+}
+
+/** Number of context lines kept before the first difference. */
+const CONTEXT_LINES = 5;
+
+/** Compares two trace files line by line. Returns undefined if they are equal. */
+export async function firstDivergence(one: string, other: string): Promise<Divergence | undefined> {
+  const [a, b] = [readLines(one), readLines(other)];
+  const before: string[] = [];
+  try {
+    for (let line = 1; ; line++) {
+      const [first, second] = [await nextLine(a), await nextLine(b)];
+      if (first !== second) return { line, first, second, before };
+      if (first === undefined) return undefined;
+      before.push(first);
+      if (before.length > CONTEXT_LINES) before.shift();
+    }
+  } finally {
+    await Promise.all([a.return?.(), b.return?.()]);
+  }
+}
+
+function readLines(file: string): AsyncIterator<string, undefined> {
+  return createInterface({ input: Readable.from(readChunkCopies(file)), crlfDelay: Infinity })[
+    Symbol.asyncIterator
+  ]() as AsyncIterator<string, undefined>;
+}
+
+/** Copies each chunk, because a stream reads ahead and `readRunChunksSync` reuses its buffer. */
+function* readChunkCopies(file: string): Generator<Buffer> {
+  for (const chunk of readRunChunksSync(file)) yield Buffer.from(chunk);
+}
+
+async function nextLine(lines: AsyncIterator<string, undefined>): Promise<string | undefined> {
+  const { value, done } = await lines.next();
+  return done ? undefined : value;
+}

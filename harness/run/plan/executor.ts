@@ -1,0 +1,71 @@
+/** Options and result of a run's execution phase, common to all hosts. */
+import type { RecordedFault } from '../../../nemesis/index.ts';
+import type { ClusterCopy } from '../../hosts/programs/nodes/cluster-copy.ts';
+import type { CoverageOptions } from '../../../tracer/client/settings/coverage.ts';
+import type { ToolOptions } from '../../../tracer/client/settings/tools.ts';
+import type { KnownSignatures } from '../../judge/findings/known.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import type { LogSource, RunEvent } from './events.ts';
+import type { LiveControl } from './live.ts';
+import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import type { SqlTask } from '../sql/task.ts';
+
+export interface ReplaySettings {
+  /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
+  readonly recording?: string | undefined;
+  /** Gives programs this machine's variables where they differ from the recorded ones, instead of stand-ins. */
+  readonly usesOwnVariables?: boolean | undefined;
+}
+
+export interface RunOptions extends ReplaySettings {
+  /** Parent directory of run folders. */
+  readonly resultsFolder: string;
+  /** Whether `<out>/latest` points to this run. Defaults to true. */
+  readonly isLatest?: boolean;
+  /** Ends the run early: it is cleaned up, and its verdict is `unknown`. */
+  readonly signal: AbortSignal;
+  readonly onEvent: (event: RunEvent) => void;
+  /** The signatures of findings that do not fail the run. */
+  readonly knownSignatures?: KnownSignatures | undefined;
+  /** Faults recorded in another run, replayed instead of the plan's faults. */
+  readonly schedule?: readonly RecordedFault[];
+  /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
+  readonly coverage?: CoverageOptions | undefined;
+  /** Also writes every event and random value of a simulation to the run folder. */
+  readonly trace?: boolean;
+  /**
+   * Extra events and run control for a live observer such as the dashboard. Ignored by simulations, which finish too
+   * quickly.
+   */
+  readonly liveControl?: LiveControl;
+  /** Which output of Maelstrom nodes to report as `log` events. */
+  readonly log?: readonly LogSource[];
+  /** Runs Maelstrom nodes in lockstep without the tracer, to repeat a run that was recorded without the tracer. */
+  readonly avoidsTracer?: boolean;
+  /** An SQL task to perform on the running system instead of the experiment. */
+  readonly task?: SqlTask | undefined;
+  /** Set by the run itself for a plan with `fromCopy`. */
+  readonly copy?: ClusterCopy | undefined;
+  /** Examine a run under the tracer. By default, it only takes dumps. */
+  readonly tools?: ToolOptions | undefined;
+  /** Whether the stacks are read from the run's core files, which takes a process for each. Defaults to true. */
+  readonly unwindsStacks?: boolean;
+  /** Returns the commands that reproduce the run in `folder`. */
+  readonly reproduce: (folder: string) => readonly string[];
+}
+
+/** Result of the execution phase, in addition to the history. */
+export interface ExecutionResult {
+  /** The user ended the run early. */
+  readonly interrupted: boolean;
+  /** The violation that an online check found, if any. */
+  readonly seen: SeenViolation | undefined;
+  /** The reason, if the host could not continue the run. */
+  readonly abandoned?: string;
+  /** The result of `RunOptions.task`. */
+  readonly result?: unknown;
+}
+
+/** Executes and records a run on one kind of host. */
+export type RunExecutor = (plan: Plan, folder: RunFolder, options: RunOptions) => Promise<ExecutionResult>;

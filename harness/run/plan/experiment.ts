@@ -1,0 +1,365 @@
+/**
+ * Runs an experiment on a started host: applies load, injects faults, heals them and performs the final reads. The
+ * experiment only records the history; the judge checks the history afterwards.
+ *
+ * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
+ */
+import { createBranching, type Branching } from '../../../nemesis/branching.ts';
+import { CLIENTS } from '../../../nemesis/host.ts';
+import {
+  assignLanes,
+  runNemesis,
+  runSchedule,
+  type BrokenLink,
+  type ManualFaults,
+  type RecordedFault,
+} from '../../../nemesis/index.ts';
+import type { NemesisContext } from '../../../nemesis/nemesis.ts';
+import { Occurrences } from '../../../nemesis/moments/occurrences.ts';
+import type { Invocation, SystemTraits } from '../../../systems/contract.ts';
+import { isProgram } from '../../../systems/program.ts';
+import { isRead } from '../../../systems/programs/kit/outcome.ts';
+import { isRealTime } from '../../../checkers/transactions/levels.ts';
+import { withAppendVisibilityWait } from '../../../workloads/awaited-appends.ts';
+import type { Workload } from '../../../workloads/types.ts';
+import type { Entry, Recorder } from '../../../history/recorder.ts';
+import type { Host, HostEvent } from '../../hosts/host.ts';
+import { isSimulator } from '../../hosts/registry.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { RunEvent } from './events.ts';
+import { runFinalOperations, untilAborted } from './load/final-phase.ts';
+import type { WriteSource } from './load/final-write.ts';
+import { nodesNeededByClients } from './load/needed-nodes.ts';
+import { GeneratedSource } from './load/generated-source.ts';
+import { ScriptedSource } from './load/listed-source.ts';
+import type { LiveControl, RunHandle } from './live.ts';
+import { Load } from './load/load.ts';
+import { PerSecondStats } from './load/per-second-stats.ts';
+import { restartAgain } from './second-restart.ts';
+import { deriveStreamSeed } from './seeds.ts';
+import { watchSteps } from './step-limit.ts';
+import { createRandom, subSeed, type Random } from '../../../nemesis/random.ts';
+import {
+  needsFrequentPolls,
+  POLL_INTERVAL_MS,
+  pollStatuses,
+  shouldRecordStatuses,
+  recordStatuses,
+  TRACE_EVERY_MS,
+  type PolledNode,
+} from './recorders/statuses.ts';
+import type { Timeline } from '../../hosts/timeline.ts';
+import type { StatementLog } from './recorders/statement-log.ts';
+
+export interface RunContext {
+  readonly system: SystemTraits;
+  readonly workload: Workload;
+  readonly host: Host;
+  readonly timeline: Timeline;
+  readonly history: Recorder;
+  readonly statements?: StatementLog;
+}
+
+export interface ExperimentOptions {
+  /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
+  readonly signal: AbortSignal;
+  /** If undefined, no events are emitted and no per-second statistics are collected. */
+  readonly onEvent: ((event: RunEvent) => void) | undefined;
+  /** Faults recorded in another run, replayed instead of the plan's faults. */
+  readonly schedule?: readonly RecordedFault[] | undefined;
+  /** For a live observer such as the dashboard: more events, and control of the run. */
+  readonly liveControl?: LiveControl | undefined;
+  /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
+  readonly onFailure?: ((error: unknown) => void) | undefined;
+}
+
+interface EventReporter {
+  readonly onEvent: (event: RunEvent) => void;
+}
+
+const doNothing = (): void => {};
+
+/** Converts a host event about a node that ended by itself to a history entry. */
+export function hostEventToEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
+  const value = isRestarting !== undefined && { value: { restarting: isRestarting } };
+  return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
+}
+
+/** Runs the experiment. Resolves with the faults that were injected. */
+export async function runExperiment(
+  plan: Plan,
+  stage: RunContext,
+  options: ExperimentOptions,
+): Promise<readonly RecordedFault[]> {
+  const { host, timeline, history } = stage;
+  const { liveControl, onEvent = doNothing } = options;
+  const limit = host.steps?.() === undefined ? undefined : plan.maxSteps;
+  const overrun = new AbortController();
+  const signal = limit === undefined ? options.signal : AbortSignal.any([options.signal, overrun.signal]);
+  const ms = (): number => timeline.now();
+  const seconds = options.onEvent && new PerSecondStats();
+  const replies = new Occurrences();
+  const { load, writes, succeededFunctions } = makeLoad(
+    plan,
+    stage,
+    seconds,
+    replies,
+    () => onEvent({ kind: 'first-op', ms: ms() }),
+    options.onFailure,
+  );
+  const needed = nodesNeededByClients(plan, stage.system);
+  if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
+  const start = ms();
+  const isRecorded = shouldRecordStatuses(plan);
+  const interval = needsFrequentPolls(plan) || liveControl ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  const endController = new AbortController();
+  const onPolled =
+    liveControl && ((polledNode: PolledNode) => onEvent({ kind: 'look', look: polledNode, ms: ms() }));
+  const asking =
+    isRecorded || liveControl
+      ? pollStatuses(
+          stage,
+          { record: isRecorded, intervalMs: interval, onPolled },
+          AbortSignal.any([signal, endController.signal]),
+        )
+      : Promise.resolve();
+  asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
+  // Aborted at the step limit, or when the user ends the run from the dashboard.
+  const earlyEndController = new AbortController();
+  const stopSignal =
+    liveControl || limit !== undefined ? AbortSignal.any([signal, earlyEndController.signal]) : signal;
+  const endEarly = (): void => {
+    if (earlyEndController.signal.aborted || !load.isRunning) return;
+    history.record({ process: 'runner', type: 'info', f: 'ended-early' });
+    onEvent({ kind: 'ending', ms: ms() });
+    earlyEndController.abort();
+  };
+  const stopWatching =
+    limit === undefined
+      ? doNothing
+      : watchSteps({
+          limit,
+          steps: () => host.steps!()!,
+          timeline,
+          history,
+          onLimit: endEarly,
+          onOverrun: () => overrun.abort(),
+        });
+  let manualFaults: ManualFaults | undefined;
+  try {
+    seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
+    load.start();
+    const breaking = injectFaults(
+      plan,
+      stage,
+      { ...options, onEvent, signal: stopSignal },
+      { replies, clients: load.holds },
+      (controls) => (manualFaults = controls),
+    );
+    liveControl?.onHandle({
+      ...createRunHandle(stage, load, () => manualFaults, earlyEndController.signal, onEvent),
+      end: endEarly,
+    });
+    const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, stopSignal)]);
+    // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
+    // system is stuck.
+    if (!signal.aborted && (timeline.isVirtual || !haveAllNodesEnded(host))) {
+      await untilAborted(load.drain(), signal, timeline);
+      host.stopBackgroundFaults?.();
+      if (host.hasExitedInRestart !== undefined)
+        await untilAborted(restartAgain(host, happened, history), signal, timeline);
+      const traffic = host.traffic?.();
+      if (traffic !== undefined)
+        history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
+      history.record({ process: 'runner', type: 'info', f: 'final-reads' });
+      onEvent({ kind: 'final-reads', ms: ms() });
+      const phase = { load, writes, succeededFunctions, host, timeline, faults: happened, signal };
+      let hasStatuses = false;
+      const { write, stuckEntry } = await runFinalOperations(plan, phase, async (isStuck) => {
+        // Record the interruption: a final read that was still being retried does not prove data loss.
+        if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
+        endController.abort('over');
+        await asking;
+        hasStatuses = isStuck;
+        // If nothing succeeded, the statuses help to say why.
+        const isUnserved = succeededFunctions.size === 0 && isProgram(stage.system);
+        if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
+      });
+      if (write !== undefined) history.record(write);
+      if (stuckEntry !== undefined) host.dumpNodes?.();
+      if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
+      if (stuckEntry !== undefined) history.record(stuckEntry);
+    }
+    return happened;
+  } finally {
+    stopWatching();
+    endController.abort('over');
+    seconds?.stop();
+    load.close();
+    await asking.catch(() => undefined);
+  }
+}
+
+function isWrite(request: Invocation): boolean {
+  return !isRead(request) && !(request.object === 'stream' && ['open', 'poll', 'close'].includes(request.f));
+}
+
+function haveAllNodesEnded(host: Host): boolean {
+  return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
+}
+
+/** Injects the faults of the plan or of a recorded schedule. Resolves when all faults are healed. */
+function injectFaults(
+  plan: Plan,
+  { system, host, timeline, history }: RunContext,
+  {
+    signal,
+    onEvent,
+    liveControl,
+    schedule = plan.schedule && assignLanes(plan.schedule),
+  }: ExperimentOptions & EventReporter,
+  { replies, clients }: Pick<NemesisContext, 'replies' | 'clients'>,
+  onManualFaults: (manualFaults: ManualFaults) => void,
+): Promise<readonly RecordedFault[]> {
+  const start = timeline.now();
+  const setting = {
+    host,
+    replies,
+    clients,
+    leaderRole: system.leaderRole,
+    time: plan.time,
+    branching: createBranching(plan.branches, () => timeline.now()),
+    clock: {
+      now: () => timeline.now() - start,
+      sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
+    },
+    record: (entry: Entry) => {
+      const op = history.record(entry);
+      onEvent({ kind: 'fault', op });
+      if (liveControl === undefined || op.type === 'invoke') return;
+      const states = host.nodes.map((node) => ({ node, state: host.state(node) }));
+      onEvent({ kind: 'states', states, ms: timeline.now() });
+    },
+    signal,
+    ...(liveControl && {
+      onManualFaults,
+      onLinks: (links: readonly BrokenLink[]) => onEvent({ kind: 'links', links, ms: timeline.now() }),
+    }),
+  };
+  return schedule
+    ? runSchedule({ schedule, ...setting })
+    : runNemesis({ entries: plan.nemesis, seed: deriveStreamSeed(plan, 'faults', 'nemesis'), ...setting });
+}
+
+/** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
+function createRunHandle(
+  { timeline, history }: RunContext,
+  load: Load,
+  manualFaults: () => ManualFaults | undefined,
+  earlyEndSignal: AbortSignal,
+  onEvent: EventReporter['onEvent'],
+): Omit<RunHandle, 'end'> {
+  const note = (f: string): void => void history.record({ process: 'runner', type: 'info', f });
+  const reportPaused = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
+  return {
+    pauseWorkload() {
+      if (!load.pause()) return;
+      note('workload.paused');
+      reportPaused(true);
+    },
+    resumeWorkload() {
+      // Record before resuming, so that no operation appears to be invoked during the pause.
+      if (!load.isPaused) return;
+      note('workload.resumed');
+      load.resume();
+      reportPaused(false);
+    },
+    startFault: (entry) => !earlyEndSignal.aborted && (manualFaults()?.start(entry) ?? false),
+    healFault: () => manualFaults()?.heal(),
+  };
+}
+
+/**
+ * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
+ * overlapping operations or are visible only to the clients of one node.
+ *
+ * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
+ * variation elsewhere.
+ */
+function createJitterRandom(plan: Plan, branching: Branching | undefined): Random | undefined {
+  return isSimulator(plan.host)
+    ? undefined
+    : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
+}
+
+/**
+ * Returns whether final reads are retried until they contain all acknowledged appends. At a real-time isolation level,
+ * a missing append is already a violation, so the read is not retried.
+ */
+function retriesFinalReadsForAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
+  return checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation));
+}
+
+function makeLoad(
+  plan: Plan,
+  { system, workload: asked, host, timeline, history, statements }: RunContext,
+  seconds: PerSecondStats | undefined,
+  replies: Occurrences,
+  onFirst: () => void,
+  onFailure: ExperimentOptions['onFailure'],
+): { readonly load: Load; readonly writes: WriteSource; readonly succeededFunctions: ReadonlySet<string> } {
+  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
+  const workload = adaptWorkload(system, asked, keys);
+  const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
+  const branching = createBranching(plan.branches, () => timeline.now());
+  const baseGenerator = workload.generator(
+    plan.workload,
+    createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
+  );
+  const generator = retriesFinalReadsForAppends(plan)
+    ? withAppendVisibilityWait(baseGenerator)
+    : baseGenerator;
+  for (const { f, key, value } of operations ?? []) {
+    generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
+  }
+  const [succeededFunctions, written] = [new Set<string>(), new Set<string>()];
+  const load = new Load({
+    system,
+    config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
+    workload,
+    source: operations
+      ? new ScriptedSource(operations, generator.final(), generator)
+      : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
+    clients,
+    opTimeout,
+    timeline,
+    history,
+    clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
+    finalReadNodes: system.readsEachNode === true ? host.nodes : undefined,
+    onFailure,
+    onTrace: statements?.record.bind(statements),
+    onCompletion: (completion, latency, request, { f }) => {
+      if (completion.type === 'ok') {
+        if (succeededFunctions.size === 0) onFirst();
+        succeededFunctions.add(f);
+      }
+      seconds?.add(completion, latency);
+      const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
+      if (completion.type !== 'ok' || !isWrite(request)) return;
+      written.add(f);
+      if (node !== undefined) replies.add(node);
+    },
+  });
+  const writes = {
+    generator,
+    functions: written,
+    isRead: (one: Invocation) => isRead(workload.toClient(one)),
+  };
+  return { load, writes, succeededFunctions };
+}
+
+/** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
+function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
+  const isOffered = workload.needs.every((word) => operations.includes(word));
+  return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
+}

@@ -1,0 +1,153 @@
+/** The end of an experiment, after all faults were healed: the final reads, the final write, and the record of a stall. */
+import { checkersByName } from '../../../../checkers/catalogue.ts';
+import type { Entry } from '../../../../history/recorder.ts';
+import type { RecordedFault } from '../../../../nemesis/index.ts';
+import type { Invocation } from '../../../../systems/contract.ts';
+import type { Host } from '../../../hosts/host.ts';
+import { hosts } from '../../../hosts/registry.ts';
+import type { Timeline } from '../../../hosts/timeline.ts';
+import type { Plan } from '../../../plan/index.ts';
+import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
+import type { Load } from './load.ts';
+
+/** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
+const SETTLE_MS = 15_000;
+/** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
+const STALL_MS = 60_000;
+
+export interface FinalPhase {
+  readonly load: Load;
+  readonly writes: WriteSource;
+  /** The functions that have succeeded in this run. */
+  readonly succeededFunctions: ReadonlySet<string>;
+  readonly host: Host;
+  readonly timeline: Timeline;
+  readonly faults: readonly RecordedFault[];
+  readonly signal: AbortSignal;
+}
+
+export interface FinalResult {
+  /** The history entry of the final write, if it is recorded. */
+  readonly write: Entry | undefined;
+  /** The history entry that declares the system stuck. */
+  readonly stuckEntry: Entry | undefined;
+}
+
+/**
+ * Performs the final reads, calls `afterReads`, and then performs the final write. A system that does not answer is stuck
+ * only in virtual time, where no machine can be slow.
+ */
+export async function runFinalOperations(
+  plan: Plan,
+  phase: FinalPhase,
+  afterReads: (isStuck: boolean) => Promise<void>,
+): Promise<FinalResult> {
+  const { load, writes, succeededFunctions, timeline, signal } = phase;
+  const isVirtual = timeline.isVirtual || hosts[plan.host].isVirtual;
+  const isDecided = (): boolean => isVirtual && succeededFunctions.size > 0 && mustRecover(phase);
+  const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
+  const unanswered = await runFinalReads(plan, phase, limit);
+  // A simulated system is expected to recover from every fault of its plan.
+  const areReadsStuck =
+    unanswered.length > 0 &&
+    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeededFunctions.has(f))));
+  await afterReads(areReadsStuck);
+  const attemptWrite = (timeLimit: number): Promise<FinalWrite | undefined> =>
+    untilAborted(runFinalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
+  if (signal.aborted || unanswered.length > 0) {
+    // One successful write shows that the system answers, and so that its data is unreadable.
+    const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
+    return {
+      write: probe?.completion.type === 'ok' ? finalWriteEntry(probe) : undefined,
+      stuckEntry: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
+    };
+  }
+  const write = await attemptWrite(limit);
+  if (write === undefined) return { write: undefined, stuckEntry: undefined };
+  const hasFailed = write.completion.type !== 'ok';
+  return {
+    // A simulation must reproduce the histories of earlier releases, which have no final write.
+    write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
+    stuckEntry: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
+  };
+}
+
+/** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
+function mustRecover({ host, faults }: FinalPhase): boolean {
+  const isLasting = ({ effect }: RecordedFault): boolean =>
+    effect.fault === 'flip' ||
+    effect.fault === 'clock' ||
+    (effect.fault === 'disk' && effect.trouble.kind !== 'slow');
+  return host.nodes.every((node) => host.state(node) === 'up') && !faults.some(isLasting);
+}
+
+/** Returns how long a final operation that fails is retried at most, in ms. */
+function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
+  const { isVirtual, runs } = hosts[host];
+  return isVirtual && runs === 'programs' ? Math.max(settle, STALL_MS) : settle;
+}
+
+/** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
+async function runFinalReads(
+  plan: Plan,
+  { load, timeline, signal }: FinalPhase,
+  limit: number,
+): Promise<readonly Invocation[]> {
+  const { settle = SETTLE_MS } = plan;
+  const read = async (): Promise<readonly Invocation[]> =>
+    (await untilAborted(load.finalReads(settle, limit), signal, timeline)) ?? [];
+  let unanswered = await read();
+  const { after, times } = extraReadRounds(plan);
+  if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(timeline.now() + after, signal);
+  for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++)
+    unanswered = await read();
+  return unanswered;
+}
+
+function finalWriteEntry({
+  invocation: { f, key },
+  completion: { type, node, error },
+  attempts,
+}: FinalWrite): Entry {
+  const value = { f, ...(key !== undefined && { key }), outcome: type, attempts };
+  return { process: 'runner', type: 'info', f: 'final-write', value, node, error };
+}
+
+function unansweredReadsEntry(unansweredInvocations: readonly Invocation[], timeLimit: number): Entry {
+  const reads = unansweredInvocations.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
+  return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within: timeLimit } };
+}
+
+/** Returns how long the experiment can take if every final operation uses all its time, ms. */
+export function longestDuration(plan: Plan): number {
+  const { time, workload } = plan;
+  const { after, times } = extraReadRounds(plan);
+  return time + workload.opTimeout + after + (2 + times) * (retryLimit(plan) + 2 * workload.opTimeout);
+}
+
+/** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
+function extraReadRounds({ checks }: Plan): { readonly after: number; readonly times: number } {
+  const requestedRepeats = checks.flatMap((check) => checkersByName[check].finalReadRepeats ?? []);
+  return {
+    after: Math.max(0, ...requestedRepeats.map(({ after }) => after)),
+    times: Math.max(0, ...requestedRepeats.map(({ times }) => times)),
+  };
+}
+
+/** Resolves with the result of `work`, or with undefined if `signal` aborts first. */
+export function untilAborted<T>(
+  work: Promise<T>,
+  signal: AbortSignal,
+  timeline: Timeline,
+): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => {
+      timeline.markSettled();
+      resolve(undefined);
+    };
+    if (signal.aborted) return abort();
+    signal.addEventListener('abort', abort, { once: true });
+    const removeListener = (): void => signal.removeEventListener('abort', abort);
+    work.finally(removeListener).then(resolve, reject);
+  });
+}

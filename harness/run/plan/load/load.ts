@@ -1,0 +1,300 @@
+/** The load generator: invokes the operations that are due on idle workers, and records each invocation and completion. */
+import type { Completion, Invocation } from '../../../../systems/contract.ts';
+import type { ClientHolds } from './client-holds.ts';
+import { FinalReadQueue } from './final-read-queue.ts';
+import type { LoadOptions } from './load-options.ts';
+import type { NextOperation } from './source.ts';
+import { type ClientOperation, invokeUnrecorded } from './unrecorded-operations.ts';
+import { GRACE_MS, NO_ANSWER, type PendingOperation, type Worker, WorkerPool } from './worker-pool.ts';
+
+/** Maximum number of consecutive dispatches before yielding to the event loop. */
+const MAX_CONSECUTIVE_DISPATCHES = 256;
+
+type Phase = 'idle' | 'running' | 'draining' | 'final';
+
+export class Load {
+  /** The clients that the faults `quiet` and `stall` have suspended. */
+  readonly holds: ClientHolds;
+  readonly #options: LoadOptions;
+  readonly #pool: WorkerPool;
+  readonly #finalReads: FinalReadQueue;
+  #phase: Phase = 'idle';
+  #isPumping = false;
+  /** Cancels the scheduled dispatch of operations. */
+  #cancelPump: () => void = () => {};
+  /** Cancels the next check for overdue operations. */
+  #cancelWatchdog: () => void = () => {};
+  /** When the load started, ms, shifted by the duration of pauses. */
+  #startTime = 0;
+  #pausedAt: number | undefined;
+  #onIdle: (() => void) | undefined;
+  #hasFailed = false;
+
+  constructor(options: LoadOptions) {
+    this.#options = options;
+    this.#pool = new WorkerPool(options, { onIdle: this.#onWorkDue, onError: (error) => this.#fail(error) });
+    this.holds = this.#pool.holds;
+    this.#finalReads = new FinalReadQueue(options.timeline, this.#onWorkDue);
+  }
+
+  start(): void {
+    this.#phase = 'running';
+    this.#startTime = this.#options.timeline.now();
+    this.#startWatchdog();
+    this.#pump();
+  }
+
+  /** Starts no more operations until `resume`. Returns false if the load is already paused or over. */
+  pause(): boolean {
+    if (this.#phase !== 'running' || this.#pausedAt !== undefined) return false;
+    this.#pausedAt = this.#options.timeline.now();
+    this.#cancelPump();
+    return true;
+  }
+
+  /** Whether the load is starting operations, or will after `resume`. */
+  get isRunning(): boolean {
+    return this.#phase === 'running';
+  }
+
+  get isPaused(): boolean {
+    return this.#phase === 'running' && this.#pausedAt !== undefined;
+  }
+
+  /** Continues as if no time had passed since the pause. */
+  resume(): void {
+    if (!this.isPaused) return;
+    this.#startTime += this.#options.timeline.now() - this.#pausedAt!;
+    this.#pausedAt = undefined;
+    this.#pump();
+  }
+
+  /** Stops starting operations. Resolves when none is in progress. */
+  async drain(): Promise<void> {
+    this.#phase = 'draining';
+    this.#cancelPump();
+    await this.#waitUntilAllIdle();
+  }
+
+  /**
+   * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
+   * `timeout` ms. Resolves with the reads that never succeeded.
+   */
+  async finalReads(timeout: number, limit = timeout): Promise<readonly Invocation[]> {
+    this.#phase = 'final';
+    const { source, finalReadNodes } = this.#options;
+    const reads = source
+      .finalInvocations()
+      .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
+    this.#finalReads.begin(reads, timeout, limit);
+    this.#pump();
+    await this.#waitUntilAllIdle();
+    return this.#finalReads.pendingReads;
+  }
+
+  /** The current process of each client. */
+  get clientProcessNumbers(): readonly number[] {
+    return this.#pool.workers.map(({ process }) => process);
+  }
+
+  /** Invokes operations on idle clients without recording them. */
+  invokeUnrecorded(operations: readonly ClientOperation[]): Promise<readonly (Completion | undefined)[]> {
+    return invokeUnrecorded(operations, {
+      pool: this.#pool,
+      options: this.#options,
+      isClosed: () => this.#phase === 'idle',
+      runGuarded: (work) => this.#runGuarded(work),
+      replaceWatchdog: (start) => {
+        this.#cancelWatchdog();
+        if (start !== undefined) this.#cancelWatchdog = start();
+      },
+    });
+  }
+
+  /** Closes all clients. Operations in progress stay open in the history. */
+  close(): void {
+    this.#phase = 'idle';
+    this.#cancelPump();
+    this.#cancelWatchdog();
+    this.#pool.close();
+  }
+
+  #fail(error: unknown): void {
+    const { onFailure } = this.#options;
+    if (onFailure === undefined) throw error;
+    if (this.#hasFailed) return;
+    this.#hasFailed = true;
+    onFailure(error);
+  }
+
+  #runGuarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Dispatches due operations to idle workers. Not re-entrant: a synchronous completion only frees its worker. */
+  #pump(): void {
+    if (this.#isPumping || this.#hasFailed) return;
+    this.#isPumping = true;
+    this.#cancelPump();
+    try {
+      this.#dispatchDue();
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#isPumping = false;
+    if (this.#hasDrained()) this.#onIdle?.();
+  }
+
+  #dispatchDue(): void {
+    let burst = MAX_CONSECUTIVE_DISPATCHES;
+    while (this.#pool.idleWorkers.length > 0) {
+      const next = this.#takeDueOperation();
+      if (next === undefined) break;
+      this.#dispatch(this.#pool.takeIdleWorker(next.by), next.invocation, this.#phase === 'final');
+      if (--burst === 0) {
+        this.#cancelPump = this.#options.timeline.setImmediate(this.#onWorkDue);
+        break;
+      }
+    }
+  }
+
+  readonly #onWorkDue = (): void => this.#pump();
+
+  /** Returns the operation that is due now. If there is none, a timer or the next completion resumes dispatching. */
+  #takeDueOperation(): Extract<NextOperation, { by: number }> | undefined {
+    if (this.#phase === 'final') {
+      const invocation = this.#finalReads.takeDueRead();
+      return invocation && { invocation, by: this.#pool.idleWorkers.length - 1 };
+    }
+    if (this.#phase !== 'running' || this.#pausedAt !== undefined) return undefined;
+    const { source, timeline } = this.#options;
+    const next = source.nextOperation(timeline.now() - this.#startTime, this.#pool.idleWorkers);
+    if (next === undefined || 'by' in next) return next;
+    this.#cancelPump = timeline.setTimer(next.wait, this.#onWorkDue);
+    return undefined;
+  }
+
+  #dispatch(worker: Worker, invocation: Invocation, isFinalRead: boolean): void {
+    const { history, timeline, workload, opTimeout } = this.#options;
+    const { process, connection } = worker;
+    const { f, key, value, node: asked } = invocation;
+    const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
+    if (!this.holds.isEmpty) this.holds.countInvocation(worker.client);
+    const translated = workload.toClient(invocation);
+    const pending: PendingOperation = {
+      invocation,
+      index,
+      request: translated,
+      startedAt: timeline.now(),
+      isFinalRead,
+    };
+    worker.currentOperation = pending;
+    const typed = this.#pool.addObjectType(translated);
+    const request = isFinalRead
+      ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
+      : typed;
+    connection.invoke(request, opTimeout, (answer) => {
+      if (this.holds.isEmpty) this.#receive(worker, pending, answer);
+      else if (worker.currentOperation === pending)
+        this.holds.deliverWhenReleased(worker.client, () => this.#receive(worker, pending, answer));
+    });
+  }
+
+  #receive(worker: Worker, pending: PendingOperation, answer: Completion): void {
+    if (worker.currentOperation !== pending) return; // the operation already timed out, or the load was closed
+    try {
+      this.#complete(worker, pending, answer);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #complete(
+    worker: Worker,
+    { invocation, index, request, startedAt }: PendingOperation,
+    answer: Completion,
+  ): void {
+    const { history, timeline, workload, onCompletion, source } = this.#options;
+    const completion = workload.fromClient(invocation, answer);
+    const latency = timeline.now() - startedAt;
+    const { f, key } = invocation;
+    const { type, node, error } = completion;
+    const value = completion.value === undefined ? invocation.value : completion.value;
+    const op = history.record({ process: worker.process, type, f, key, value, node, error });
+    if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
+    source.onCompletion(invocation, completion);
+    this.#finishOperation(worker, completion);
+    onCompletion(completion, latency, request, invocation);
+  }
+
+  #finishOperation(worker: Worker, completion: Completion): void {
+    const { invocation, isFinalRead } = worker.currentOperation!;
+    worker.currentOperation = undefined;
+    if (completion.type === 'info') this.#pool.reconnect(worker);
+    if (isFinalRead && completion.type !== 'ok') {
+      this.#finalReads.retryFailed(invocation);
+      if (this.#finalReads.isExpired) this.#phase = 'draining';
+      const pause = this.#finalReads.pauseAfterFailure(this.#phase === 'final');
+      this.#options.timeline.setTimer(pause, () => this.#pool.release(worker));
+      return;
+    }
+    if (isFinalRead && this.#options.source.isSettled?.(invocation, completion) === false)
+      this.#finalReads.repeatIncomplete(invocation);
+    this.#pool.release(worker);
+  }
+
+  #startWatchdog(): void {
+    this.#cancelWatchdog = this.#options.timeline.setTimer(GRACE_MS / 4, () => {
+      this.#runGuarded(() => this.#timeOutOverdue());
+      this.#startWatchdog();
+    });
+  }
+
+  /** Records `info` for the operations that a client did not complete in time. */
+  #timeOutOverdue(): void {
+    const now = this.#options.timeline.now();
+    for (const worker of this.#pool.workers) {
+      const pending = worker.currentOperation;
+      if (pending === undefined || this.holds.hasResult(worker.client)) continue;
+      if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
+        continue;
+      const { f, key, value } = pending.invocation;
+      const completion = NO_ANSWER;
+      this.#options.history.record({
+        process: worker.process,
+        type: 'info',
+        f,
+        key,
+        value,
+        error: completion.error,
+      });
+      this.#finishOperation(worker, completion);
+      this.#options.onCompletion(completion, now - pending.startedAt, pending.request, pending.invocation);
+    }
+  }
+
+  #hasDrained(): boolean {
+    return (
+      this.#phase !== 'running' &&
+      this.#pool.idleWorkers.length === this.#pool.workers.length &&
+      !this.#finalReads.hasDelayedReads
+    );
+  }
+
+  #waitUntilAllIdle(): Promise<void> {
+    return new Promise((resolve) => {
+      // Assign to a local first. V8 allocates a function that is assigned directly to a property in the old generation,
+      // where the function would keep the whole run alive until the next full garbage collection.
+      const onIdle = (): void => {
+        this.#options.timeline.markSettled();
+        resolve();
+      };
+      this.#onIdle = onIdle;
+      if (this.#hasDrained()) onIdle();
+    });
+  }
+}

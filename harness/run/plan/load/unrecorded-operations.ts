@@ -1,0 +1,58 @@
+/** Operations that stay out of the history, such as the final write, which only tests whether the system has recovered. */
+import type { Completion, Invocation } from '../../../../systems/contract.ts';
+import type { LoadOptions } from './load-options.ts';
+import { GRACE_MS, NO_ANSWER, type WorkerPool } from './worker-pool.ts';
+
+export interface ClientOperation {
+  readonly client: number;
+  readonly invocation: Invocation;
+}
+
+/** The parts of the load generator that unrecorded operations share with recorded ones. */
+interface LoadContext {
+  readonly pool: WorkerPool;
+  readonly options: LoadOptions;
+  readonly isClosed: () => boolean;
+  /** Runs `work`, and reports its exception as a failure of the load. */
+  readonly runGuarded: (work: () => void) => void;
+  /** Cancels the timer that ends overdue operations, and installs the one that `start` returns. */
+  readonly replaceWatchdog: (start?: () => () => void) => void;
+}
+
+/** Resolves with the completions as soon as one operation succeeds, or when all have ended. The clients must be idle. */
+export function invokeUnrecorded(
+  operations: readonly ClientOperation[],
+  { pool, options, isClosed, runGuarded, replaceWatchdog }: LoadContext,
+): Promise<readonly (Completion | undefined)[]> {
+  const { timeline, workload, opTimeout } = options;
+  const results: (Completion | undefined)[] = operations.map(() => undefined);
+  return new Promise((resolve) => {
+    const settle = (): void => {
+      if (results.includes(undefined) && !results.some((result) => result?.type === 'ok')) return;
+      replaceWatchdog();
+      timeline.markSettled();
+      resolve(results);
+    };
+    const complete = (index: number, answer: Completion): void => {
+      if (results[index] !== undefined || isClosed()) return;
+      const { client, invocation } = operations[index]!;
+      results[index] = workload.fromClient(invocation, answer);
+      if (answer.type === 'info') pool.reconnect(pool.workers[client]!);
+      settle();
+    };
+    replaceWatchdog(() =>
+      timeline.setTimer(2 * opTimeout + GRACE_MS, () =>
+        operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
+      ),
+    );
+    for (const [index, { client, invocation }] of operations.entries())
+      runGuarded(() =>
+        pool.workers[client]!.connection.invoke(
+          pool.addObjectType(workload.toClient(invocation)),
+          opTimeout,
+          (answer) => runGuarded(() => complete(index, answer)),
+        ),
+      );
+    settle();
+  });
+}

@@ -1,0 +1,127 @@
+/**
+ * The workers of the load generator, each with a client, and which of them are free.
+ *
+ * A worker runs one logical process at a time. An operation with an unknown outcome (`info`) can take effect at any
+ * later time, so its process stays open and the worker continues as a new process, with a new client.
+ */
+import { extendObject } from '../../../../history/extend-object.ts';
+import type { Client, Completion, Invocation } from '../../../../systems/contract.ts';
+import { isProgram } from '../../../../systems/program.ts';
+import { objectTypeResolver } from '../../../../workloads/object-type.ts';
+import { ClientHolds } from './client-holds.ts';
+import type { LoadOptions } from './load-options.ts';
+
+/** How long after its timeout an operation that a client has not completed gets `NO_ANSWER`, ms. */
+export const GRACE_MS = 1000;
+export const NO_ANSWER: Completion = { type: 'info', error: 'client-gave-no-answer' };
+
+export interface Worker {
+  readonly client: number;
+  process: number;
+  connection: Client;
+  /** The operation in progress, or undefined if the worker is idle. */
+  currentOperation: PendingOperation | undefined;
+}
+
+export interface PendingOperation {
+  readonly invocation: Invocation;
+  /** The invocation as the client received it. */
+  readonly request: Invocation;
+  readonly index: number;
+  readonly startedAt: number;
+  readonly isFinalRead: boolean;
+}
+
+interface PoolListener {
+  /** A worker may have become idle. */
+  readonly onIdle: () => void;
+  /** A client has failed outside of an operation. */
+  readonly onError: (error: unknown) => void;
+}
+
+export class WorkerPool {
+  /** The clients that the faults `quiet` and `stall` have suspended. */
+  readonly holds: ClientHolds;
+  /** All workers, by the index of their client. */
+  readonly workers: readonly Worker[];
+  readonly #options: LoadOptions;
+  readonly #listener: PoolListener;
+  /** Returns the object type of an invocation. Undefined unless the system is an external program. */
+  readonly #objectTypeOf: ((invocation: Invocation) => string | undefined) | undefined;
+  #idleWorkers: Worker[];
+  /** Workers without an operation that a fault has suspended. */
+  #suspendedWorkers: Worker[] = [];
+  #nextProcess: number;
+
+  constructor(options: LoadOptions, listener: PoolListener) {
+    this.#options = options;
+    this.#listener = listener;
+    this.#objectTypeOf = isProgram(options.system) ? objectTypeResolver(options.workload) : undefined;
+    this.holds = new ClientHolds(options.clients, () => this.#applyHolds());
+    this.#nextProcess = options.clients;
+    this.workers = Array.from({ length: options.clients }, (_, process) => ({
+      client: process,
+      process,
+      connection: this.#newClient(process, process),
+      currentOperation: undefined,
+    }));
+    this.#idleWorkers = [...this.workers].reverse();
+  }
+
+  /** The workers that can start an operation. The one that was released last is at the end. */
+  get idleWorkers(): readonly Worker[] {
+    return this.#idleWorkers;
+  }
+
+  /** Removes the worker at `position` from `idleWorkers`, and returns it. */
+  takeIdleWorker(position: number): Worker {
+    return position === this.#idleWorkers.length - 1
+      ? this.#idleWorkers.pop()!
+      : this.#idleWorkers.splice(position, 1)[0]!;
+  }
+
+  release(worker: Worker): void {
+    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#suspendedWorkers.push(worker);
+    else this.#idleWorkers.push(worker);
+    this.#listener.onIdle();
+  }
+
+  /** Continues as a new process, because an operation of the old one may still take effect. */
+  reconnect(worker: Worker): void {
+    worker.connection.close();
+    worker.process = this.#nextProcess++;
+    worker.connection = this.#newClient(worker.process, worker.client);
+  }
+
+  /** Adds the type of the object to an invocation for an external program. */
+  addObjectType(invocation: Invocation): Invocation {
+    const object = this.#objectTypeOf?.(invocation);
+    return object === undefined ? invocation : extendObject(invocation, { object });
+  }
+
+  /** Closes all clients, and forgets their operations in progress. */
+  close(): void {
+    for (const worker of this.workers) {
+      worker.currentOperation = undefined;
+      try {
+        worker.connection.close();
+      } catch (error) {
+        this.#listener.onError(error);
+      }
+    }
+  }
+
+  #newClient(process: number, client: number): Client {
+    const { system, config, clientEnv } = this.#options;
+    const env = clientEnv(process, client);
+    if (!isProgram(system)) return system.createClient(env, config);
+    return system.createClient({ ...env, abort: this.#listener.onError }, config);
+  }
+
+  #applyHolds(): void {
+    const free = [...this.#suspendedWorkers, ...this.#idleWorkers];
+    this.#suspendedWorkers = free.filter(({ client }) => this.holds.isHeld(client));
+    this.#idleWorkers = free.filter(({ client }) => !this.holds.isHeld(client));
+    this.#listener.onIdle();
+  }
+}

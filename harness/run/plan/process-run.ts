@@ -1,0 +1,210 @@
+/** Executes and records a run on real processes, for any host that uses them. */
+import { onlineChecks } from '../../../checkers/online-checks.ts';
+import { createBranching } from '../../../nemesis/branching.ts';
+import type { SystemTraits } from '../../../systems/contract.ts';
+import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
+import { HistoryWriter } from '../../../history/writer.ts';
+import type { Host, HostOptions } from '../../hosts/host.ts';
+import { prepareSystem } from '../../hosts/prepare.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { hosts } from '../../hosts/registry.ts';
+import { loadPlanSystem } from '../../plan/system/system-of.ts';
+import {
+  attributeErrorToUserCode,
+  catchUncaughtErrors,
+  describeUserModules,
+} from '../../plan/system/user-code.ts';
+import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import { writeFileOperations } from '../../store/file-operations.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import { runExperiment, hostEventToEntry } from './experiment.ts';
+import { LineFile } from './recorders/line-file.ts';
+import { measureMachineLoad } from './recorders/machine-load.ts';
+import { messageLine } from './recorders/message-line.ts';
+import { OnlineRecorder } from './recorders/online-recorder.ts';
+import { RealTime } from './real-time.ts';
+import { recordMark } from './recorders/reached.ts';
+import type { ExecutionResult, RunOptions } from './executor.ts';
+import { deriveStreamSeed } from './seeds.ts';
+import { OnlineThread } from '../../judge/online/online-thread.ts';
+import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
+import { startupFaults } from './startup-faults.ts';
+import { StatementLog } from './recorders/statement-log.ts';
+
+type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
+
+export async function runInRealTime(
+  startHost: StartHost,
+  plan: Plan,
+  folder: RunFolder,
+  options: RunOptions,
+): Promise<ExecutionResult> {
+  const { onEvent, schedule, liveControl } = options;
+  // `signal` ends the run early, on a user interrupt or a fatal error.
+  const stop = new AbortController();
+  const signal = AbortSignal.any([options.signal, stop.signal]);
+  let failure: unknown;
+  const fail = (error: unknown): void => {
+    failure ??= error;
+    stop.abort();
+  };
+
+  if (options.task !== undefined && hosts[plan.host].runs === 'running')
+    throw new SetupError(
+      'SQL scripts drop and create a fixed schema, so they do not run on a system with `at`',
+    );
+  const system = await loadPlanSystem(plan.system);
+  const userCode = describeUserModules(plan);
+  // For an external program, this is the sandbox process, so uncaught errors may come from the user's client code.
+  if (isProgram(system)) catchUncaughtErrors(userCode, fail);
+  await prepareSystem(system, plan.system);
+  const workload = await loadPlanWorkload(plan.workload);
+  const { model } = workload;
+  const { isVirtual } = resolveExecutionMode(plan);
+  const timeline = new RealTime();
+  const ms = (): number => timeline.now();
+
+  let seenViolation: SeenViolation | undefined;
+  const file = new HistoryWriter(
+    folder.history,
+    () => Math.round(timeline.now() * 1e6),
+    fail,
+    (appended) => watch?.onAppended(appended),
+  );
+  // Flush the history to the run folder even if the harness exits unexpectedly.
+  const keep = (): void => file.flush();
+  process.on('exit', keep);
+  // A program's invariants are checked after the run, so that a frequent violation hides neither others nor its effects.
+  const isOnline = (check: string): boolean => check !== 'invariants' || system.invariants !== undefined;
+  const onlineOptions = {
+    checks: plan.checks.filter(isOnline),
+    system: plan.system.name,
+    isolation: plan.isolation,
+  };
+  const onViolation = (violation: SeenViolation): void => {
+    seenViolation = violation;
+    onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
+    if (plan.onViolation !== 'stop') return;
+    if (liveControl?.mayEnd === undefined) stop.abort();
+    else void liveControl.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
+  };
+  const checks = onlineChecks({ ...onlineOptions, model, invariants: system.invariants });
+  // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
+  const history = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
+  const watch =
+    checks && !isVirtual
+      ? new OnlineThread(
+          {
+            ...onlineOptions,
+            file: folder.history,
+            workload: plan.workload,
+            tells: liveControl !== undefined,
+            leaderRole: system.leaderRole,
+          },
+          {
+            onViolation,
+            onLost: (reason) => onEvent({ kind: 'watch-lost', reason, ms: ms() }),
+            onFailure: fail,
+            onProgress: (progress) => onEvent({ kind: 'watched', progress, recorded: file.length, ms: ms() }),
+            onExplained: (explanation) => onEvent({ kind: 'explained', explanation, ms: ms() }),
+          },
+        )
+      : undefined;
+  const statements = new StatementLog(folder, timeline, fail);
+  let strangers = 0;
+  const exited = new Set<string>();
+  let host: Host | undefined;
+  let result: unknown;
+  try {
+    const hostOptions: HostOptions = {
+      system: plan.system.name,
+      bugs: plan.system.bugs,
+      options: plan.system.options,
+      nodes: nodeNames(plan),
+      directory: folder.nodes,
+      seed: deriveStreamSeed(plan, 'nodes', 'nodes'),
+      branching: createBranching(plan.branches, ms),
+      onEvent: (event) => {
+        history.record(hostEventToEntry(event));
+        onEvent({ kind: 'host', event, ms: ms() });
+        // A node that exited by itself is never restarted, so end the run once all nodes have exited.
+        if (event.state === 'exited') exited.add(event.node);
+        if (exited.size === plan.system.nodes) stop.abort();
+      },
+      signal: options.signal,
+      marks: plan.require.marks ?? [],
+      onMark: (mark, node) => recordMark(history, mark, node),
+      onStatus: (node, status) => {
+        if (shouldRecordStatuses(plan)) history.record(statusEntry(node, 'up', status));
+      },
+      onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
+      position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
+      onNotice: (text) => onEvent({ kind: 'notice', text }),
+      onAttached: (prefix) =>
+        history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
+      onLost: (reason) => {
+        history.record({ process: 'host', type: 'info', f: 'lost', error: reason });
+        stop.abort();
+      },
+      onForeignConnection: () => strangers++,
+      now: ms,
+      runStartupPhase: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
+      onProtocolError: (node, description) => {
+        history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: description });
+        onEvent({ kind: 'misfit', node, what: description, ms: ms() });
+      },
+    };
+    host = await startHost(system, hostOptions, plan);
+    onEvent({ kind: 'up', ms: ms() });
+    const machine = measureMachineLoad();
+    if (options.task !== undefined) {
+      const { performTask } = await import('../sql/task.ts');
+      result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
+    } else if (!signal.aborted && options.copy?.kind !== 'save') {
+      const happened = await runExperiment(
+        plan,
+        { system, workload, host, timeline, history, statements },
+        {
+          signal,
+          onEvent,
+          schedule,
+          liveControl,
+          onFailure: (error) => fail(attributeErrorToUserCode(userCode, error)),
+        },
+      );
+      // In virtual time the machine's load has no effect, and recording the load would make every history different.
+      if (!isVirtual) history.record(machine());
+      folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
+      writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
+    }
+  } catch (error) {
+    const wasStartInterrupted = host === undefined && options.signal.aborted;
+    if (!wasStartInterrupted) fail(error);
+  } finally {
+    await saveMessageLog(host, folder, timeline).catch(fail);
+    await host?.stop();
+    if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
+    statements.close();
+    file.close();
+    process.off('exit', keep);
+    await watch?.close();
+  }
+  if (failure !== undefined) throw failure;
+  return { interrupted: options.signal.aborted, seen: seenViolation, result };
+}
+
+/** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
+async function saveMessageLog(host: Host | undefined, folder: RunFolder, timeline: RealTime): Promise<void> {
+  const messages = await host?.messages?.();
+  if (messages === undefined) return;
+  const start = performance.now() - timeline.now();
+  const nanoseconds = (ms: number): number => Math.max(0, Math.round((ms - start) * 1e6));
+  let failure: unknown;
+  const file = new LineFile(folder.messages, Infinity, (error) => (failure = error));
+  for (const { fate, sent, at, message, process } of messages)
+    file.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), message, process));
+  file.close();
+  if (failure !== undefined) throw failure;
+}

@@ -1,0 +1,74 @@
+/** A simulated run that is recorded and checked in memory, for running thousands of seeds. */
+import type { RecordedFault } from '../../../nemesis/index.ts';
+import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
+import { MemoryHistory } from '../../../history/recorder.ts';
+import type { Op } from '../../../history/op.ts';
+import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
+import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
+import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import { loadPlanSystem } from '../../plan/system/system-of.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { RunningCheck } from '../../judge/judge.ts';
+import { CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
+import { planJudgeOptions } from '../../judge/plan-options.ts';
+import { withOnlineConfirmation } from './confirm.ts';
+import { runSimulation } from './simulation.ts';
+
+export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+  readonly history: readonly Op[];
+  /** The faults that were injected. */
+  readonly schedule: readonly RecordedFault[];
+  /** How often each mark was reached, by any node. */
+  readonly marks: { readonly [mark: string]: number };
+  /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
+  readonly virtual: number;
+  readonly events: number;
+  /** The violation that an online check found, if any. */
+  readonly onlineViolation: FoundViolation | undefined;
+}
+
+export interface SimulateOptions {
+  /**
+   * Whether to check for violations during the run, as `runPlan` does. If false, the run is about 10% faster but does
+   * not stop at a violation. Defaults to true.
+   */
+  readonly watched?: boolean;
+  /** Whether `checks` includes measurements, which do not affect the verdict. Defaults to true. */
+  readonly measured?: boolean;
+  /** Checker timeout in ms. Defaults to the timeout of a recorded run. */
+  readonly checkTimeout?: number;
+  readonly signal?: AbortSignal;
+  readonly schedule?: readonly RecordedFault[];
+  readonly trace?: TraceListener;
+}
+
+/** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
+export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulationResult> {
+  const {
+    watched = true,
+    measured = true,
+    checkTimeout = CHECK_TIMEOUT_MS,
+    signal = new AbortController().signal,
+    schedule,
+    trace,
+  } = options;
+  let history: MemoryHistory | undefined;
+  const ending = await runSimulation(plan, {
+    recorder: (now) => (history = new MemoryHistory(now)),
+    checksOnline: watched,
+    signal,
+    schedule,
+    trace,
+    onEvent: undefined,
+  });
+  const ops = history?.ops ?? [];
+  const judgement = new RunningCheck({
+    ...planJudgeOptions(plan, await loadPlanSystem(plan.system), await loadPlanWorkload(plan.workload)),
+    timeout: checkTimeout,
+    includesMeasurements: measured,
+  });
+  for (const op of ops) judgement.push(op);
+  const judgeResult = withOnlineConfirmation(ending.onlineViolation, await judgement.finish());
+  const checks = await withLinearizableAnomalies(judgeResult.checks, (onOp) => ops.forEach(onOp));
+  return { ...judgeResult, checks, history: ops, ...ending };
+}

@@ -1,0 +1,46 @@
+/** Decides which dumps of a finished run are worth keeping, and unwinds them. */
+import type { NodesDetails } from '../../../../checkers/run/nodes.ts';
+import { pruneDumps, readDumps, type Dump } from '../../../../tracer/client/stacks/dump.ts';
+import { readSurroundings } from '../../../store/surroundings.ts';
+import type { RunVerdict } from '../../../store/verdict.ts';
+
+/** Removes the dumps that explain nothing, such as that of a node that halted as expected after a disk fault. */
+export function dropIrrelevantDumps(
+  folder: string,
+  { verdict, checks }: Pick<RunVerdict, 'verdict' | 'checks'>,
+): void {
+  const details = checks.find(({ checker }) => checker === 'nodes')?.details as
+    | NodesDetails
+    | null
+    | undefined;
+  pruneDumps(folder, ({ cause, node, signal }) => {
+    if (verdict === 'valid' || cause !== 'crash') return verdict !== 'valid';
+    const ends = details?.ended.filter((end) => end.node === node) ?? [];
+    const isReported =
+      ends.some(({ because }) => because === null) || details?.logged?.some((crash) => crash.node === node);
+    return isReported === true || (signal !== undefined && ends.length === 0);
+  });
+}
+
+export async function unwindRunStacks(folder: string): Promise<readonly Dump[]> {
+  if (readDumps(folder).length === 0) return [];
+  const { unwindDumps } = await import('../../../../tracer/client/stacks/unwind.ts');
+  const { path, shownAs } = readSurroundings(folder)?.project ?? {};
+  return unwindDumps(folder, path === undefined || shownAs === undefined ? undefined : { path, shownAs });
+}
+
+const unwoundSignatures = new Set<string>();
+
+/** For a campaign: unwinds only the first run of this process with each set of findings. */
+export async function unwindStacksForNewFindings({
+  folder,
+  verdict,
+}: {
+  readonly folder: string;
+  readonly verdict: RunVerdict;
+}): Promise<void> {
+  const key = JSON.stringify([verdict.verdict, verdict.findings?.map(({ signature }) => signature)]);
+  if (unwoundSignatures.has(key) || readDumps(folder).length === 0) return;
+  unwoundSignatures.add(key);
+  await unwindRunStacks(folder);
+}

@@ -1,0 +1,158 @@
+/**
+ * Starts the runs of a plan with `fromCopy` from the data folders of a preparation run. Runs of the same system in one
+ * process share that preparation. Its seed is fixed, so a replay in lockstep prepares the same bytes again.
+ */
+import { chmodSync, existsSync, lutimesSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { isProgram } from '../../../../systems/program.ts';
+import { EPOCH } from '../../../../tracer/client/protocol.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { hosts } from '../../../hosts/registry.ts';
+import type { Plan } from '../../../plan/index.ts';
+import { hasImages } from '../../../plan/system/fields/container-fields.ts';
+import { loadPlanSystem } from '../../../plan/system/system-of.ts';
+import { RunFolder } from '../../../store/run-folder.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from '../executor.ts';
+
+/** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
+const PREPARATION_SEED = 0x9e37_79b9;
+/** A swarm needs one preparation for each size of cluster. */
+const MAX_KEPT_PREPARATIONS = 4;
+/** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
+const PREPARED_FILE_TIME_S = EPOCH - 60;
+
+interface Preparation {
+  readonly key: string;
+  readonly folder: RunFolder;
+  readonly result: Promise<ExecutionResult>;
+  /** The number of runs that use the folder now. */
+  referenceCount: number;
+}
+
+/** The preparations that are kept for later runs, by key. The one that was used last comes last. */
+const keptPreparations = new Map<string, Preparation>();
+process.on('exit', () => keptPreparations.forEach(removePreparation));
+
+/** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
+export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
+  if (hasImages(settings.described ?? settings.extension))
+    return 'nodes from images keep files outside their data folders';
+  const system = await loadPlanSystem(settings);
+  return isProgram(system) && system.program.copied !== 'never'
+    ? undefined
+    : `${system.name} cannot start again after all of its nodes have shut down`;
+}
+
+export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor {
+  return async (plan, folder, options) => {
+    const problem = await whyNotCopied(plan);
+    if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
+    const preparation = getOrStartPreparation(runExecutor, await preparationPlan(plan), options);
+    let isUsable = false;
+    try {
+      const ending = await preparation.result;
+      isUsable = !ending.interrupted && ending.abandoned === undefined;
+      // The run that began the preparation may have been aborted while this one goes on.
+      if (ending.interrupted && !options.signal.aborted) {
+        forgetPreparation(preparation);
+        return await createClusterCopyExecutor(runExecutor)(plan, folder, options);
+      }
+      if (!isUsable) {
+        folder.write(folder.history, '');
+        return ending;
+      }
+      const copy = { kind: 'restore', nodes: preparation.folder.nodes } as const;
+      return await runExecutor(plan, folder, { ...options, copy });
+    } finally {
+      if (!isUsable) forgetPreparation(preparation);
+      if (--preparation.referenceCount === 0 && keptPreparations.get(preparation.key) !== preparation)
+        removePreparation(preparation);
+    }
+  };
+}
+
+/** Returns the plan without what differs between the runs that can share a preparation. */
+async function preparationPlan(plan: Plan): Promise<Plan> {
+  const system = await loadPlanSystem(plan.system);
+  const relevant = isProgram(system) ? system.program.copiedOptions : undefined;
+  const irrelevant = Object.entries(system.options ?? {}).filter(
+    ([name]) => relevant?.includes(name) === false,
+  );
+  const options = {
+    ...plan.system.options,
+    ...Object.fromEntries(irrelevant.map(([name, spec]) => [name, spec.default])),
+  };
+  const { schedule: _, cpus: __, holds: ___, maxSteps: ____, ...rest } = plan;
+  return {
+    ...rest,
+    system: { ...plan.system, options },
+    seed: PREPARATION_SEED,
+    seeds: {},
+    branches: [],
+    nemesis: [],
+    traceFiles: false,
+  };
+}
+
+function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
+  const key = JSON.stringify([
+    resolve(options.resultsFolder),
+    plan.host,
+    plan.system,
+    options.usesOwnVariables,
+  ]);
+  const earlier = keptPreparations.get(key);
+  const preparation =
+    earlier !== undefined && existsSync(earlier.folder.path)
+      ? earlier
+      : startPreparation(runExecutor, plan, key, options);
+  keptPreparations.delete(key);
+  keptPreparations.set(key, preparation);
+  for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
+    forgetPreparation(oldest);
+    if (oldest.referenceCount === 0) removePreparation(oldest);
+  }
+  preparation.referenceCount++;
+  return preparation;
+}
+
+function startPreparation(
+  runExecutor: RunExecutor,
+  plan: Plan,
+  key: string,
+  { resultsFolder, signal, onEvent, recording, usesOwnVariables }: RunOptions,
+): Preparation {
+  const folder = new RunFolder(mkdtempSync(join(resultsFolder, '.prepared-')));
+  // A program that runs as another user needs permission to reach its data folder.
+  chmodSync(folder.path, 0o711);
+  const ending = runExecutor(plan, folder, {
+    resultsFolder,
+    signal,
+    recording,
+    usesOwnVariables,
+    onEvent: (event) => event.kind === 'notice' && onEvent(event),
+    reproduce: () => [],
+    copy: { kind: 'save' },
+  }).then((result) => {
+    if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) normalizeFileTimes(folder.nodes);
+    return result;
+  });
+  return { key, folder, result: ending, referenceCount: 0 };
+}
+
+/** Replaces the real times of the files, which would differ between two preparations. */
+function normalizeFileTimes(folder: string): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) normalizeFileTimes(path);
+    lutimesSync(path, PREPARED_FILE_TIME_S, PREPARED_FILE_TIME_S);
+  }
+}
+
+function forgetPreparation(preparation: Preparation): void {
+  if (keptPreparations.get(preparation.key) === preparation) keptPreparations.delete(preparation.key);
+}
+
+function removePreparation({ folder }: Preparation): void {
+  rmSync(folder.path, { recursive: true, force: true, maxRetries: 3 });
+}

@@ -1,0 +1,50 @@
+/** Adds the inputs that the tracer does not see to a run's `INPUTS_FILE`: the user's modules, and programs in real time. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { ProgramVersion } from '../../../../systems/program.ts';
+import { hashOfFile, INPUTS_FILE, type Input } from '../../../../tracer/client/inputs.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { RunFolder } from '../../../store/run-folder.ts';
+import { readSurroundings } from '../../../store/surroundings.ts';
+import { replaceFolderInPaths } from '../../../store/project.ts';
+
+const MODULE_SUFFIXES = ['', '.js', '.mjs', '.ts', '/index.js', '/index.mjs', '/index.ts'];
+const RELATIVE_IMPORT = /(?<=\b(?:from|import|require)[\s(]*['"])\.\.?\/[^'"\n]+/g;
+
+export function recordInputs(plan: Plan, programs: readonly ProgramVersion[], folder: RunFolder): void {
+  const file = join(folder.path, INPUTS_FILE);
+  const traced = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Input[]) : undefined;
+  const { system, workload } = plan;
+  const fields = system.described ?? system.extension;
+  const client = fields?.client?.module === undefined ? [] : [resolve(fields.folder, fields.client.module)];
+  const isLocal = (fields?.at ?? fields?.machines) === undefined;
+  const project = readSurroundings(folder.path)?.project;
+  const inputsOf = (kind: Input['kind'], paths: readonly string[]): readonly Input[] =>
+    [...new Set(paths)].flatMap((path) => {
+      const sha256 = hashOfFile(path);
+      const displayPath =
+        project === undefined ? path : replaceFolderInPaths(path, project.path, project.shownAs);
+      return sha256 === undefined ? [] : [{ path: displayPath, kind, sha256 }];
+    });
+  const added = [
+    ...inputsOf('executable', traced === undefined && isLocal ? programs.map(({ path }) => path) : []),
+    ...inputsOf('file', sourceFiles([...[system.name, workload.name].filter(isSystemPath), ...client])),
+  ];
+  if (added.length > 0) folder.write(file, `${JSON.stringify([...(traced ?? []), ...added], null, 1)}\n`);
+}
+
+/** Returns the files of some modules, and of the modules that they import by relative paths. */
+export function sourceFiles(modules: readonly string[]): readonly string[] {
+  const files = new Set(modules.flatMap(findModuleFile));
+  for (const file of files)
+    for (const path of readFileSync(file, 'utf8').match(RELATIVE_IMPORT) ?? [])
+      for (const imported of findModuleFile(resolve(dirname(file), path))) files.add(imported);
+  return [...files];
+}
+
+function findModuleFile(module: string): readonly string[] {
+  return MODULE_SUFFIXES.map((ending) => module + ending)
+    .filter((path) => existsSync(path) && statSync(path).isFile())
+    .slice(0, 1);
+}

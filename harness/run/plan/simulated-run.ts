@@ -1,0 +1,90 @@
+/** Executes a simulated run and records it in the run folder. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeId } from '../../../systems/contract.ts';
+import { HistoryWriter } from '../../../history/writer.ts';
+import type { SimHost } from '../../hosts/javascript/sim/index.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import { LatestLines } from './recorders/latest-lines.ts';
+import { LineFile } from './recorders/line-file.ts';
+import { messageLine } from './recorders/message-line.ts';
+import type { RunExecutor } from './executor.ts';
+import { runSimulation } from './simulation.ts';
+import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+
+/** Size limits of a node's log and of the trace, in characters. */
+const MAX_LOG_CHARS = 64 * 1024 * 1024;
+const MAX_TRACE_CHARS = 1024 * 1024 * 1024;
+/** Size limit of the message log. The latest messages are kept, because they precede a violation that ends the run. */
+const MAX_MESSAGES = 16 * 1024 * 1024;
+
+export const simulationExecutor: RunExecutor = async (plan, folder, options) => {
+  const { onEvent, schedule } = options;
+  const stop = new AbortController();
+  const signal = AbortSignal.any([options.signal, stop.signal]);
+  let failure: unknown;
+  const fail = (error: unknown): void => {
+    failure ??= error;
+    stop.abort();
+  };
+  const logs = new Map<NodeId, LineFile>();
+  const logOf = (node: NodeId): LineFile => {
+    const log =
+      logs.get(node) ?? new LineFile(join(nodeFolder(folder, node), 'node.log'), MAX_LOG_CHARS, fail);
+    logs.set(node, log);
+    return log;
+  };
+  const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE_CHARS, fail) : undefined;
+  const messages = new LatestLines(MAX_MESSAGES);
+  let history: HistoryWriter | undefined;
+  let now = (): number => 0;
+  let seenViolation: SeenViolation | undefined;
+  try {
+    const ending = await runSimulation(plan, {
+      recorder: (time) => {
+        now = time;
+        return (history = new HistoryWriter(folder.history, time, fail));
+      },
+      checksOnline: true,
+      signal,
+      onEvent,
+      schedule,
+      onLog: (node, time, event, data) => logOf(node).write(JSON.stringify({ time, event, data })),
+      onFate: (fate, sent, src, dest, body) =>
+        messages.push(messageLine(fate, Math.round(sent * 1e6), now(), { src, dest, body })),
+      trace: trace && ((line) => trace.write(line)),
+      onEnd: (host) => writeDisks(host, folder),
+    });
+    ({ onlineViolation: seenViolation } = ending);
+    folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
+  } catch (error) {
+    fail(error);
+  } finally {
+    history?.close();
+    trace?.close();
+    messages.write(new LineFile(folder.messages, Infinity, fail));
+    for (const log of logs.values()) log.close();
+  }
+  if (failure !== undefined) throw failure;
+  return { interrupted: options.signal.aborted, seen: seenViolation };
+};
+
+/** Writes each simulated disk to the node's data folder, in the same layout as the process host. */
+function writeDisks(host: SimHost, folder: RunFolder): void {
+  for (const node of host.nodes) {
+    const { disk } = host.getNode(node);
+    const data = join(nodeFolder(folder, node), 'data');
+    mkdirSync(data, { recursive: true });
+    for (const [index, file] of disk.list().entries()) {
+      // A node can use any string as a file name, so replace names that are unsafe on a real file system.
+      const name = /^[\w.-]{1,100}$/.test(file) && !file.startsWith('.') ? file : `file-${index}`;
+      writeFileSync(join(data, name), disk.read(file)!);
+    }
+  }
+}
+
+function nodeFolder(folder: RunFolder, node: NodeId): string {
+  const path = join(folder.nodes, node);
+  mkdirSync(path, { recursive: true });
+  return path;
+}

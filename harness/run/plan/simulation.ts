@@ -1,0 +1,152 @@
+/**
+ * Runs an experiment on the simulated host, using the caller's recorder. The plan, its seeds and the Faultline version
+ * fully determine the run.
+ */
+import { onlineChecks } from '../../../checkers/online-checks.ts';
+import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
+import type { RecordedFault } from '../../../nemesis/index.ts';
+import type { Json, NodeId } from '../../../systems/contract.ts';
+import type { Recorder } from '../../../history/recorder.ts';
+import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
+import { prepareSystem } from '../../hosts/prepare.ts';
+import { SimHost, type FateListener } from '../../hosts/javascript/sim/index.ts';
+import { loadModuleSystem } from '../../hosts/system.ts';
+import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import type { RunEvent } from './events.ts';
+import { runExperiment, hostEventToEntry, type RunContext } from './experiment.ts';
+import { longestDuration } from './load/final-phase.ts';
+import { watchRequiredMarks } from './recorders/reached.ts';
+import { deriveStreamSeed } from './seeds.ts';
+import { OnlineRecorder } from './recorders/online-recorder.ts';
+
+/** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
+const MARGIN_MS = 300_000;
+
+export interface SimulationOptions {
+  /** Creates the recorder. `now` returns ns since the start. */
+  readonly recorder: (now: () => number) => Recorder;
+  /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
+  readonly checksOnline: boolean;
+  /** Ends the simulation early. */
+  readonly signal: AbortSignal;
+  /** If undefined, no events are emitted. */
+  readonly onEvent: ((event: RunEvent) => void) | undefined;
+  readonly schedule?: readonly RecordedFault[] | undefined;
+  readonly onLog?: (node: NodeId, ms: number, event: string, data: { readonly [key: string]: Json }) => void;
+  readonly onFate?: FateListener;
+  readonly trace?: TraceListener | undefined;
+  /** Called after the run with the host in its final state. */
+  readonly onEnd?: (host: SimHost) => void;
+}
+
+/** Result of a simulation, in addition to the history. */
+export interface SimulationEnding {
+  readonly schedule: readonly RecordedFault[];
+  /** How often each mark was reached. */
+  readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms. */
+  readonly markTimes: { readonly [mark: string]: number };
+  /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
+  readonly virtual: number;
+  readonly events: number;
+  /** The violation that an online check found, if any. */
+  readonly onlineViolation: FoundViolation | undefined;
+}
+
+export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
+  const { onEvent, onLog, onFate, trace } = options;
+  const system = await loadModuleSystem(plan.system.name);
+  await prepareSystem(system, plan.system);
+  const workload = await loadPlanWorkload(plan.workload);
+  const host = new SimHost({
+    system,
+    config: { bugs: plan.system.bugs, options: plan.system.options },
+    nodes: Array.from({ length: plan.system.nodes }, (_, i) => `n${i + 1}`),
+    settings: plan.sim,
+    seeds: {
+      network: deriveStreamSeed(plan, 'network', 'network'),
+      disks: deriveStreamSeed(plan, 'disks', 'disks'),
+      nodes: deriveStreamSeed(plan, 'nodes', 'nodes'),
+    },
+    branches: plan.branches,
+    onEvent: (event) => {
+      history.record(hostEventToEntry(event));
+      onEvent?.({ kind: 'host', event, ms: timeline.now() });
+    },
+    ...(onLog && { onLog: (node, event, data) => onLog(node, timeline.now(), event, data) }),
+    ...(onFate && { onFate }),
+    ...(trace && { trace }),
+  });
+  const { timeline } = host;
+  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
+  host.start();
+  const ending = await runInVirtualTime(
+    plan,
+    { system, workload, host, timeline, history },
+    options,
+    watching,
+    (limit, work) => host.runUntilSettled(limit, work),
+  );
+  options.onEnd?.(host);
+  await host.stop();
+  return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.executedCount };
+}
+
+/** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */
+export interface OnlineCheckState {
+  readonly signal: AbortSignal;
+  readonly onlineViolation: () => FoundViolation | undefined;
+}
+
+/** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
+export function createCheckedRecorder(
+  plan: Plan,
+  { system, workload, timeline }: Omit<RunContext, 'host' | 'history'>,
+  options: Pick<SimulationOptions, 'recorder' | 'checksOnline' | 'signal' | 'onEvent'>,
+): OnlineCheckState & { readonly history: Recorder } {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([options.signal, stop.signal]);
+  const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
+  let foundViolation: FoundViolation | undefined;
+  const { model } = workload;
+  const { invariants } = system;
+  const checks = options.checksOnline
+    ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
+    : undefined;
+  const history = checks
+    ? new OnlineRecorder(recorder, checks, (violation) => {
+        foundViolation = violation;
+        const stops = plan.onViolation === 'stop';
+        options.onEvent?.({ kind: 'violation', violation, ms: timeline.now(), stops });
+        if (stops) stop.abort();
+      })
+    : recorder;
+  return { signal, onlineViolation: () => foundViolation, history };
+}
+
+/** Runs the experiment on a started host while `driveSimulation` advances virtual time. */
+export async function runInVirtualTime(
+  plan: Plan,
+  stage: RunContext,
+  { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,
+  { signal, onlineViolation }: OnlineCheckState,
+  drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
+): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'onlineViolation'>> {
+  const { host, timeline, history } = stage;
+  const endController = new AbortController();
+  watchRequiredMarks(
+    plan.require.marks ?? [],
+    host,
+    history,
+    AbortSignal.any([signal, endController.signal]),
+  );
+  onEvent?.({ kind: 'up', ms: timeline.now() });
+  const limit = longestDuration(plan) + MARGIN_MS;
+  try {
+    const happened = await drive(limit, runExperiment(plan, stage, { signal, onEvent, schedule }));
+    return { schedule: happened, virtual: timeline.now(), onlineViolation: onlineViolation() };
+  } finally {
+    // Node.js retains a derived signal while it has a listener, so waiting for an unreached mark would leak the run.
+    endController.abort('over');
+  }
+}

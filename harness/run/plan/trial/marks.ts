@@ -1,0 +1,49 @@
+/**
+ * Finds the marks (named states, recognized by output patterns) that a program reached, from the output in its run
+ * folder.
+ */
+import type { AssertionsDetails } from '../../../../checkers/run/assertions.ts';
+import { getOwnProperty } from '../../../../history/json.ts';
+import type { Json } from '../../../../history/op.ts';
+import { isProgram } from '../../../../systems/program.ts';
+import { readRunLogs } from '../../../judge/logs.ts';
+import type { Plan } from '../../../plan/index.ts';
+import { loadPlanSystem } from '../../../plan/system/system-of.ts';
+import type { RunFolder } from '../../../store/run-folder.ts';
+import type { RunVerdict } from '../../../store/verdict.ts';
+
+/** Returns how often each mark was reached: those of the plan, and those of the program's own assertions. */
+export async function readMarkCounts(
+  folder: RunFolder,
+  plan: Plan,
+  checks: RunVerdict['checks'],
+): Promise<Record<string, number>> {
+  const system = await loadPlanSystem(plan.system);
+  const shows = isProgram(system) ? (system.program.shows ?? {}) : {};
+  const patterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)] as const);
+  const asserted = checks.find(({ checker }) => checker === 'assertions')?.details as
+    | AssertionsDetails
+    | null
+    | undefined;
+  const marks: Record<string, number> = { ...asserted?.marks };
+  if (patterns.length === 0) return marks;
+  for (const line of readOutputLines(folder))
+    for (const [mark, pattern] of patterns) if (pattern.test(line)) marks[mark] = (marks[mark] ?? 0) + 1;
+  return marks;
+}
+
+/** Yields the lines that the nodes' programs printed. */
+export function* readOutputLines(folder: RunFolder): Generator<string> {
+  for (const { file, lines } of readRunLogs(folder.history))
+    if (file === 'node.log') for (const line of lines) yield printedText(line);
+}
+
+/** The log of a program wraps each line in JSON with its time. The log of a Maelstrom node is plain text. */
+function printedText(line: string): string {
+  if (!line.startsWith('{"time":')) return line;
+  try {
+    return String(getOwnProperty(JSON.parse(line) as Json, 'event') ?? line);
+  } catch {
+    return line;
+  }
+}

@@ -1,0 +1,84 @@
+/** The `Trial` for nodes that are processes: makes an ordinary recorded run and reads the result from its folder. */
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readHistory } from '../../../../history/reader.ts';
+import { parseSchedule, type RecordedFault } from '../../../../nemesis/index.ts';
+import { readCoverage } from '../../../../tracer/client/coverage/run-coverage.ts';
+import { readHolds } from '../../../../tracer/client/holds/hold.ts';
+import type { Plan } from '../../../plan/index.ts';
+import { unwindStacksForNewFindings } from '../sandbox/dumps.ts';
+import { runPlan } from '../run.ts';
+import type { ReplaySettings, RunOptions } from '../executor.ts';
+import { RunFolder } from '../../../store/run-folder.ts';
+import { readMarkCounts } from './marks.ts';
+import type { Trial, TrialOptions, TrialRun } from './trial.ts';
+
+export function recordedTrial(isDeterministic: boolean): Trial {
+  return {
+    isDeterministic,
+    cost: 'processes',
+    run: (plan, { signal = new AbortController().signal, keepFolder, coverage, replaySettings } = {}) =>
+      keepFolder === undefined
+        ? runInTempFolder(plan, { signal, coverage, ...replaySettings })
+        : runAndRecord(plan, { signal, coverage, ...replaySettings }, keepFolder),
+  };
+}
+
+type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
+
+async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promise<TrialRun> {
+  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
+  try {
+    // A program that runs as another user needs permission to reach its data folder.
+    chmodSync(resultsFolder, 0o711);
+    const { recording: _, ...run } = await runAndRecord(plan, options, {
+      resultsFolder,
+      reproduce: () => [],
+    });
+    return run;
+  } finally {
+    rmSync(resultsFolder, { recursive: true, force: true });
+  }
+}
+
+async function runAndRecord(
+  plan: Plan,
+  options: RecordedTrialOptions,
+  { resultsFolder, reproduce, onFolder }: NonNullable<TrialOptions['keepFolder']>,
+): Promise<TrialRun> {
+  const recording = await runPlan(plan, {
+    resultsFolder,
+    reproduce,
+    ...options,
+    isLatest: false,
+    unwindsStacks: false,
+    onEvent: (event) => {
+      if (event.kind === 'started') onFolder?.(event.folder);
+    },
+  });
+  const folder = new RunFolder(recording.folder);
+  await unwindStacksForNewFindings(recording);
+  const history = [...readHistory(folder.history)];
+  const { verdict, ops, checks } = recording.verdict;
+  return {
+    verdict,
+    ops,
+    checks,
+    history,
+    schedule: readInjectedFaults(folder),
+    held: readHolds(folder.path)?.held,
+    code: options.coverage && readCoverage(folder.path),
+    marks: await readMarkCounts(folder, plan, checks),
+    virtual: (history.at(-1)?.time ?? 0) / 1e6,
+    events: 0,
+    recording,
+  };
+}
+
+/** Returns the faults that a run injected. A run that ended while its nodes were starting has no schedule file. */
+function readInjectedFaults(folder: RunFolder): readonly RecordedFault[] {
+  if (!existsSync(folder.schedule)) return [];
+  const read = parseSchedule(readFileSync(folder.schedule, 'utf8'));
+  return 'schedule' in read ? read.schedule : [];
+}

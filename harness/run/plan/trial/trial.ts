@@ -1,0 +1,53 @@
+/** Runs a plan on any host and returns its result. Searches use this interface; code that needs a lasting run folder calls `runPlan`. */
+import type { RecordedFault } from '../../../../nemesis/index.ts';
+import type { Op } from '../../../../history/op.ts';
+import type { CoverageOptions, RunCoverage } from '../../../../tracer/client/coverage/run-coverage.ts';
+import type { HeldThread } from '../../../../tracer/client/holds/hold.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { RunOutcome } from '../run.ts';
+import type { ReplaySettings, RunOptions } from '../executor.ts';
+import type { RunVerdict } from '../../../store/verdict.ts';
+
+export interface Trial {
+  /** Whether a plan and its seeds determine the run. */
+  readonly isDeterministic: boolean;
+  /** `thread`: a run computes in memory for milliseconds. `processes`: a run starts processes and takes seconds. */
+  readonly cost: 'thread' | 'processes';
+  /** Runs a plan. Rejects if the run cannot take place, for example because a node does not start. */
+  run(plan: Plan, options?: TrialOptions): Promise<TrialRun>;
+}
+
+export interface TrialOptions {
+  /** Ends the run early. */
+  readonly signal?: AbortSignal;
+  /** Skips the work that does not affect the verdict, if that work is a noticeable part of the run. */
+  readonly isQuick?: boolean;
+  /** Records the code that programs execute, if the host can. */
+  readonly coverage?: CoverageOptions | undefined;
+  readonly replaySettings?: ReplaySettings;
+  /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
+  readonly keepFolder?: Pick<RunOptions, 'resultsFolder' | 'reproduce'> & {
+    /** Called with the folder before the run starts. */
+    readonly onFolder?: (folder: string) => void;
+  };
+}
+
+export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+  readonly history: readonly Op[];
+  /** The faults that were injected. */
+  readonly schedule: readonly RecordedFault[];
+  /** The threads that were held, if the plan has `holds`. */
+  readonly held?: readonly HeldThread[] | undefined;
+  /** The code that ran, if `TrialOptions.coverage` asked for it. */
+  readonly code?: RunCoverage | undefined;
+  /** How often each mark was reached, by any node. */
+  readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms, if the host records that. */
+  readonly markTimes?: { readonly [mark: string]: number };
+  /** Duration of the run on the host's clock, in ms. */
+  readonly virtual: number;
+  /** Number of simulation events. */
+  readonly events: number;
+  /** The run folder and its verdict, if the folder was kept. */
+  readonly recording?: RunOutcome;
+}

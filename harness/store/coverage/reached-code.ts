@@ -1,0 +1,71 @@
+/** The code that the seeds of a campaign have reached. */
+import { z } from 'zod';
+import type { CoverageOptions, RunCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
+
+/** A function is no longer recorded once this many seeds have entered it. Other blocks are recorded only once. */
+export const MAX_SEEDS_PER_FUNCTION = 10;
+
+export interface ReachedBinary {
+  readonly path: string;
+  /** The packed `CodeMap`. */
+  map: string | undefined;
+  /** The addresses of the blocks that have run. */
+  readonly blocks: Set<number>;
+  /** How many seeds entered each function, up to `MAX_SEEDS_PER_FUNCTION`, by the address of its first block. */
+  readonly seedCountByFunction: Map<number, number>;
+}
+
+export const savedCodeSchema = z.array(
+  z.object({ id: z.string(), path: z.string(), map: z.string().optional(), blocks: z.array(z.number()) }),
+);
+export type SavedCode = z.infer<typeof savedCodeSchema>;
+
+export class ReachedCode {
+  /** By `Binary.id`. */
+  readonly binaries = new Map<string, ReachedBinary>();
+
+  /** Returns the number of blocks that no earlier seed has reached. */
+  add(run: RunCoverage | SavedCode): number {
+    let gained = 0;
+    for (const covered of run) {
+      const { id, path, map } = covered;
+      const binary = this.binaries.get(id) ?? {
+        path,
+        map,
+        blocks: new Set(),
+        seedCountByFunction: new Map(),
+      };
+      this.binaries.set(id, binary);
+      binary.map ??= map;
+      gained -= binary.blocks.size;
+      for (const address of covered.blocks) binary.blocks.add(address);
+      gained += binary.blocks.size;
+      for (const { address } of 'functions' in covered ? covered.functions : [])
+        binary.seedCountByFunction.set(
+          address,
+          Math.min(MAX_SEEDS_PER_FUNCTION, this.countSeedsEnteringFunction(id, address) + 1),
+        );
+    }
+    return gained;
+  }
+
+  /** Returns how many seeds entered a function, up to `MAX_SEEDS_PER_FUNCTION`. */
+  countSeedsEnteringFunction(binary: string, address: number): number {
+    return this.binaries.get(binary)?.seedCountByFunction.get(address) ?? 0;
+  }
+
+  /** Returns the options under which a further seed records only what may change this object. */
+  nextCoverageOptions(): CoverageOptions {
+    const skipped = [...this.binaries].map(([id, { blocks, seedCountByFunction }]): [string, number[]] => {
+      const settled = [...blocks].filter(
+        (address) => (seedCountByFunction.get(address) ?? MAX_SEEDS_PER_FUNCTION) === MAX_SEEDS_PER_FUNCTION,
+      );
+      return [id, settled.sort((one, other) => one - other)];
+    });
+    return { level: 'blocks', hasMaps: true, skipped: Object.fromEntries(skipped) };
+  }
+
+  toSavedCode(): SavedCode {
+    return [...this.binaries].map(([id, { path, map, blocks }]) => ({ id, path, map, blocks: [...blocks] }));
+  }
+}

@@ -1,7 +1,0 @@
-/** Builds the menu of manual faults: fault types, each with a list of targets. */
-import { faultDefinitions } from '../../faults/index.ts';
-import type { ManualFaultKind, ManualFaultContext } from '../../faults/manual.ts';
-
-export function faultMenu(offer: ManualFaultContext): readonly ManualFaultKind[] {
-  return Object.values(faultDefinitions).flatMap((definition) => definition.manualFaults(offer));
-}

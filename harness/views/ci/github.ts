@@ -1,0 +1,121 @@
+/**
+ * GitHub Actions reporter: an error annotation (workflow command) for each failing test case, and a step
+ * summary in Markdown.
+ */
+import { printable, printableLine } from '../../../platform/text/printable.ts';
+import { failureLines, isFailingStatus, type RunStatus, type TestCase } from './test-case.ts';
+
+const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
+  met: '✅',
+  allowed: '❔',
+  violated: '❌',
+  unknown: '❔',
+  failed: '💥',
+  'not run': '❔',
+  'left out': '➖',
+};
+
+/** GitHub shows at most this many errors per step. */
+const MAX_ANNOTATIONS = 10;
+/** GitHub rejects a summary larger than 1 MiB. */
+const MAX_SUMMARY_BYTES = 1_000_000;
+
+/** Returns the workflow commands, one per line. */
+export function annotationCommands(cases: readonly TestCase[]): readonly string[] {
+  const red = cases.filter(({ status }) => isFailingStatus(status));
+  const shownFailures = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
+  const omittedCount = red.length - shownFailures.length;
+  return [
+    ...shownFailures.map(({ file, suite, headline, failure }) => {
+      const title = `${suite}: ${headline}`;
+      return `::error file=${escapeProperty(printableLine(file))},title=${escapeProperty(printableLine(title))}::${escapeData(printable(failureLines(failure).join('\n')))}`;
+    }),
+    ...(omittedCount > 0
+      ? [`::error::${omittedCount} more test cases failed; see the log and the summary`]
+      : []),
+  ];
+}
+
+export function stepSummary(cases: readonly TestCase[]): string {
+  const done = cases.filter(({ status }) => status !== 'left out');
+  const metCount = done.filter(({ status }) => status === 'met').length;
+  const rows = cases.map(
+    ({ status, suite, seed = '', headline, ops = '', seconds }) =>
+      `| ${OUTCOME_SYMBOLS[status]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+  );
+  const head = [
+    `### Faultline: ${metCount} of ${done.length} as expected`,
+    '',
+    '| | plan | seed | verdict | operations | time |',
+    '|---|---|---|---|---|---|',
+    ...rows,
+  ].join('\n');
+  return joinFailuresWithinLimit(
+    MAX_SUMMARY_BYTES,
+    head,
+    cases.filter(({ status }) => isFailingStatus(status)).map(failureText),
+  );
+}
+
+/** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
+function joinFailuresWithinLimit(bytes: number, head: string, failureTexts: readonly string[]): string {
+  const texts = [head];
+  let left = bytes - Buffer.byteLength(head);
+  for (const [index, text] of failureTexts.entries()) {
+    left -= Buffer.byteLength(text) + 1;
+    if (left < 0) {
+      texts.push(`\n${failureTexts.length - index} more test cases failed; see the log.`);
+      break;
+    }
+    texts.push(text);
+  }
+  return `${texts.join('\n')}\n`;
+}
+
+function failureText({ name, failure }: TestCase): string {
+  const { reasons, proof, commands, folder } = failure;
+  return [
+    '',
+    `#### ${escapeCell(name)}`,
+    '',
+    ...reasons.map((line) => `- ${escapeCell(line)}`),
+    ...(proof.length === 0 ? [] : ['', ...wrapInCodeFence(proof), '']),
+    ...commands.map((command) => `- to reproduce: ${inlineCode(command)}`),
+    ...(folder === undefined ? [] : [`- everything: ${inlineCode(folder)}`]),
+  ].join('\n');
+}
+
+/** Wraps lines in a code fence longer than any run of backticks that they contain. */
+function wrapInCodeFence(lines: readonly string[]): readonly string[] {
+  const fence = '`'.repeat(Math.max(3, 1 + longestBacktickRun(lines.join('\n'))));
+  return [fence, ...lines.map(printableLine), fence];
+}
+
+function inlineCode(value: string): string {
+  const ticks = '`'.repeat(1 + longestBacktickRun(value));
+  const blank = ticks.length > 1 ? ' ' : '';
+  return `${ticks}${blank}${printableLine(value)}${blank}${ticks}`;
+}
+
+function longestBacktickRun(value: string): number {
+  return Math.max(0, ...(value.match(/`+/g) ?? []).map(({ length }) => length));
+}
+
+/** Escapes the message of a workflow command. `escapeProperty` escapes a property value. */
+function escapeData(value: string): string {
+  return value.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+}
+
+function escapeProperty(value: string): string {
+  return escapeData(value).replaceAll(':', '%3A').replaceAll(',', '%2C');
+}
+
+/** Escapes a string for a Markdown table cell: one line, without markup, links or HTML. */
+function escapeCell(value: string): string {
+  return value
+    .replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replace(/[\\`*_{}[\]()#+!|~@-]/g, (character) => `\\${character}`);
+}

@@ -1,0 +1,92 @@
+/** The outcome of one requested run, and its test case for the reporters. */
+import { stripVTControlCharacters } from 'node:util';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Explanation } from '../../judge/explain/index.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
+import { repeatsProof } from '../../judge/explain/proofs.ts';
+import {
+  isFailingStatus,
+  NO_FAILURE,
+  type FailureSummary,
+  type RunStatus,
+  type TestCase,
+} from './test-case.ts';
+import { proofLines } from '../terminal/verdict.ts';
+
+export interface ReportedRun {
+  /** Path of the plan file, as the user gave it. */
+  readonly file: string;
+  readonly plan: string;
+  readonly seed: number;
+  /** Zero-based repetition number of the plan. */
+  readonly round: number;
+  readonly wasRun: boolean;
+  /** The duration of the run, in seconds of wall time. */
+  readonly seconds: number;
+  readonly folder: string | undefined;
+  readonly verdict: RunVerdict | undefined;
+  /** Why there is no verdict: a harness failure, or the run was skipped. */
+  readonly failure: string | undefined;
+}
+
+export function runStatusOf({ verdict, wasRun, round }: ReportedRun): RunStatus {
+  if (!wasRun) return round === 0 ? 'not run' : 'left out';
+  if (verdict === undefined) return 'failed';
+  if (verdict.met) return verdict.verdict === verdict.expect ? 'met' : 'allowed';
+  return verdict.verdict === 'unknown' || hasOnlyKnownFindings(verdict) ? 'unknown' : 'violated';
+}
+
+/** Returns a one-line result, such as `invalid, expected valid: stale read`. */
+export function headlineOf(run: ReportedRun): string {
+  const { verdict, failure } = run;
+  if (verdict === undefined) return failure ?? 'no verdict';
+  const reasonSuffix = hasOnlyKnownFindings(verdict)
+    ? ', with only known findings'
+    : ', which the plan allows';
+  const allowed = runStatusOf(run) === 'allowed' ? reasonSuffix : '';
+  const headline = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
+  const pattern = (verdict.explanation as Explanation | null)?.pattern;
+  return pattern === undefined ? headline : `${headline}: ${pattern}`;
+}
+
+export function failureSummaryOf({
+  verdict,
+  failure,
+  folder,
+}: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
+  if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
+  const failedChecks = (verdict.checks as readonly CheckResult[]).filter(
+    (check) => check.verdict !== 'valid',
+  );
+  const { explanation } = verdict;
+  return {
+    reasons: [
+      ...failedChecks.flatMap(({ checker, summary, anomalies = [] }) =>
+        [summary, ...anomalies.flatMap((one) => (summary.includes(one.summary) ? [] : [one.summary]))].map(
+          (text) => `${checker}: ${text}`,
+        ),
+      ),
+      ...(explanation == null || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
+    ],
+    proof: proofLines(failedChecks).map(stripVTControlCharacters),
+    commands: verdict.reproduce,
+    folder,
+  };
+}
+
+export function testCaseForRun(run: ReportedRun): TestCase {
+  const { file, plan, seed, seconds, verdict } = run;
+  const standing = runStatusOf(run);
+  return {
+    file,
+    suite: plan,
+    name: `${plan}, seed ${seed}`,
+    status: standing,
+    headline: headlineOf(run),
+    failure: isFailingStatus(standing) ? failureSummaryOf(run) : NO_FAILURE,
+    seconds,
+    seed,
+    ops: verdict?.ops,
+  };
+}

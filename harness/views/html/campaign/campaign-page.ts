@@ -1,0 +1,156 @@
+/** Renders the page of a campaign. */
+import { campaignResult, coverageWarnings } from '../../../campaign/results/campaign-result.ts';
+import { hasVerdict, type FailureGroup } from '../../../campaign/results/failures.ts';
+import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import { truncateText } from '../../report/counterexample.ts';
+import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
+import { pageHtml, type Section, type Tone } from '../document.ts';
+import { filesSection } from '../files-section.ts';
+import type { Links } from '../links.ts';
+import { markup, type Content } from '../markup.ts';
+import { whyChart } from '../why-section.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../../../platform/text/text.ts';
+import { campaignStatus } from './campaign-status.ts';
+import { codeGrowthChart, codeSection } from './code-section.ts';
+import { coverageSection, coverageGrowthChart, neverReachedSection } from './coverage-sections.ts';
+import { findingSection, seedList, whyChartId } from './finding-section.ts';
+import { listCampaignFindings, groupByCause, listRecordedRuns, type CampaignFinding } from './findings.ts';
+import { causeSection, overviewSection } from './overview-sections.ts';
+import { parseStartTime, type StoredCampaign } from './stored-campaign.ts';
+
+/** Further findings appear only in the overview. */
+const MAX_SECTIONS = 50;
+const MAX_REASONS = 10;
+const MAX_EXAMPLE_SEEDS = 5;
+
+export function campaignPageHtml(campaign: StoredCampaign, links: Links): string {
+  const { path, report } = campaign;
+  const { plan, file, host, first, steered, tally, elapsed, unknowns, failures } = report;
+  const findings = listCampaignFindings(campaign);
+  const detailed = findings.slice(0, MAX_SECTIONS);
+  const groups = groupByCause(detailed);
+  const [growth, codeGrowth] = [coverageGrowthChart(report), codeGrowthChart(report)];
+  const start = parseStartTime(path);
+  const errors = failures.filter(({ checker }) => !hasVerdict(checker));
+  return pageHtml({
+    kind: 'Campaign',
+    title: plan,
+    status: campaignStatus(report),
+    home: links.home,
+    facts: [
+      ['Plan', code(file)],
+      ['Host', host],
+      ['Seeds', `from ${first}${steered ? ', steered' : ''}`],
+      ['Operations', formatWithCommas(tally.ops)],
+      ['Duration', formatWallTime(elapsed)],
+      ...(start ? [['Started (UTC)', formatUtc(start)] as const] : []),
+    ],
+    introduction: [totalsContent(report, findings), warningsContent(report)],
+    sections: [
+      overviewSection(report, groups, findings.slice(MAX_SECTIONS)),
+      ...groups.flatMap((group, index) => [
+        causeSection(group, index),
+        ...group.findings.map((finding) => findingSection(finding, campaign, links)),
+      ]),
+      reasonsSection(
+        { id: 'errors', title: 'Seeds without a verdict', label: 'Errors' },
+        errors,
+        campaign,
+        links,
+      ),
+      reasonsSection(
+        { id: 'unknown', title: 'Why seeds were unknown', label: 'Unknown' },
+        unknowns,
+        campaign,
+        links,
+      ),
+      coverageSection(report, growth),
+      neverReachedSection(report),
+      codeSection(campaign, codeGrowth, links),
+      filesSection(path, links),
+    ],
+    data: {
+      growth: [growth, codeGrowth].filter((chart) => chart !== undefined),
+      why: detailed.flatMap((finding) => whyChart(finding.whyReport, whyChartId(finding)) ?? []),
+    },
+  });
+}
+
+/** Returns the run folders to which the page links. */
+export function listLinkedRunFolders(campaign: StoredCampaign): readonly string[] {
+  const { unknowns } = campaign.report;
+  const runs = [
+    ...listCampaignFindings(campaign)
+      .slice(0, MAX_SECTIONS)
+      .flatMap(({ example, shrunkCase }) => [example, shrunkCase?.run]),
+    ...unknowns.slice(0, MAX_REASONS).map((group) => listRecordedRuns(campaign, group)[0]),
+  ];
+  return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];
+}
+
+function totalsContent({ tally }: ExplorationReport, findings: readonly CampaignFinding[]): Content {
+  const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
+  const isNew = findings.some(({ status }) => status.tone === 'invalid');
+  const all: readonly (readonly [string, number, Tone?])[] = [
+    ['Seeds', seeds],
+    ['Valid', valid, 'valid'],
+    ['Violations', invalid, isNew ? 'invalid' : 'expected'],
+    ...(known > 0 ? [['Known', known, 'expected'] as const] : []),
+    ['Unknown', unknown, 'unknown'],
+    ...(crashed > 0 ? [['Crashed', crashed, 'invalid'] as const] : []),
+    ...(hung > 0 ? [['Timed out', hung, 'unknown'] as const] : []),
+  ];
+  return markup`<dl class="totals">${all.map(
+    ([name, value, tone]) =>
+      markup`<div class="${value > 0 && tone}"><dt>${name}</dt><dd>${formatWithCommas(value)}</dd></div>`,
+  )}</dl>`;
+}
+
+function warningsContent(report: ExplorationReport): Content {
+  const { interrupted, missingShards = [], recorded } = report;
+  const { reason } = campaignResult(report);
+  const isWhole = !interrupted && missingShards.length === 0;
+  const lines = [
+    ...(interrupted ? ['the campaign was interrupted'] : []),
+    ...missingShards.map((shard) => `shard ${shard} is missing, so its results are unknown`),
+    ...(reason !== undefined && isWhole ? [reason] : []),
+    ...coverageWarnings(report),
+    ...recorded.flatMap(({ seed, confirmed }) =>
+      confirmed ? [] : `seed ${seed} did not fail again when it was recorded`,
+    ),
+  ];
+  const sentences = lines.map((line) => `${line[0]!.toUpperCase()}${line.slice(1)}.`);
+  return sentences.length > 0 && callout('unknown', undefined, sentences);
+}
+
+function reasonsSection(
+  heading: Omit<Section, 'body'>,
+  groups: readonly FailureGroup[],
+  campaign: StoredCampaign,
+  links: Links,
+): Section | undefined {
+  if (groups.length === 0) return undefined;
+  const rows = groups.map((group) => {
+    const [run] = listRecordedRuns(campaign, group);
+    const page = run && links.run(run.folder.path);
+    return [
+      group.checker,
+      [truncateText(group.summary), page && [' · ', link(page, `Open the run of seed ${run.verdict.seed}`)]],
+      ratioBar(group.count, campaign.report.tally.seeds, 'unknown'),
+      seedList(group.failures.slice(0, MAX_EXAMPLE_SEEDS), group.count, campaign, links),
+    ];
+  });
+  const columns = [
+    narrowColumn('Check'),
+    'Reason, from the first seed',
+    narrowColumn('Count'),
+    narrowColumn('Seeds'),
+  ];
+  return { ...heading, body: longTable(columns, rows, MAX_REASONS) };
+}
+
+function formatWallTime(ms: number): string {
+  const minutes = Math.round(ms / 60_000);
+  if (minutes < 2) return formatMilliseconds(ms);
+  return minutes < 120 ? `${minutes} min` : plural(Math.round(minutes / 6) / 10, 'hour');
+}

@@ -1,0 +1,72 @@
+/** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
+import type { TraitSample, TraitReport } from '../../../campaign/results/traits/trait-report.ts';
+import { splitTrait } from '../../../campaign/results/traits/traits-of.ts';
+import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../components.ts';
+import type { Tone } from '../document.ts';
+import { markup, type Content } from '../markup.ts';
+import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
+import { compareTraitSamples, type TraitDifference } from './comparison.ts';
+
+const MAX_ROWS = 5;
+const MAX_SIGNIFICANT_TRAITS = 40;
+
+/** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
+export function comparisonHtml(
+  traits: TraitReport | undefined,
+  failing: TraitSample | undefined,
+  seeds: number,
+  tone: Tone,
+): Content {
+  if (traits === undefined)
+    return note('This campaign was recorded without the traits of its seeds. Run it again to compare them.');
+  const { passing } = traits;
+  const advice = ['To compare more seeds, explore with ', code('--keep-going --no-steer'), '.'];
+  if (failing === undefined || failing.seeds === 0)
+    return note(['Each failing seed was derived from another seed, so none can be compared. ', advice]);
+  if (passing.seeds === 0)
+    return note('No independently generated seed passed, so there is nothing to compare with.');
+  const { comparedTraitCount, differences } = compareTraitSamples(
+    failing,
+    passing,
+    Object.keys(traits.findings).length + 1,
+  );
+  const significant = differences
+    .filter(({ isSignificant }) => isSignificant)
+    .slice(0, MAX_SIGNIFICANT_TRAITS);
+  const list = (shownDifferences: readonly TraitDifference[], barTone: Tone): Content =>
+    longTable(
+      ['Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
+      shownDifferences.map((difference) => [
+        difference.trait,
+        ratioBar(difference.failingSeeds, failing.seeds, barTone),
+        ratioBar(difference.passingSeeds, passing.seeds),
+      ]),
+      MAX_ROWS,
+    );
+  const basis = [
+    `Compared ${plural(comparedTraitCount, 'trait')} of ${formatWithCommas(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
+    failing.seeds < seeds ? ', without the seeds that were derived from others. ' : '. ',
+  ];
+  if (significant.length === 0)
+    return [
+      markup`<p>With this many seeds, every difference between the failing and the passing ones may be chance.</p>`,
+      note([basis, advice]),
+      differences.length > 0 &&
+        collapsible(
+          'The largest differences, which may be chance',
+          list(differences.slice(0, MAX_ROWS), 'neutral'),
+        ),
+    ];
+  const hasMark = significant.some(({ trait }) => splitTrait(trait)[0] === 'mark');
+  return [
+    list(significant, tone),
+    note([
+      basis,
+      'These differences are unlikely to be chance, but do not prove a cause',
+      hasMark && ', and a mark may be an effect of the failure',
+      '. ',
+      code('faultline why'),
+      ' tests causes.',
+    ]),
+  ];
+}

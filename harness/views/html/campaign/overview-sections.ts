@@ -1,0 +1,75 @@
+/** The sections of a campaign's page that relate its findings to each other. */
+import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
+import { badge, type Section } from '../document.ts';
+import { joinContent, markup, type Content } from '../markup.ts';
+import { comparisonHtml } from './comparison-html.ts';
+import { necessaryFactors, type CampaignFinding, type CauseGroup } from './findings.ts';
+
+const MAX_ROWS = 20;
+
+/** `others` are the findings without a section of their own. */
+export function overviewSection(
+  { tally, traits }: ExplorationReport,
+  groups: readonly CauseGroup[],
+  others: readonly CampaignFinding[],
+): Section {
+  const findings = [...groups.flatMap((group) => group.findings), ...others];
+  const heading = { id: 'findings', title: 'Findings' };
+  if (findings.length === 0) return { ...heading, body: markup`<p>No seed showed a violation.</p>` };
+  const hasCauses = findings.some(({ whyReport }) => whyReport !== undefined);
+  const rows = findings.map((finding) => [
+    badge(finding.status),
+    link(others.includes(finding) ? undefined : `#${finding.id}`, finding.signature),
+    ratioBar(finding.group.count, tally.seeds, finding.status.tone),
+    finding.group.failures[0]?.seed,
+    causesOf(finding),
+  ]);
+  const columns = [narrowColumn('Status'), 'Finding', narrowColumn('Seeds'), numberColumn('First seed')];
+  const fresh = findings.filter(({ status }) => status.text !== 'known');
+  const body = [
+    longTable(hasCauses ? [...columns, 'Needs'] : columns, rows, MAX_ROWS),
+    findings.length > 1 &&
+      findings.some(({ whyReport, example }) => whyReport === undefined && example !== undefined) &&
+      note([
+        'Findings that share a necessary cause are grouped once ',
+        code('faultline why'),
+        ' has examined them.',
+      ]),
+    fresh.length > 1 &&
+      traits !== undefined && [
+        markup`<h3>What all failing seeds share</h3>`,
+        comparisonHtml(traits, traits.failing, tally.invalid, fresh[0]!.status.tone),
+      ],
+  ];
+  return { ...heading, body };
+}
+
+function causesOf(finding: CampaignFinding): Content {
+  const causes = [...new Set(necessaryFactors(finding).map(({ id }) => id))];
+  if (causes.length > 0) return joinContent(causes.map(code), ', ');
+  return markup`<span class="soft">${finding.whyReport === undefined ? 'not examined' : 'not established'}</span>`;
+}
+
+/** Introduces the findings that share a cause, with the counts by which `why` found it necessary for each. */
+export function causeSection({ causes, findings }: CauseGroup, index: number): Section | undefined {
+  if (causes.length === 0) return undefined;
+  const rows = findings.flatMap((finding) =>
+    necessaryFactors(finding)
+      .filter(({ id }) => causes.includes(id))
+      .map((factor) => [
+        link(`#${finding.id}`, finding.signature),
+        factor.name,
+        ...[factor.with, factor.without].map(({ failed, runs }) => ratioBar(failed, runs, 'invalid')),
+      ]),
+  );
+  return {
+    id: `cause-${index + 1}`,
+    title: `${findings.length} findings need ${causes.join(' and ')}`,
+    label: index === 0 && 'Shared causes',
+    body: [
+      table(['Finding', 'Factor', narrowColumn('Failed with it'), narrowColumn('Failed without it')], rows),
+      note('A shared cause suggests a single bug, but does not prove it.'),
+    ],
+  };
+}

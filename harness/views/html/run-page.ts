@@ -1,0 +1,140 @@
+/** Renders the page of a run or of a history. `harness/views/page/main.ts` draws its timelines, charts and logs. */
+import type { WhyReport } from '../../store/why.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
+import { isMeasurement } from '../report/measurement.ts';
+import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
+import {
+  codeBlock,
+  callout,
+  chartFrame,
+  copyableCommand,
+  longTable,
+  narrowColumn,
+  note,
+  numberColumn,
+  table,
+} from './components.ts';
+import { badge, pageHtml, type Page, type Section, type Status } from './document.ts';
+import { markup } from './markup.ts';
+import { counterexampleSection, historySection, logsSection, proofSection } from './violation-sections.ts';
+import { whyChart, whySection } from './why-section.ts';
+
+export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>, RunData {
+  readonly status: Status;
+  readonly explanation: { readonly pattern: string; readonly sentences: readonly string[] } | null;
+  readonly checks: readonly {
+    readonly checker: string;
+    readonly verdict: Verdict;
+    readonly summary: string;
+    readonly warnings?: readonly string[] | undefined;
+  }[];
+  readonly commands: readonly { readonly purpose: string; readonly line: string }[];
+  /** The stacks of crashed or stuck threads. */
+  readonly stacks?: readonly string[];
+  readonly whyReport?: WhyReport | undefined;
+  readonly proofs: readonly TransactionProof[];
+  /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
+  readonly diagrams: readonly Diagram[];
+  /** The address of each node's complete log. */
+  readonly logLinks?: { readonly [node: string]: string | undefined };
+  readonly files?: Section;
+  /** The plan as YAML. A history has neither a plan nor an environment. */
+  readonly planText?: string;
+  readonly environment?: { readonly [name: string]: string };
+}
+
+const MAX_FAULT_ROWS = 12;
+
+export function runPageHtml(run: RunPage): string {
+  const { status, explanation, counterexample, history, series, faults, logs, whyReport } = run;
+  const timeline = whyChart(whyReport);
+  return pageHtml({
+    ...run,
+    introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
+    sections: [
+      checksSection(run),
+      run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
+      run.commands.length === 0
+        ? undefined
+        : {
+            id: 'commands',
+            title: 'Commands',
+            body: run.commands.map(({ line, purpose }) => copyableCommand(line, purpose)),
+          },
+      whyReport && whySection(whyReport),
+      counterexample === null ? undefined : counterexampleSection(counterexample),
+      ...run.proofs.map(proofSection),
+      history === null ? undefined : historySection(history, counterexample === null),
+      messagesSection(run.diagrams),
+      chartsSection(run),
+      faultsSection(run),
+      logs === null ? undefined : logsSection(logs, run.logLinks ?? {}),
+      run.files,
+      planSection(run),
+    ],
+    data: { run: { counterexample, history, series, faults, logs }, why: timeline ? [timeline] : [] },
+  });
+}
+
+function checksSection({ checks, status }: RunPage): Section {
+  const rows = checks.map((check) => {
+    const { checker, verdict, summary, warnings = [] } = check;
+    const tone = verdict === 'invalid' && status.tone === 'expected' ? 'expected' : verdict;
+    return [
+      checker,
+      badge(isMeasurement(check) ? { text: 'measured', tone: 'neutral' } : { text: verdict, tone }),
+      [summary, warnings.map((warning) => markup`<p class="warning">${warning}</p>`)],
+    ];
+  });
+  const columns = [narrowColumn('Check'), narrowColumn('Result'), 'Summary'];
+  return { id: 'checks', title: 'Checks', body: table(columns, rows) };
+}
+
+function messagesSection(diagrams: readonly Diagram[]): Section | undefined {
+  if (diagrams.length === 0) return undefined;
+  const renderedDiagrams = diagrams.map(({ title, lines }, index) => {
+    const spans = lines.map(({ kind, text }) => markup`<span class="${kind}">${text}</span>\n`);
+    return markup`<details${index === 0 && ' open'}><summary>${title}</summary><pre class="messages">${spans}</pre></details>`;
+  });
+  const hint = note('The messages that clients, nodes and services exchanged for an operation.');
+  return { id: 'messages', title: 'Messages', body: [hint, renderedDiagrams] };
+}
+
+function chartsSection({ series, logs }: RunPage): Section | undefined {
+  if (series.buckets.length === 0) return undefined;
+  const interval = series.width < 1000 ? `${series.width} ms` : `${series.width / 1000} s`;
+  const hint = `Each step covers ${interval}. Drag to zoom, and double-click to reset.`;
+  return {
+    id: 'performance',
+    title: 'Throughput and latency',
+    label: 'Charts',
+    body: [
+      note([hint, logs !== null && ' Click to see the logs at that time.']),
+      chartFrame('rate', 'Operations per second'),
+      chartFrame('latency', 'Latency in ms'),
+    ],
+  };
+}
+
+function faultsSection({ faults }: RunPage): Section | undefined {
+  if (faults.length === 0) return undefined;
+  const rows = faults.map(({ name, about, from, until, ok, fail, info, firstOk }) => [
+    name,
+    about,
+    `${(from / 1000).toFixed(2)} – ${(until / 1000).toFixed(2)} s`,
+    ...[ok, fail, info].map(formatWithCommas),
+    firstOk === null ? 'none' : `${formatWithCommas(Number(firstOk.toPrecision(3)))} ms`,
+  ]);
+  const numbers = ['Time', 'Ok', 'Failed', 'Unknown', 'First ok after'].map(numberColumn);
+  const body = longTable([narrowColumn('Fault'), 'Target', ...numbers], rows, MAX_FAULT_ROWS);
+  return { id: 'faults', title: 'Operations during faults', label: 'Faults', body };
+}
+
+function planSection({ planText, environment = {} }: RunPage): Section | undefined {
+  if (planText === undefined) return undefined;
+  const facts = Object.entries(environment).map(
+    ([name, value]) => markup`<div><dt>${name}</dt><dd>${value}</dd></div>`,
+  );
+  const body = markup`${codeBlock(planText.split(/\r?\n/))}<h3>Environment</h3><dl class="facts">${facts}</dl>`;
+  return { id: 'plan', title: 'Plan', body };
+}

@@ -1,0 +1,67 @@
+/** Extracts the fault windows for the report, with the client results during each fault. */
+import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
+import { getOwnProperty } from '../../../history/json.ts';
+import type { Op } from '../../../history/op.ts';
+import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
+import type { Json } from '../../../systems/contract.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { truncateText } from './counterexample.ts';
+import type { FaultWindow } from '../page/data.ts';
+
+/** Collects how the history describes each fault, such as `n1 | n2 n3` for a partition. */
+export class FaultDescriptions {
+  /** The time of the last op in ns, until which a fault that was never healed lasted. */
+  end = 0;
+  readonly #descriptionsByStart = new Map<string, string>();
+  /** The time at which each nemesis lane last began an operation. */
+  readonly #lastInvokedAt = new Map<Op['process'], number>();
+
+  push({ process, type, f, time, value }: Op): void {
+    this.end = Math.max(this.end, time);
+    if (typeof process !== 'string' || !f.endsWith('.start')) return;
+    if (type === 'invoke') return void this.#lastInvokedAt.set(process, time);
+    const description = getOwnProperty(value, 'about');
+    if (typeof description !== 'string') return;
+    for (const start of [time, this.#lastInvokedAt.get(process)])
+      this.#descriptionsByStart.set(`${process} ${start}`, truncateText(description));
+  }
+
+  /** `start` is the time in ns at which the start of the fault was invoked or completed. */
+  get(lane: string, start: number): string | undefined {
+    return this.#descriptionsByStart.get(`${lane} ${start}`);
+  }
+}
+
+export function faultsOf(
+  checks: RunVerdict['checks'],
+  descriptions = new FaultDescriptions(),
+): readonly FaultWindow[] {
+  const details = checks.find(({ checker }) => checker === 'availability')?.details;
+  // The cast is safe: `details` has the type that the checker documents for its result.
+  const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
+  return windows
+    .toSorted((a, b) => (a.started ?? a.from) - (b.started ?? b.from))
+    .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
+      const names = Array.isArray(targets) ? targets.map(String) : [];
+      const description =
+        descriptions.get(lane, started ?? from) ??
+        (names.length > 0 ? names.join(' ') : describeParameters(parameters));
+      return {
+        name: fault,
+        targets: names,
+        about: `${description}${lane === `nemesis-${MANUAL_LANE_NAME}` ? ' (by hand)' : ''}`,
+        from: (started ?? from) / 1e6,
+        until:
+          (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,
+        ...(until === null && { isActive: true }),
+        ok,
+        fail,
+        info,
+        firstOk,
+      };
+    });
+}
+
+function describeParameters(parameters: Json): string {
+  return parameters === null ? '' : truncateText(JSON.stringify(parameters));
+}

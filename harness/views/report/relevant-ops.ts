@@ -1,0 +1,27 @@
+/** Selects the operations most relevant to a violation, whose messages are worth showing. */
+import type { ConvergenceDetails } from '../../../checkers/objects/convergence.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { invalidKeys } from './counterexample.ts';
+
+const MAX_RELEVANT_OPS = 6;
+
+/** Returns op indexes by relevance: the blocked operation, the rest of the counterexample, then lost elements. */
+export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
+  const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
+  const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
+  const convergence = checks.find(
+    ({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid',
+  );
+  // The cast is safe: `details` has the type that the checker documents for its result.
+  const details = convergence?.details as unknown as ConvergenceDetails | null | undefined;
+  return (
+    [
+      ...(blocked === undefined ? [] : [blocked]),
+      ...others.map(({ invoke }) => invoke).reverse(),
+      ...(details?.lost.first ?? []).flatMap(({ acknowledged }) => acknowledged?.index ?? []),
+    ]
+      // Accept only integers: these numbers appear in suggested commands, and the verdict file is untrusted.
+      .filter(Number.isSafeInteger)
+      .slice(0, MAX_RELEVANT_OPS)
+  );
+}

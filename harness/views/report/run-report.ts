@@ -1,0 +1,140 @@
+/** Builds a run's page from the verdict, plan, history and node logs in its folder. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isClientOp } from '../../../history/op.ts';
+import { readOps } from '../../../history/reader.ts';
+import { OperationFinder } from '../../judge/explain/messages/asked.ts';
+import { logEpochOf } from '../../store/log-epoch.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { readWhy } from '../../store/why.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
+import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
+import { diagramsOf } from './diagrams.ts';
+import { evidenceOf } from './evidence.ts';
+import { Excerpt } from './excerpt.ts';
+import { FaultDescriptions, faultsOf } from './faults-of.ts';
+import { formatUtc } from '../html/components.ts';
+import { filesSection } from '../html/files-section.ts';
+import { REPORT_FILE, linksForSavedPage, type Links } from '../html/links.ts';
+import { runPageHtml, type RunPage } from '../html/run-page.ts';
+import { runStatus } from '../html/run-status.ts';
+import { selectLogs } from './log-selection.ts';
+import { logFilesIn } from '../../store/read-node-logs.ts';
+import type { RunData } from '../page/data.ts';
+import { proofsForHtmlReport } from './page-proofs.ts';
+import { relevantOps } from './relevant-ops.ts';
+import { diagnosticCommands } from './run-commands.ts';
+import { Series } from './series.ts';
+import { truncatedHistoryWarning } from './shorter.ts';
+import { readStackLines } from './stacks.ts';
+
+/** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
+const MAX_DIAGRAMS = 3;
+/** The number of faults around whose start and end the logs of a run without a violation are kept. */
+const MAX_LOGGED_FAULTS = 20;
+
+/** Thrown if a folder has no finished run, or one in an unsupported format. */
+export class NoRunError extends Error {
+  override readonly name = 'NoRunError';
+}
+
+/** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
+export async function renderRunReport(
+  folder: RunFolder,
+  links: Links = linksForSavedPage(join(folder.path, REPORT_FILE)),
+): Promise<string> {
+  const verdict = verdictOf(folder);
+  const { invoked, ...fromHistory } = await readRunHistory(folder, verdict);
+  const run = {
+    ...fromHistory,
+    counterexample: counterexampleOf(verdict.checks, await modelOf(folder)) ?? null,
+  };
+  const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);
+  return runPageHtml({
+    ...run,
+    kind: 'Run',
+    title: verdict.plan,
+    status: runStatus(verdict),
+    home: links.home,
+    facts: [
+      ['Seed', verdict.seed],
+      ['Host', verdict.host],
+      ['Operations', formatWithCommas(verdict.ops)],
+      ['Expected', verdict.expect],
+      ['Started (UTC)', [formatUtc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
+    ],
+    explanation: verdict.explanation,
+    checks: checksForRunPage(verdict, invoked),
+    commands: [
+      ...verdict.reproduce.map((line) => ({
+        purpose: line.startsWith('faultline replay') ? 'Replay' : 'Run again',
+        line,
+      })),
+      ...diagnosticCommands(folder, verdict),
+    ],
+    stacks: readStackLines(folder.path),
+    whyReport: readWhy(folder.path),
+    proofs: proofsForHtmlReport(verdict.checks),
+    logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
+    logLinks: Object.fromEntries(logLinks),
+    files: filesSection(folder.path, links),
+    planText: readFileSync(folder.plan, 'utf8'),
+    environment: verdict.environment,
+  });
+}
+
+async function readRunHistory(
+  folder: RunFolder,
+  { verdict, checks, explanation }: RunVerdict,
+): Promise<Pick<RunPage, 'history' | 'series' | 'faults' | 'diagrams'> & { readonly invoked: number }> {
+  const evidence = verdict === 'invalid' ? evidenceOf(checks, explanation) : undefined;
+  const relevant = relevantOps(checks);
+  const operationFinder = new OperationFinder(
+    relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
+  );
+  const [series, descriptions] = [new Series(), new FaultDescriptions()];
+  const excerpt = evidence && new Excerpt(evidence);
+  let invoked = 0;
+  await readOps(folder.history, (op) => {
+    for (const collector of [series, descriptions, operationFinder, excerpt]) collector?.push(op);
+    if (isClientOp(op) && op.type === 'invoke') invoked++;
+  });
+  return {
+    invoked,
+    history: excerpt?.finish() ?? null,
+    series: series.finish(),
+    faults: faultsOf(checks, descriptions),
+    diagrams: await diagramsOf(folder.history, operationFinder.foundOperations),
+  };
+}
+
+/** Returns the times of the violation's operations, or else those of the last faults and the end of the run. */
+function timesOfInterest({ counterexample, history, faults, series }: Omit<RunData, 'logs'>): number[] {
+  const operations = [
+    ...(counterexample?.operations ?? []),
+    ...(history?.involved ?? []),
+    ...(history?.operations.filter(({ id }) => id === history.focus) ?? []),
+  ];
+  const periods = operations.length > 0 ? operations : faults.slice(-MAX_LOGGED_FAULTS);
+  const times = periods.flatMap(({ from, until }) => [from, until ?? from]);
+  return [...new Set(operations.length > 0 ? times : [...times, series.end])];
+}
+
+function checksForRunPage(verdict: RunVerdict, invoked: number): RunPage['checks'] {
+  // A node that exited, for example with a panic, usually explains the other results.
+  const rank = (check: RunVerdict['checks'][number]): number =>
+    Number(check.checker === 'nodes' && check.verdict !== 'valid');
+  const checks = verdict.checks
+    .toSorted((a, b) => rank(b) - rank(a))
+    .map((check) => ({ ...check, summary: truncateText(check.summary) }));
+  const summary = truncatedHistoryWarning(verdict, invoked);
+  return summary === undefined ? checks : [...checks, { checker: 'history', verdict: 'unknown', summary }];
+}
+
+function verdictOf({ verdict, path }: RunFolder): RunVerdict {
+  const read = readVerdict(verdict);
+  if ('verdict' in read) return read.verdict;
+  throw new NoRunError(read.isMissing ? `${path} ${read.problem}` : read.problem);
+}

@@ -1,0 +1,57 @@
+/** Summarizes each run and campaign for the list of results. */
+import { campaignStatus } from '../html/campaign/campaign-status.ts';
+import { isFinished, readCampaign, parseStartTime } from '../html/campaign/stored-campaign.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { Links } from '../html/links.ts';
+import type { ResultRow } from '../html/results-page.ts';
+import { runStatus } from '../html/run-status.ts';
+import { NoRunError } from '../report/run-report.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import type { RunLocation } from '../tui/inspect/runs.ts';
+
+export function runRow({ path, name, startedAt }: RunLocation, links: Links): ResultRow {
+  const row = { name, startedAt, files: links.folder(path) };
+  const read = readVerdict(new RunFolder(path).verdict);
+  if (!('verdict' in read))
+    return { ...row, ...missingResultFields(read.isMissing ? undefined : read.problem) };
+  const { verdict } = read;
+  const [host, size, findings] = [verdict.host, verdict.ops, findingsOf(verdict)];
+  return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
+}
+
+export function campaignRow(path: string, name: string, page: string, links: Links): ResultRow {
+  const row = { name, startedAt: parseStartTime(path), files: links.folder(path) };
+  try {
+    const { report } = readCampaign(path);
+    return {
+      ...row,
+      page,
+      status: campaignStatus(report),
+      host: report.host,
+      size: report.tally.seeds,
+      findings: [...new Set([...report.failures, ...(report.known ?? [])].map(signatureOf))],
+    };
+  } catch (error) {
+    if (!(error instanceof NoRunError)) throw error;
+    return { ...row, ...missingResultFields(isFinished(path) ? error.message : undefined) };
+  }
+}
+
+function missingResultFields(problem: string | undefined): Pick<ResultRow, 'page' | 'status' | 'findings'> {
+  const text = problem === undefined ? 'not finished' : 'unreadable';
+  return {
+    page: undefined,
+    status: { text, tone: 'neutral' },
+    findings: problem === undefined ? [] : [problem],
+  };
+}
+
+/** A node's unexpected exit, such as a panic, comes first, because it usually explains the other results. */
+function findingsOf({ verdict, checks, explanation, findings = [] }: RunVerdict): readonly string[] {
+  const exit = checks.find((check) => check.checker === 'nodes' && check.verdict !== 'valid');
+  const decisive = checks.find((check) => check.verdict === verdict);
+  const main = exit?.summary ?? explanation?.pattern ?? (verdict === 'valid' ? undefined : decisive?.summary);
+  return main === undefined ? [] : [main, ...findings.slice(1).map(({ signature }) => signature)];
+}

@@ -1,0 +1,25 @@
+/** The result of checking one history, as text. */
+import chalk from 'chalk';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Report } from '../../judge/check/report.ts';
+import { describeSources } from '../../judge/interpret/interpretation-text.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatCheckResults, warningLines } from './verdict.ts';
+
+export function reportLines(report: Report): readonly string[] {
+  const { history, prepared, judged, explanation, otherChoice, omitted } = report;
+  const { verdict, torn, changes } = judged;
+  const checks = judged.checks as readonly CheckResult[];
+  const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
+  const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
+  const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
+  return [
+    `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
+    ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
+    ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
+    ...warningLines(checks),
+    ...formatCheckResults(verdict, checks, explanation),
+    ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
+    '',
+  ];
+}

@@ -1,0 +1,193 @@
+/** Formats the report of an exploration for the terminal. */
+import chalk from 'chalk';
+import type { ExplorationReport } from '../../campaign/results/report.ts';
+import { hasVerdict, type FailureGroup } from '../../campaign/results/failures.ts';
+import { campaignResult, coverageWarnings } from '../../campaign/results/campaign-result.ts';
+import { quotedSignature, signatureOf } from '../../judge/findings/finding.ts';
+import { findHost, isSimulator } from '../../hosts/registry.ts';
+import { formatCodeCoverage } from './code-lines.ts';
+import { unreachedCoverageLines, formatMarkSearchResults } from './unreached.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import {
+  formatWithCommas,
+  elideMiddle,
+  elidedSummary,
+  formatMilliseconds,
+  plural,
+} from '../../../platform/text/text.ts';
+import type { VerboseOptions } from './verbose.ts';
+
+/** Limits on what is printed. `report.json` has the full lists. */
+const MAX_SEEDS = 10;
+const MAX_GROUPS = 20;
+const MAX_REASONS = 5;
+/** The maximum length of a printed reason. Long enough to keep the advice at the reason's end. */
+const REASON_LENGTH = 900;
+
+/** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
+export function explorationLines(
+  report: ExplorationReport,
+  folder: string | undefined,
+  { verbose = false }: VerboseOptions,
+): readonly string[] {
+  const { failures, tally } = report;
+  if (tally.seeds === 0) return [resultHeadline(report), chalk.yellow('no seed ran, so nothing was tested')];
+  const hasMarks = report.marks.length > 0;
+  const groups = failures.slice(0, MAX_GROUPS);
+  return [
+    resultHeadline(report),
+    ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
+    ...resultLines(report),
+    ...unknownVerdictLines(report),
+    ...knownFindingLines(report),
+    ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
+    ...(verbose ? unreachedCoverageLines(report) : []),
+    ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
+    ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
+    ...groups.flatMap((group) =>
+      verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1),
+    ),
+    ...(failures.length > MAX_GROUPS
+      ? [
+          '',
+          chalk.dim(`… and ${plural(failures.length - MAX_GROUPS, 'more kind')} of failure, in report.json`),
+        ]
+      : []),
+    ...(verbose && failures.length > 0 ? ['', ...repeatHintLines(report)] : []),
+    ...(folder === undefined
+      ? []
+      : [chalk.dim(`full report:   faultline report ${printableLine(shellWord(folder))} --open`)]),
+  ];
+}
+
+/** Says why the campaign does not pass, unless its findings do, and what it did not test. */
+function resultLines(report: ExplorationReport): readonly string[] {
+  const { status, reason } = campaignResult(report);
+  const advice =
+    report.tally.hung === 0 && report.tally.unknown < report.tally.seeds ? ' (explore.maxUnknown)' : '';
+  const verdict =
+    status === 'unknown' ? `${chalk.yellow.bold('UNKNOWN')}: ${reason}${advice}` : chalk.red(reason);
+  return [
+    ...(reason === undefined || report.interrupted ? [] : [verdict]),
+    ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
+  ];
+}
+
+function mutatorLines({ mutators }: ExplorationReport): readonly string[] {
+  const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${formatWithCommas(seeds)}`);
+  return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
+}
+
+function coverageLine({ marks }: ExplorationReport): string {
+  const reached = marks.filter(({ seeds }) => seeds > 0).length;
+  return chalk.dim(`${reached} of ${plural(marks.length, 'mark')} reached; --verbose prints the coverage`);
+}
+
+function resultHeadline({ tally, expect, interrupted }: ExplorationReport): string {
+  const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
+  const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
+  const parts = [
+    chalk.bold(plural(seeds, 'seed')),
+    found(plural(invalid, 'violation')),
+    ...(known > 0 ? [`${formatWithCommas(known)} known`] : []),
+    `${formatWithCommas(valid)} valid`,
+    ...(unknown > 0 ? [chalk.yellow(`${formatWithCommas(unknown)} unknown`)] : []),
+    ...(crashed > 0 ? [chalk.red(`${formatWithCommas(crashed)} crashed`)] : []),
+    ...(hung > 0 ? [chalk.red(`${formatWithCommas(hung)} hung`)] : []),
+    ...(interrupted ? [chalk.yellow('interrupted')] : []),
+  ];
+  return parts.join(', ');
+}
+
+function speedText({
+  host,
+  tally,
+  elapsed,
+  seedsPerSecond,
+  virtualPerWall,
+  jobs,
+  peakMemory,
+}: ExplorationReport): string {
+  return chalk.dim(
+    `${isSimulator(host) ? 'simulated' : 'ran'} ${formatMilliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${formatMilliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${formatWithCommas(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
+  );
+}
+
+function unknownVerdictLines({ unknowns }: ExplorationReport): readonly string[] {
+  const shownReasons = unknowns.slice(0, MAX_REASONS);
+  const rest = unknowns.slice(MAX_REASONS).reduce((sum, group) => sum + group.count, 0);
+  return [
+    ...shownReasons.map(({ count: seeds, summary, failures }) =>
+      chalk.yellow(
+        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elideMiddle(summary, REASON_LENGTH))} (e.g. ${printableLine(failures[0]?.folder ?? `seed ${failures[0]?.seed}`)})`,
+      ),
+    ),
+    ...(rest > 0
+      ? [chalk.yellow(`? ${plural(rest, 'seed')} unknown for other reasons, in report.json`)]
+      : []),
+  ];
+}
+
+function knownFindingLines({ known = [] }: ExplorationReport): readonly string[] {
+  return known
+    .slice(0, MAX_GROUPS)
+    .map((group) =>
+      chalk.dim(
+        `· known (${plural(group.count, 'seed')}): ${printableLine(elideMiddle(signatureOf(group)))}`,
+      ),
+    );
+}
+
+function formatMarkCoverage({ marks, tally }: ExplorationReport): readonly string[] {
+  const unreachedMarks = marks.filter(({ seeds }) => seeds === 0);
+  const reached = marks.filter(({ seeds }) => seeds > 0);
+  const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
+  const rows = reached.map(({ mark, seeds, hits, about }) =>
+    `  ${printableLine(mark).padEnd(width)}  ${formatWithCommas(seeds).padStart(9)}  ${formatWithCommas(hits).padStart(12)}  ${chalk.dim(elideMiddle(printableLine(about ?? 'not declared')))}`.trimEnd(),
+  );
+  return [
+    chalk.dim(
+      `  ${'mark'.padEnd(width)}  ${'seeds'.padStart(9)}  ${'times'.padStart(12)}  of ${plural(tally.seeds, 'seed')}`,
+    ),
+    ...rows,
+    ...unreachedMarks.map(
+      ({ mark, about }) =>
+        `  ${chalk.yellow(printableLine(mark).padEnd(width))}  ${chalk.yellow('never'.padStart(9))}  ${' '.repeat(12)}  ${chalk.dim(printableLine(about ?? ''))}`,
+    ),
+  ];
+}
+
+function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly string[] {
+  const { checker, summary, count: seeds, failures } = group;
+  const shownFailures = failures.slice(0, maxSeeds);
+  const milder = failures.find(({ withoutRestart }) => withoutRestart !== undefined);
+  if (milder !== undefined && !shownFailures.includes(milder)) shownFailures.push(milder);
+  const omittedCount = seeds - shownFailures.length;
+  return [
+    `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
+    ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
+    ...shownFailures.map(
+      ({ seed, plan, variants, withoutRestart }) =>
+        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${withoutRestart === undefined ? '' : ', without a restart'}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
+    ),
+    ...(omittedCount > 0
+      ? [chalk.dim(`    … and ${plural(omittedCount, 'more seed')}, in report.json`)]
+      : []),
+  ];
+}
+
+function repeatHintLines({ file, host, steered }: ExplorationReport): readonly string[] {
+  if (findHost(host)?.isDeterministic !== true)
+    return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
+  const singleSeedCommand = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
+  return steered
+    ? [
+        chalk.dim(
+          'each saved plan reproduces its seed exactly. The seed number alone does so only with --no-steer,',
+        ),
+        chalk.dim('because steering derives many seeds from earlier ones.'),
+      ]
+    : [chalk.dim(`each saved plan reproduces its seed exactly, and so does ${singleSeedCommand}`)];
+}

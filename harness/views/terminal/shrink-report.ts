@@ -1,0 +1,128 @@
+/** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
+import chalk from 'chalk';
+import { momentText } from '../../../nemesis/moments/moment.ts';
+import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
+import { formatDuration, type Plan } from '../../plan/index.ts';
+import type { PlanSize } from '../../diagnose/shrink/failing.ts';
+import type { ShrinkReport } from '../../diagnose/shrink/report.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../../platform/text/text.ts';
+import { verdictLines } from './verdict.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import type { VerboseOptions } from './verbose.ts';
+import { nonCourseFaultLines } from './beyond-course.ts';
+
+const COLUMNS = [
+  'nodes',
+  'clients',
+  'keys',
+  'faults',
+  'ops',
+  'time',
+] as const satisfies readonly (keyof PlanSize)[];
+
+/** The maximum number of operations and faults to list. A longer list would push the verdict off the screen. */
+const MAX_LISTED_EVENTS = 30;
+
+export interface ShrunkRun {
+  readonly report: ShrinkReport;
+  readonly verdict: RunVerdict;
+  readonly folder: string;
+}
+
+/**
+ * Returns the minimal case and its verdict. `verbose` adds a table of the reduction steps.
+ * `expect` is that of the explored plan, because a shrunk plan always expects its violation.
+ */
+export function shrinkLines(
+  { report, verdict, folder }: ShrunkRun,
+  plan: Plan,
+  { verbose, expect = 'invalid' }: VerboseOptions & { readonly expect?: Plan['expect'] },
+): readonly string[] {
+  const { violation, signature, changedFrom, from, to, minimal, tried, elapsed } = report;
+  const size = ({ nodes, ops, faults }: PlanSize): string =>
+    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+  const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${formatMilliseconds(elapsed)}`;
+  return [
+    `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`,
+    ...(changedFrom === undefined
+      ? []
+      : [
+          chalk.yellow(
+            printableLine(
+              `the finding changed from "${changedFrom}" to "${signature}", which may be another bug`,
+            ),
+          ),
+        ]),
+    ...(minimal
+      ? []
+      : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
+    ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
+    ...planLines(plan, minimal),
+    ...holdLines(report.held ?? [], minimal).map((line) => printableLine(line)),
+    ...nonCourseFaultLines(plan, minimal).map((line) => chalk.yellow(line)),
+    ...confirmationLines(report),
+    '',
+    ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
+  ];
+}
+
+function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
+  if (confirmation === undefined) return [];
+  const { host, runs, shown } = confirmation;
+  return [`in real time on ${host}, ${shown} of ${plural(runs, 'run')} of this plan showed the violation`];
+}
+
+function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
+  return alignRows([
+    ['', 'tried', ...COLUMNS],
+    ['original', '', ...changedCells(from)],
+    ...steps.map((step) => [step.pass, formatWithCommas(step.tried), ...changedCells(step.to, step.from)]),
+    ['result', '', ...changedCells(to)],
+  ]);
+}
+
+/** Lists the operations and faults in chronological order. */
+function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): readonly string[] {
+  if (workload.operations === undefined) {
+    if (!isMinimal) return ['operations and faults are still generated from the seed'];
+    return [
+      'operations and faults are still generated from the seed: there are too many to list, or the listed form does not fail',
+    ];
+  }
+  if (workload.operations.length + schedule.length > MAX_LISTED_EVENTS) {
+    const [ops, faults] = [plural(workload.operations.length, 'operation'), plural(schedule.length, 'fault')];
+    return [`the ${ops} and ${faults} are listed in plan.yaml in the run folder`];
+  }
+  const happenings = [
+    ...workload.operations.map(({ at, client, f, key, value }) => ({
+      at,
+      text: `client ${client}  ${[f, key, ...(value === undefined ? [] : [JSON.stringify(value)])].filter((word) => word !== undefined).join(' ')}`,
+    })),
+    ...schedule.flatMap(({ at, until, on, effect }) => [
+      {
+        at,
+        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : `, delayed until ${momentText(on)}`}`,
+      },
+      { at: until, text: `▲ ${effect.fault} ${effect.about} over` },
+    ]),
+  ].sort((a, b) => a.at - b.at);
+  const width = Math.max(0, ...happenings.map(({ at }) => formatDuration(at).length));
+  return happenings.map(({ at, text }) => `  ${formatDuration(at).padStart(width)}  ${printableLine(text)}`);
+}
+
+/** Formats one table row. Values that are unchanged from `before` are left blank. */
+function changedCells(size: PlanSize, before?: PlanSize): readonly string[] {
+  return COLUMNS.map((column) => {
+    if (before !== undefined && before[column] === size[column]) return '';
+    return column === 'time' ? formatMilliseconds(size.time) : formatWithCommas(size[column]);
+  });
+}
+
+function alignRows(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
+  return rows.map((row, index) => {
+    const line = `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`;
+    return index === 0 ? chalk.dim(line.trimEnd()) : line.trimEnd();
+  });
+}

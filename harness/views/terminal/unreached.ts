@@ -1,0 +1,42 @@
+/** Lists the situations that an exploration never covered, with the options that would produce them. */
+import chalk from 'chalk';
+import type { ExplorationReport } from '../../campaign/results/report.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+
+/** `report.json` has the full list. */
+const MAX_LISTED_ITEMS = 8;
+
+export function unreachedCoverageLines({ met, reach, marks }: ExplorationReport): readonly string[] {
+  const unreachedItems = met.filter(({ seeds }) => seeds === 0);
+  const width = Math.max(
+    0,
+    ...unreachedItems.slice(0, MAX_LISTED_ITEMS).map(({ name }) => printableLine(name).length),
+  );
+  const omittedCount = unreachedItems.length - MAX_LISTED_ITEMS;
+  const rows = unreachedItems
+    .slice(0, MAX_LISTED_ITEMS)
+    .map(
+      ({ name, reach: by }) => `  ${chalk.yellow(printableLine(name).padEnd(width))}  ${printableLine(by)}`,
+    );
+  const isMarkMissing = marks.some(({ seeds }) => seeds === 0);
+  return [
+    ...(unreachedItems.length > 0
+      ? ['', chalk.dim('  never covered, and the options that would cover it'), ...rows]
+      : []),
+    ...(omittedCount > 0 ? [chalk.dim(`  … and ${omittedCount} more, in report.json`)] : []),
+    ...(reach === undefined && isMarkMissing
+      ? ['', chalk.dim('  --reach searches for options that reach the missing marks')]
+      : []),
+  ];
+}
+
+/** Formats the result of `--reach`. */
+export function formatMarkSearchResults(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
+  const width = Math.max(0, ...reach.map(({ mark }) => printableLine(mark).length));
+  return reach.map(({ mark, by, seeds, tried }) => {
+    const name = printableLine(mark).padEnd(width);
+    return by === undefined
+      ? `  ${chalk.yellow(name)}  ${chalk.dim('not reached by any single option or fault that was tried')}`
+      : `  ${name}  ${printableLine(by)}  ${chalk.dim(`(${seeds} of ${tried} seeds)`)}`;
+  });
+}

@@ -1,0 +1,256 @@
+/** Formats a verdict for the terminal. */
+import chalk from 'chalk';
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
+import type { StatsDetails } from '../../../checkers/run/stats.ts';
+import type { CheckResult, Verdict } from '../../../checkers/types.ts';
+import type { Explanation } from '../../judge/explain/index.ts';
+import { SUMMARY_FILE } from '../../../tracer/client/protocol.ts';
+import { STACKS_FILE } from '../../../tracer/client/stacks/dump.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
+import { readStackLines } from '../report/stacks.ts';
+import { counterexampleLines } from './counterexample.ts';
+import { debugLines } from './debug-lines.ts';
+import { formatMeasurements } from './measures.ts';
+import { nodeLogLines } from './node-log.ts';
+import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
+import { printable } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { repeatsProof } from '../../judge/explain/proofs.ts';
+import { isMeasurement } from '../report/measurement.ts';
+import { relevantOps } from '../report/relevant-ops.ts';
+import { stuckSystemLines } from './stuck.ts';
+import { transactionLines } from './transactions.ts';
+import { formatWithCommas, elidedSummary, plural } from '../../../platform/text/text.ts';
+
+const VERDICT_SYMBOLS: Record<Verdict, string> = {
+  valid: chalk.green('✓'),
+  invalid: chalk.red('✗'),
+  unknown: chalk.yellow('?'),
+};
+const VERDICT_COLOURS: Record<Verdict, (text: string) => string> = {
+  valid: chalk.green,
+  invalid: chalk.red,
+  unknown: chalk.yellow,
+};
+
+/** The maximum width of an explanation. */
+const WIDTH = 102;
+/** A run below this fraction of the requested rate gets a warning. Faults alone slow clients down somewhat. */
+const MIN_RATE_SHARE = 0.8;
+
+const MAX_CAUSES = 5;
+
+/** Checks that every run gets. The short output lists them only if they did not pass. */
+const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
+
+export interface VerdictFormat {
+  /** Adds the measurement tables, every check and every reproduction command. */
+  readonly verbose?: boolean | undefined;
+  readonly terminalSize?: TerminalSize;
+}
+
+/**
+ * Formats the end of a run: the verdict, the checks that decided it, the proof of a violation and one command
+ * that reproduces the run. Verbose details come first, so that the verdict stays on the screen.
+ */
+export function verdictLines(
+  run: RunVerdict,
+  folder: string,
+  { verbose = false, terminalSize = terminalSizeOf() }: VerdictFormat = {},
+): readonly string[] {
+  const checks = run.checks as readonly CheckResult[];
+  const passed = checks.filter(({ verdict }) => verdict === 'valid');
+  if (verbose) {
+    const details = [
+      ...formatMeasurements(checks),
+      '',
+      ...formatCheckResults('valid', passed, undefined, terminalSize),
+    ];
+    return [...details, '', ...fullVerdictLines(run, folder, terminalSize)];
+  }
+  const decisive =
+    run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
+  return [
+    ...findingLines(run, folder, terminalSize),
+    ...formatCheckResults('valid', decisive, undefined, terminalSize),
+    '',
+    ...formatReproduceCommands(run.reproduce.slice(0, 1)),
+    ...debugLinesOf(run, folder),
+  ];
+}
+
+/** Formats the verdict with every reproduction command and the path of the run folder. */
+export function fullVerdictLines(
+  run: RunVerdict,
+  folder: string,
+  room = terminalSizeOf(),
+): readonly string[] {
+  return [
+    ...findingLines(run, folder, room),
+    '',
+    ...formatReproduceCommands(run.reproduce),
+    ...debugLinesOf(run, folder),
+    ...messagesLine(run, folder),
+    chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
+  ];
+}
+
+/** Only a run under the tracer can be debugged. */
+function debugLinesOf({ verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
+  const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
+  return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
+    ? debugLines(folder)
+    : [];
+}
+
+function formatReproduceCommands(commands: readonly string[]): readonly string[] {
+  return commands.map(
+    (command, i) => `${i === 0 ? 'to reproduce:' : '          or:'}  ${printable(command)}`,
+  );
+}
+
+/** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
+function findingLines(run: RunVerdict, folder: string, room: TerminalSize): readonly string[] {
+  const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
+  // A node that died usually explains the other findings, so it comes first.
+  const failedChecks = (run.checks as readonly CheckResult[])
+    .filter(({ verdict }) => verdict !== 'valid')
+    .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
+  return [
+    `${verdictText}, ${expectationText(run)} · ${formatWithCommas(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    ...warningLines(run.checks as readonly CheckResult[], room),
+    ...formatCheckResults(run.verdict, failedChecks, run.explanation ?? undefined, room),
+    ...nodeLogLines(run, folder),
+    ...stackDumpLines(folder),
+    ...signatureLines(run, room),
+  ];
+}
+
+function stackDumpLines(folder: string): readonly string[] {
+  const lines = readStackLines(folder);
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+function expectationText(run: RunVerdict): string {
+  const { verdict, expect, met } = run;
+  if (hasOnlyKnownFindings(run))
+    return chalk.yellow(`but every finding is known${met ? '' : '; some checks are unknown'}`);
+  if (met) return verdict === 'unknown' ? chalk.yellow('which the plan allows') : chalk.green('as expected');
+  return chalk.red(
+    verdict === expect
+      ? 'but not with the expected findings; `expect` can list signatures'
+      : `expected ${expect}`,
+  );
+}
+
+/** Lists the findings, unless there is only one, which the lines above have explained. */
+function signatureLines(
+  { findings = [], verdict, expect, met }: RunVerdict,
+  { columns }: TerminalSize,
+): readonly string[] {
+  if (findings.length === 0 || (findings.length === 1 && (met || verdict !== expect))) return [];
+  return [
+    '',
+    `${plural(findings.length, 'finding')}:`,
+    ...findings.flatMap(({ signature, known }) =>
+      wrapText(
+        `  ${known ? chalk.dim('known:') : VERDICT_SYMBOLS.invalid} ${printable(signature)}`,
+        columns,
+        '    ',
+      ),
+    ),
+  ];
+}
+
+/** Warnings of all checks, including those that passed. */
+export function warningLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
+  return checks
+    .flatMap(({ warnings = [] }) => warnings)
+    .flatMap((warning) => wrapText(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
+}
+
+/** Returns the command that shows the messages of the most relevant operation, if messages were recorded. */
+function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly string[] {
+  const [telling] = verdict === 'invalid' ? relevantOps(checks) : [];
+  const folder = new RunFolder(path);
+  if (telling === undefined || !existsSync(folder.messages)) return [];
+  const displayPath = shellWord(relative(process.cwd(), path) || '.');
+  return [`messages:      ${printable(`faultline inspect ${displayPath} --messages ${telling}`)}`];
+}
+
+/** Returns a warning if clients fell well short of the requested rate, and '' otherwise. */
+function lowRateWarning({ ops, rate, checks }: RunVerdict): string {
+  const stats = checks.find(({ checker }) => checker === 'stats')?.details as StatsDetails | null | undefined;
+  const { operations, seconds } = stats?.load ?? { operations: ops, seconds: stats?.seconds };
+  if (!rate || !seconds) return '';
+  const reached = operations / seconds;
+  if (reached >= MIN_RATE_SHARE * rate) return '';
+  return chalk.yellow(
+    `, ${formatWithCommas(Math.round(reached))}/s instead of the planned ${formatWithCommas(rate)}/s`,
+  );
+}
+
+/** Returns one line per check, followed by the explanation and counterexample if the verdict is invalid. */
+export function formatCheckResults(
+  verdict: Verdict,
+  checks: readonly CheckResult[],
+  explanation?: Explanation,
+  room = UNLIMITED_SIZE,
+): readonly string[] {
+  const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
+  const lines = checks.flatMap((check) =>
+    summariesOf(check).flatMap((summary) =>
+      wrapText(
+        `  ${isMeasurement(check) ? chalk.dim('·') : VERDICT_SYMBOLS[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(summary))}`,
+        room.columns,
+        ' '.repeat(width + 6),
+      ),
+    ),
+  );
+  if (verdict !== 'invalid') return lines;
+  if (explanation !== undefined && !repeatsProof(explanation, checks))
+    lines.push('', ...explanationLines(explanation, room));
+  const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
+  // The `recovery` checker always returns `RecoveryDetails`.
+  if (recovery?.details != null) {
+    lines.push('', ...stuckSystemLines(recovery.details as unknown as RecoveryDetails));
+  }
+  const proof = proofLines(checks, room);
+  return proof.length === 0 ? lines : [...lines, '', ...proof];
+}
+
+/** The anomalies of a crash or stall each have their own cause, which the check's summary has no room for. */
+function summariesOf({ checker, summary, anomalies }: CheckResult): readonly string[] {
+  const hasCauses =
+    anomalies !== undefined && ['nodes', 'log-pattern', 'assertions', 'recovery'].includes(checker);
+  if (!hasCauses || (anomalies.length === 1 && summary.startsWith(anomalies[0]!.summary))) return [summary];
+  return anomalies.slice(0, MAX_CAUSES).map((anomaly) => anomaly.summary);
+}
+
+/** Returns the operations that prove a violation, or no lines if no check has a counterexample. */
+export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
+  const invalid = (name: string): CheckResult | undefined =>
+    checks.find(({ checker, verdict }) => checker === name && verdict === 'invalid');
+  const transactions = invalid('transactions');
+  const lines = transactions === undefined ? [] : transactionLines(transactions, room).slice(1);
+  const failed = invalid('linearizable');
+  if (failed?.details == null) return lines;
+  const { keys, model } = failed.details as unknown as LinearizableDetails;
+  if (keys[0] === undefined) return lines;
+  return [...lines, ...(lines.length > 0 ? [''] : []), ...counterexampleLines(keys[0], model, room)];
+}
+
+/** Formats an explanation. Wraps and escapes the sentences, because they can be long and can contain client data. */
+function explanationLines({ pattern, sentences }: Explanation, { columns }: TerminalSize): readonly string[] {
+  return [
+    chalk.bold(printable(pattern)),
+    ...sentences.flatMap((sentence) =>
+      wrapText(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    '),
+    ),
+  ];
+}

@@ -1,0 +1,218 @@
+/**
+ * The live dashboard. It consumes a run's events, renders the resulting state and handles keys. Events trigger at most
+ * ten redraws per second; a key press redraws immediately.
+ */
+import type { RunEvent } from '../../../run/plan/events.ts';
+import type { LiveControl, RunHandle } from '../../../run/plan/live.ts';
+import { loadPlanSystem } from '../../../plan/system/system-of.ts';
+import type { Size, View } from '../screen.ts';
+import type { KeyName } from '../keys.ts';
+import type { Line } from '../spans.ts';
+import { renderFrame, type Frame } from './frame.ts';
+import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
+import { faultMenu } from './fault-menu.ts';
+import { LogTail } from './log-tail.ts';
+import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
+import {
+  INITIAL_UI,
+  handleKey,
+  focusFirstViolation,
+  type UiAction,
+  type ViolationDecision,
+  type UiState,
+} from './ui.ts';
+
+const FRAME_MS = 100;
+/** How long to wait for the user's decision after a violation before following the plan, in ms. */
+const DECISION_TIMEOUT_MS = 10_000;
+
+export interface DashboardOptions {
+  /** The 1-based number of this run out of `runCount`. */
+  readonly runNumber: number;
+  readonly runCount: number;
+  /** Called on Ctrl-C. */
+  readonly onInterrupt: () => void;
+}
+
+export class Dashboard implements View {
+  readonly #options: DashboardOptions;
+  #state: DashboardState = INITIAL_STATE;
+  #ui: UiState = INITIAL_UI;
+  #menu: readonly ManualFaultKind[] = [];
+  #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
+  #logTail: LogTail | undefined;
+  #runHandle: RunHandle | undefined;
+  /** The value of `performance.now()` at the start of the run. */
+  #startTime = performance.now();
+  /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
+  #pendingPrompt: { readonly deadline: number; readonly resolve: (ends: boolean) => void } | undefined;
+  #version = 0;
+  #onChange: () => void = () => {};
+  #lastDrawTime = -Infinity;
+  #nextFrameTimer: NodeJS.Timeout | undefined;
+  readonly #tickTimer: NodeJS.Timeout;
+
+  readonly liveControl: LiveControl = {
+    onHandle: (handle) => (this.#runHandle = handle),
+    mayEnd: () => this.#askWhetherToStop(),
+  };
+
+  constructor(options: DashboardOptions) {
+    this.#options = options;
+    this.#tickTimer = setInterval(() => this.#tick(), FRAME_MS);
+    this.#tickTimer.unref();
+  }
+
+  /** The user's answer to the violation prompt. */
+  get decision(): ViolationDecision {
+    return this.#ui.decision;
+  }
+
+  readonly onEvent = (event: RunEvent): void => {
+    const before = this.#state;
+    this.#state = nextDashboardState(before, event);
+    this.#ui = focusFirstViolation(this.#ui, before, this.#state);
+    if (event.kind === 'started') this.#onStarted(event);
+    if ('ms' in event) this.#startTime = performance.now() - event.ms;
+    // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
+    if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
+    this.#redraw();
+  };
+
+  /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
+  addNote(text: string): void {
+    const { timeline, ms } = this.#state;
+    this.#state = { ...this.#state, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
+    this.#redraw();
+  }
+
+  /** Stops redrawing. A pending violation prompt is answered with "stop". */
+  close(): void {
+    clearInterval(this.#tickTimer);
+    clearTimeout(this.#nextFrameTimer);
+    this.#answerPrompt(true);
+  }
+
+  frame({ columns, rows }: Size): readonly Line[] {
+    const { runNumber, runCount } = this.#options;
+    const picture = this.#state;
+    const node = picture.nodes[this.#ui.node]?.node;
+    const isLogShown = this.#ui.tab === 'log' || columns >= 120;
+    const frame = renderFrame(
+      {
+        runNumber,
+        runCount,
+        state: picture,
+        ui: this.#ui,
+        menu: this.#menu,
+        now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsedMs(),
+        log: (isLogShown && node !== undefined && this.#logTail?.linesOf(node)) || [],
+        epoch: Date.now() - this.#elapsedMs(),
+        autoStopMs: this.#pendingPrompt && this.#pendingPrompt.deadline - performance.now(),
+      },
+      columns,
+      rows,
+    );
+    this.#frame = frame;
+    return frame.lines;
+  }
+
+  key(name: KeyName): void {
+    const seen = { state: this.#state, menu: this.#menu, ...this.#frame };
+    const { ui, action } = handleKey(this.#ui, name, seen);
+    this.#ui = ui;
+    if (action !== undefined) this.#performAction(action);
+    this.#draw();
+  }
+
+  readonly subscribe = (changed: () => void): (() => void) => {
+    this.#onChange = changed;
+    return () => (this.#onChange = () => {});
+  };
+
+  readonly version = (): number => this.#version;
+
+  #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
+    this.#startTime = performance.now();
+    this.#logTail = new LogTail(folder);
+    this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
+    void loadPlanSystem(plan.system).then(
+      ({ leaderRole }) => (this.#menu = faultMenu({ nodes, leaderRole })),
+      () => {}, // the run itself reports this error
+    );
+  }
+
+  #performAction(action: UiAction): void {
+    const handle = this.#runHandle;
+    switch (action.kind) {
+      case 'interrupt':
+        return this.#options.onInterrupt();
+      case 'pause':
+        return handle?.pauseWorkload();
+      case 'resume':
+        return handle?.resumeWorkload();
+      case 'heal':
+        return handle?.healFault();
+      case 'end':
+        return handle?.end();
+      case 'start':
+        return this.#showHintIfRefused(handle?.startFault(action.entry));
+      case 'decide': {
+        const ends = action.decision !== 'continue';
+        if (this.#pendingPrompt) this.#answerPrompt(ends);
+        else if (ends) handle?.end();
+        return;
+      }
+    }
+  }
+
+  /** Shows a hint if a manual fault was refused. The result is a promise if the run is in another process. */
+  #showHintIfRefused(isStarted: boolean | Promise<boolean> | undefined): void {
+    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#showHintIfRefused(now));
+    if (isStarted !== false) return;
+    this.#ui = { ...this.#ui, hint: 'no fault can be started now' };
+    this.#redraw();
+  }
+
+  /** Asks the user whether to stop after a violation. With several plans to run, stops without asking. */
+  #askWhetherToStop(): Promise<boolean> {
+    if (this.#options.runCount > 1) {
+      this.#ui = { ...this.#ui, decision: 'stop' };
+      return Promise.resolve(true);
+    }
+    return new Promise((resolve) => {
+      this.#pendingPrompt = { deadline: performance.now() + DECISION_TIMEOUT_MS, resolve };
+    });
+  }
+
+  #answerPrompt(ends: boolean): void {
+    this.#pendingPrompt?.resolve(ends);
+    this.#pendingPrompt = undefined;
+  }
+
+  #tick(): void {
+    if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.deadline) {
+      this.#ui = { ...this.#ui, decision: 'stop' };
+      this.#answerPrompt(true);
+    }
+    this.#redraw();
+  }
+
+  #elapsedMs(): number {
+    return performance.now() - this.#startTime;
+  }
+
+  #redraw(): void {
+    const wait = this.#lastDrawTime + FRAME_MS - performance.now();
+    if (wait <= 0) this.#draw();
+    else this.#nextFrameTimer ??= setTimeout(() => this.#draw(), wait);
+  }
+
+  #draw(): void {
+    clearTimeout(this.#nextFrameTimer);
+    this.#nextFrameTimer = undefined;
+    this.#lastDrawTime = performance.now();
+    this.#version++;
+    this.#onChange();
+  }
+}

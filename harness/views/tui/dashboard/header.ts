@@ -1,0 +1,84 @@
+/** The dashboard header: plan name, progress and operation counts. */
+import { formatWithCommas } from '../../../../platform/text/text.ts';
+import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
+import type { Phase, DashboardState } from './state.ts';
+
+export interface RunPosition {
+  /** The 1-based number of this run out of `runCount`. */
+  readonly runNumber: number;
+  readonly runCount: number;
+  /** The current time in ms since the start of the run. */
+  readonly now: number;
+}
+
+const PHASE_LABELS: Readonly<Record<Phase, string>> = {
+  starting: 'starting the nodes',
+  running: 'running',
+  ending: 'ending early',
+  'final-reads': 'healed, final reads',
+  judging: 'checking the history',
+  judged: 'judged',
+};
+
+const BAR_WIDTH = 12;
+
+export function headerLines(
+  picture: DashboardState,
+  { runNumber, runCount, now }: RunPosition,
+  width: number,
+): readonly Line[] {
+  const { plan, totals, phase, isPaused, violation } = picture;
+  const bugs = plan?.system.bugs ?? [];
+  const name: Line = [
+    span(' faultline', 'bold'),
+    span(' · ', 'dim'),
+    span(plan?.name ?? '', 'title'),
+    span(` · seed ${plan?.seed ?? ''}`),
+    ...(bugs.length > 0 ? [span(` · bug ${bugs.join(', ')}`, 'fault')] : []),
+  ];
+  const runPosition = runCount > 1 ? [span(`plan ${runNumber} of ${runCount} `, 'bold')] : [];
+  const { ok, fail, info } = totals;
+  const doing: Span =
+    isPaused && phase === 'running'
+      ? span('‖ workload paused', 'fault')
+      : span(PHASE_LABELS[phase], phase === 'running' ? 'plain' : 'bold');
+  return [
+    alignEnds(name, runPosition, width),
+    alignEnds(
+      [
+        span(' '),
+        ...progressBar(picture, now),
+        span('  '),
+        ...(violation ? [span('✗ VIOLATION', 'bad'), span('  ')] : []),
+        // To make room for the violation notice, the default "running" label is omitted.
+        ...(violation && phase === 'running' && !isPaused ? [] : [doing]),
+      ],
+      [
+        span('ok ', 'dim'),
+        span(formatWithCommas(ok), 'good'),
+        span('  fail ', 'dim'),
+        span(formatWithCommas(fail), 'fault'),
+        span('  info ', 'dim'),
+        span(`${formatWithCommas(info)} `, 'unsure'),
+      ],
+      width,
+    ),
+  ];
+}
+
+function progressBar({ plan, nodesUpAt }: DashboardState, now: number): Line {
+  const time = plan?.time ?? 0;
+  const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
+  const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
+  const seconds = (ms: number): string => (ms / 1000).toFixed(1);
+  return [
+    span('█'.repeat(full), 'chart'),
+    span('░'.repeat(BAR_WIDTH - full), 'dim'),
+    span(` ${seconds(Math.min(elapsed, Math.max(time, elapsed)))} of ${seconds(time)} s`),
+  ];
+}
+
+/** Aligns one part left and one right. The left part is truncated if both do not fit. */
+function alignEnds(left: Line, right: Line, width: number): Line {
+  return [...fitToWidth(left, Math.max(0, width - widthOf(right))), ...right];
+}

@@ -1,0 +1,241 @@
+/**
+ * The dashboard's state, computed from the run's events by a pure reducer so that it can be tested without a terminal.
+ * For long runs, only the most recent data is kept.
+ */
+import { describeFault } from '../../../plan/faults/describe.ts';
+import { formatWithCommas, elideMiddle } from '../../../../platform/text/text.ts';
+import type { BrokenLink } from '../../../../nemesis/index.ts';
+import type { NodeState } from '../../../../nemesis/host.ts';
+import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
+import type { Explanation } from '../../../judge/explain/index.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { RunEvent, SecondStats } from '../../../run/plan/events.ts';
+import type { SeenViolation, OnlineThreadProgress } from '../../../judge/online/online-protocol.ts';
+import { applyNemesisOp, type FaultView } from './fault-views.ts';
+
+/** Limits on the per-second samples and timeline lines that are kept. */
+const MAX_RETAINED_SECONDS = 7200;
+const MAX_LINES = 10_000;
+
+export type Phase = 'starting' | 'running' | 'ending' | 'final-reads' | 'judging' | 'judged';
+
+export interface NodeView {
+  readonly node: NodeId;
+  readonly state: NodeState;
+  /** The node's last reported status, and whether it responded to the latest probe. */
+  readonly status: ProgramStatus | undefined;
+  readonly isResponsive: boolean;
+}
+
+/** The statistics of one second. `ms` is the end of that second. */
+export interface PerSecondSample extends SecondStats {
+  readonly ms: number;
+  readonly isPaused: boolean;
+}
+
+export interface TimelineLine {
+  readonly ms: number;
+  readonly text: string;
+  readonly tone: 'start' | 'stop' | 'bad' | 'note';
+}
+
+export interface ShownViolation extends SeenViolation {
+  readonly ms: number;
+  /** Whether the plan stops the run on a violation. */
+  readonly stopsRun: boolean;
+}
+
+export interface DashboardState {
+  readonly plan: Plan | undefined;
+  readonly folder: string;
+  readonly phase: Phase;
+  /** The time of the latest event and the time at which all nodes were up, in ms since the start. */
+  readonly ms: number;
+  readonly nodesUpAt: number | undefined;
+  readonly nodes: readonly NodeView[];
+  readonly links: readonly BrokenLink[];
+  readonly seconds: readonly PerSecondSample[];
+  readonly totals: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** Active and past faults, ordered by start time. */
+  readonly faults: readonly FaultView[];
+  readonly timeline: readonly TimelineLine[];
+  readonly isPaused: boolean;
+  readonly onlineProgress: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
+  readonly onlineCheckError: string | undefined;
+  readonly violation: ShownViolation | undefined;
+  readonly explanation: Explanation | undefined;
+}
+
+export const INITIAL_STATE: DashboardState = {
+  plan: undefined,
+  folder: '',
+  phase: 'starting',
+  ms: 0,
+  nodesUpAt: undefined,
+  nodes: [],
+  links: [],
+  seconds: [],
+  totals: { ok: 0, fail: 0, info: 0 },
+  faults: [],
+  timeline: [],
+  isPaused: false,
+  onlineProgress: undefined,
+  onlineCheckError: undefined,
+  violation: undefined,
+  explanation: undefined,
+};
+
+/** Returns the state after applying `event`. */
+export function nextDashboardState(before: DashboardState, event: RunEvent): DashboardState {
+  const after = applyEvent(before, event);
+  const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
+  return { ...after, ms: Math.max(before.ms, ms) };
+}
+
+function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
+  switch (event.kind) {
+    case 'started': {
+      const nodes = event.nodes.map((node): NodeView => ({
+        node,
+        state: 'down',
+        status: undefined,
+        isResponsive: false,
+      }));
+      return { ...before, plan: event.plan, folder: event.folder, nodes };
+    }
+    case 'programs': {
+      const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
+      return text === '' ? before : addTimelineNote(before, before.ms, text);
+    }
+    case 'notice':
+      return addTimelineNote(before, before.ms, event.text);
+    case 'up': {
+      const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
+      return addTimelineNote(
+        { ...before, phase: 'running', nodesUpAt: event.ms, nodes },
+        event.ms,
+        'all nodes up',
+      );
+    }
+    case 'first-op':
+      return addTimelineNote(before, event.ms, 'first operation answered');
+    case 'second':
+      return addPerSecondStats(before, event.second, event.ms);
+    case 'fault': {
+      const text = describeFault(event.op);
+      const faults = applyNemesisOp(before.faults, event.op);
+      const isBad = event.op.type === 'fail' || event.op.type === 'info';
+      const tone = isBad ? 'bad' : event.op.f.endsWith('.start') ? 'start' : 'stop';
+      const ms = event.op.time / 1e6;
+      return text === undefined
+        ? { ...before, faults }
+        : addTimelineNote({ ...before, faults }, ms, text, tone);
+    }
+    case 'host': {
+      const { node, state, reason } = event.event;
+      const nodes = before.nodes.map((one) =>
+        one.node === node ? { ...one, state, isResponsive: false } : one,
+      );
+      return addTimelineNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
+    }
+    case 'misfit':
+      return addTimelineNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
+    case 'look': {
+      const { node, state, status } = event.look;
+      const nodes = before.nodes.map((one) =>
+        one.node === node
+          ? { node, state, status: status ?? one.status, isResponsive: status !== undefined }
+          : one,
+      );
+      return { ...before, nodes };
+    }
+    case 'states': {
+      const stateByNode = new Map(event.states.map(({ node, state }) => [node, state]));
+      const nodes = before.nodes.map((one) => {
+        const state = stateByNode.get(one.node) ?? one.state;
+        return state === one.state ? one : { ...one, state, isResponsive: false };
+      });
+      return { ...before, nodes };
+    }
+    case 'links':
+      return { ...before, links: event.links };
+    case 'watched':
+      return { ...before, onlineProgress: { ...event.progress, recorded: event.recorded } };
+    case 'watch-lost':
+      return addTimelineNote(
+        { ...before, onlineCheckError: event.reason },
+        event.ms,
+        `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
+        'bad',
+      );
+    case 'workload':
+      return addTimelineNote(
+        { ...before, isPaused: event.paused },
+        event.ms,
+        event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
+      );
+    case 'ending':
+      return addTimelineNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
+    case 'violation': {
+      const violation = { ...event.violation, ms: event.ms, stopsRun: event.stops };
+      return addTimelineNote(
+        { ...before, violation },
+        event.ms,
+        `✗ violation: ${event.violation.description}`,
+        'bad',
+      );
+    }
+    case 'explained':
+      return { ...before, explanation: event.explanation };
+    case 'final-reads':
+      return addTimelineNote(
+        { ...before, phase: 'final-reads', isPaused: false },
+        event.ms,
+        'everything healed; final reads',
+      );
+    case 'log':
+      return before;
+    case 'judging':
+      return { ...before, phase: 'judging' };
+    case 'judged':
+      return { ...before, phase: 'judged' };
+  }
+}
+
+function addPerSecondStats(before: DashboardState, second: SecondStats, ms: number): DashboardState {
+  const { ok, fail, info } = before.totals;
+  return {
+    ...before,
+    seconds: [
+      ...before.seconds.slice(-MAX_RETAINED_SECONDS + 1),
+      { ...second, ms, isPaused: before.isPaused },
+    ],
+    totals: { ok: ok + second.ok, fail: fail + second.fail, info: info + second.info },
+  };
+}
+
+function addTimelineNote(
+  before: DashboardState,
+  ms: number,
+  text: string,
+  tone: TimelineLine['tone'] = 'note',
+): DashboardState {
+  const line = { ms, text: elideMiddle(text), tone };
+  return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
+}
+
+/** Returns the manual fault that is starting or active, if any. */
+export function activeManualFault({ faults }: DashboardState): FaultView | undefined {
+  return faults.findLast(({ lane, endTime }) => lane === 'hand' && endTime === undefined);
+}
+
+/** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */
+export function violationText({ checker, key, index, description }: SeenViolation): string {
+  const keySuffix = key === '' ? '' : ` on key ${elideMiddle(JSON.stringify(key))}`;
+  const shortDescription = elideMiddle(description);
+  if (checker === 'invariants')
+    return `broken invariant, ${shortDescription} (op ${formatWithCommas(index)})`;
+  return checker === 'transactions'
+    ? `${shortDescription} (op ${formatWithCommas(index)})`
+    : `violation${keySuffix}: no valid order allows ${shortDescription} (op ${formatWithCommas(index)})`;
+}

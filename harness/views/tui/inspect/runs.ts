@@ -1,0 +1,117 @@
+/** Finds the runs under a directory and reads a summary of each verdict. */
+import { isRunHistory } from '../../../../history/long.ts';
+import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { z } from 'zod';
+import { unsafeFileReason } from '../../../store/run-files.ts';
+import { RunFolder } from '../../../store/run-folder.ts';
+import { runVerdictSchema } from '../../../store/verdict.ts';
+
+/** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
+const MAX_DEPTH = 4;
+
+export interface RunLocation {
+  /** The absolute path. */
+  readonly path: string;
+  /** The path relative to the directory that was searched. */
+  readonly name: string;
+  readonly isLatest: boolean;
+  /** The start time, parsed from the folder's name, or else the folder's modification time. */
+  readonly startedAt: Date;
+}
+
+export interface RunSummary {
+  readonly plan: string;
+  readonly seed: number;
+  readonly host: string;
+  readonly started: string;
+  readonly verdict: 'valid' | 'invalid' | 'unknown';
+  readonly expect: 'valid' | 'invalid';
+  readonly met: boolean;
+  readonly interrupted: boolean;
+  readonly ops: number;
+  /** The name of the failure pattern, such as "stale read", if one was recognized. */
+  readonly pattern: string | null;
+}
+
+/** A run's verdict, or the reason why it has none: the run is unfinished or the file is damaged. */
+export type RunState = { readonly headline: RunSummary } | { readonly problem: string };
+
+/** Validates only the fields that the list shows, because check details can be large. */
+const runSummarySchema = z.object({
+  ...runVerdictSchema.pick({
+    plan: true,
+    seed: true,
+    host: true,
+    started: true,
+    verdict: true,
+    expect: true,
+    met: true,
+    interrupted: true,
+    ops: true,
+    explanation: true,
+  }).shape,
+});
+
+/** Returns the runs, newest first. Unreadable directories are skipped. */
+export function findRuns(root: string): readonly RunLocation[] {
+  const latest = resolveLatestLink(root);
+  return findRunFolders(root, 0)
+    .map((path) => ({ path, stamp: timestampOf(path) }))
+    .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
+    .map(({ path, stamp }) => ({
+      path,
+      name: relative(root, path),
+      isLatest: resolve(path) === latest,
+      startedAt: stamp,
+    }));
+}
+
+export function readRunState({ path }: RunLocation): RunState {
+  const { verdict } = new RunFolder(path);
+  const unsafe = unsafeFileReason(path, verdict);
+  if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };
+  let text: string;
+  try {
+    text = readFileSync(verdict, 'utf8');
+  } catch {
+    return { problem: 'not finished' };
+  }
+  try {
+    const { explanation, ...head } = runSummarySchema.parse(JSON.parse(text));
+    return { headline: { ...head, pattern: explanation?.pattern ?? null } };
+  } catch {
+    return { problem: 'verdict.json is damaged or from another version' };
+  }
+}
+
+/** Does not follow symbolic links, so the run that `latest` points to is listed only once. */
+function findRunFolders(folder: string, depth: number): readonly string[] {
+  let entries: readonly Dirent[];
+  try {
+    entries = readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+  if (depth > 0 && entries.some((entry) => isRunHistory(entry.name) && entry.isFile())) return [folder];
+  if (depth === MAX_DEPTH) return [];
+  return entries
+    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+    .flatMap((entry) => findRunFolders(join(folder, entry.name), depth + 1));
+}
+
+/** Returns the timestamp in the folder's name, or else its modification time. */
+function timestampOf(path: string): Date {
+  const [, day, hour, minute, second] = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/.exec(basename(path)) ?? [];
+  const dateFromName = new Date(`${day}T${hour}:${minute}:${second}Z`);
+  return Number.isNaN(dateFromName.getTime()) ? statSync(path).mtime : dateFromName;
+}
+
+function resolveLatestLink(root: string): string | undefined {
+  const link = join(root, 'latest');
+  try {
+    return lstatSync(link).isSymbolicLink() ? realpathSync(link) : undefined;
+  } catch {
+    return undefined;
+  }
+}

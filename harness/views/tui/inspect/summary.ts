@@ -1,0 +1,139 @@
+/** Renders the summary of a run: verdict, explanation, statistics, reproduction commands and environment. */
+import type { StatsDetails } from '../../../../checkers/run/stats.ts';
+import { isMeasurement } from '../../report/measurement.ts';
+import { truncatedHistoryWarning } from '../../report/shorter.ts';
+import { makeCommandsRunnable } from '../../../../platform/text/own-name.ts';
+import { formatWithCommas, formatMilliseconds } from '../../../../platform/text/text.ts';
+import type { RunVerdict } from '../../../store/verdict.ts';
+import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
+import type { CheckFindings } from './judging.ts';
+import type { Run } from './run.ts';
+import { expectationSpan, verdictSpan } from './words.ts';
+
+/** Renders the summary. `hint` is shown for a history that has no verdict. */
+export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
+  const { verdict } = run;
+  if (verdict === undefined)
+    return [
+      ...uncheckedHistoryLines(run, width),
+      ...findingLines(run, width, hint),
+      ...commandLines(run, width),
+    ];
+  return [
+    [
+      verdictSpan(verdict.verdict, verdict.verdict.toUpperCase()),
+      span(', '),
+      expectationSpan(verdict),
+      span(` · ${formatWithCommas(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
+    ],
+    [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],
+    ...truncatedHistoryLines(run, verdict, width),
+    [],
+    ...verdict.checks.flatMap((check) => checkLines(check, width)),
+    [],
+    ...explanationLines(verdict, width),
+    ...statsLines(verdict),
+    ...commandLines(run, width),
+    [],
+    ...wrapText(
+      Object.entries(verdict.environment)
+        .map(([name, value]) => `${name} ${value}`)
+        .join(' · '),
+      width,
+      'dim',
+    ),
+  ];
+}
+
+/** Warns if the history has fewer operations than the verdict. Needs the whole history to be loaded. */
+function truncatedHistoryLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
+  const shorter = history.isComplete ? truncatedHistoryWarning(verdict, history.counts.invoke) : undefined;
+  return shorter === undefined ? [] : wrapText(shorter, width, 'bad');
+}
+
+function uncheckedHistoryLines(run: Run, width: number): readonly Line[] {
+  const { counts, length, format, isComplete, problem } = run.history;
+  return [
+    ...(run.findings === undefined ? wrapText(run.problem ?? 'no verdict', width, 'unsure') : []),
+    ...(problem === undefined ? [] : wrapText(problem, width, 'bad')),
+    [],
+    line(
+      `${formatWithCommas(length)} ops in ${format}${isComplete ? '' : ' so far'}: ${formatWithCommas(counts.invoke)} operations invoked, ${formatWithCommas(counts.ok)} ok, ${formatWithCommas(counts.fail)} fail, ${formatWithCommas(counts.info)} info`,
+    ),
+    [],
+  ];
+}
+
+/** Renders the result of checking the history from within the inspector. */
+function findingLines({ findings }: Run, width: number, hint: string | undefined): readonly Line[] {
+  if (findings === undefined) return hint === undefined ? [] : [line(hint), []];
+  return [
+    [verdictSpan(findings.verdict, findings.verdict.toUpperCase()), span(' · judged here', 'dim')],
+    [],
+    ...findings.checks.flatMap((check) => checkLines(check, width)),
+    [],
+    ...explanationLines(findings, width),
+    ...statsLines(findings),
+  ];
+}
+
+const CHECKER_WIDTH = 14;
+
+function checkLines(
+  { checker, verdict, summary }: RunVerdict['checks'][number],
+  width: number,
+): readonly Line[] {
+  const mark = isMeasurement({ checker, verdict }) ? span('· ', 'dim') : verdictSpan(verdict, '');
+  return wrapText(summary, Math.max(10, width - CHECKER_WIDTH - 4)).map((part, row): Line => {
+    const head = row === 0 ? [mark, cell(checker, CHECKER_WIDTH)] : [span(' '.repeat(CHECKER_WIDTH + 2))];
+    return [...head, span('  '), ...part];
+  });
+}
+
+function explanationLines({ explanation }: CheckFindings, width: number): readonly Line[] {
+  if (explanation === null) return [];
+  return [
+    line(explanation.pattern, 'bad'),
+    ...explanation.sentences.flatMap((sentence) =>
+      wrapText(sentence, Math.max(10, width - 4)).map((part, row): Line => [
+        span(row === 0 ? '  ' : '    '),
+        ...part,
+      ]),
+    ),
+    [],
+  ];
+}
+
+function statsLines({ checks }: CheckFindings): readonly Line[] {
+  // A checker that crashed has different details, hence the optional chaining below.
+  const stats = checks.find(({ checker }) => checker === 'stats')?.details as unknown as
+    | StatsDetails
+    | null
+    | undefined;
+  if (stats?.functions === undefined) return [];
+  const rows = [...Object.entries(stats.functions), ['all', stats.total] as const];
+  const columnWidth = Math.max(10, ...rows.map(([f]) => Math.min(20, f.length)));
+  const head = ['ok', 'fail', 'unknown', 'p50', 'p99', 'max'];
+  return [
+    [cell('operations', columnWidth, 'dim'), ...head.map((name) => numberCell(name, 10, 'dim'))],
+    ...rows.map(([f, { ok, fail, info, open, latency }]): Line => [
+      cell(f, columnWidth),
+      ...[ok, fail, info + open].map((n) => numberCell(formatWithCommas(n), 10)),
+      ...(latency === null
+        ? []
+        : [latency.p50, latency.p99, latency.max].map((ms) => numberCell(formatMilliseconds(ms), 10))),
+    ]),
+    [],
+  ];
+}
+
+/** Renders the commands that reproduce the run, without wrapping, so that they can be copied. */
+function commandLines({ reproduceCommands }: Run, width: number): readonly Line[] {
+  return [
+    line('to reproduce (y copies the first):', 'dim'),
+    ...reproduceCommands.map((command): Line => [
+      span(width > 4 ? '  ' : ''),
+      span(makeCommandsRunnable(command), 'bold'),
+    ]),
+  ];
+}

@@ -1,0 +1,133 @@
+/**
+ * The building blocks of a screen: lines made of styled spans. A span escapes its text on construction, so control
+ * sequences in op values, logs or names never reach the terminal.
+ */
+import stringWidth from 'string-width';
+import { printableLine } from '../../../platform/text/printable.ts';
+
+/** Semantic styles. `theme.ts` maps them to colors. */
+export type Style =
+  | 'plain'
+  | 'dim'
+  | 'bold'
+  | 'title'
+  | 'good'
+  | 'bad'
+  | 'fault'
+  | 'unsure'
+  | 'chart'
+  | 'shaded'
+  | 'chosen';
+
+/** Fast path: text made only of printable characters that are one cell wide. */
+const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓─-▟■-◯✓✗]*$/;
+
+export class Span {
+  readonly text: string;
+  readonly style: Style;
+  /** The width in terminal cells. */
+  readonly width: number;
+
+  constructor(text: string, style: Style = 'plain') {
+    const isPlain = SINGLE_WIDTH_TEXT.test(text);
+    this.text = isPlain ? text : printableLine(text);
+    this.style = style;
+    this.width = isPlain ? text.length : stringWidth(this.text);
+  }
+}
+
+export type Line = readonly Span[];
+
+export function span(text: string, style?: Style): Span {
+  return new Span(text, style);
+}
+
+export function line(text: string, style?: Style): Line {
+  return [new Span(text, style)];
+}
+
+export function widthOf(line: Line): number {
+  return line.reduce((sum, { width }) => sum + width, 0);
+}
+
+/** Pads the line with spaces, or truncates it with `…`, to exactly `width` cells. */
+export function fitToWidth(line: Line, width: number): Line {
+  const missing = width - widthOf(line);
+  if (missing === 0) return line;
+  if (missing > 0) return [...line, new Span(' '.repeat(missing))];
+  const keptSpans: Span[] = [];
+  let room = width - 1;
+  for (const one of line) {
+    if (one.width <= room) keptSpans.push(one);
+    else {
+      const text = fittingPrefix(one.text, room);
+      keptSpans.push(new Span(text, one.style));
+      room -= keptSpans.at(-1)!.width;
+      break;
+    }
+    room -= one.width;
+  }
+  const end = width > 0 ? [new Span('…', 'dim'), new Span(' '.repeat(Math.max(0, room)))] : [];
+  return [...keptSpans, ...end].filter((one) => one.width > 0);
+}
+
+/** Returns left-aligned text of exactly `width` cells. `numberCell` aligns right. */
+export function cell(text: string, width: number, style?: Style): Span {
+  return new Span(fitText(text, width), style);
+}
+
+export function numberCell(text: string, width: number, style?: Style): Span {
+  return new Span(fitText(text, width).trimEnd().padStart(width), style);
+}
+
+/** Places blocks of lines side by side, padding the shorter ones with blank lines. */
+export function sideBySide(
+  columns: readonly { readonly lines: readonly Line[]; readonly width: number }[],
+): Line[] {
+  const height = Math.max(0, ...columns.map(({ lines }) => lines.length));
+  return Array.from({ length: height }, (_, row) =>
+    columns.flatMap(({ lines, width }) => fitToWidth(lines[row] ?? [], width)),
+  );
+}
+
+/** Word-wraps `text` to `width` cells, splitting words that are longer than a line. */
+export function wrapText(text: string, width: number, style?: Style): Line[] {
+  const lines: Line[] = [];
+  let now = '';
+  for (let word of new Span(text).text.split(' ')) {
+    while (stringWidth(word) > width) {
+      if (now !== '') lines.push(line(now, style));
+      now = '';
+      const head = fittingPrefix(word, width) || fittingPrefix(word, Infinity, 1);
+      lines.push(line(head, style));
+      word = word.slice(head.length);
+    }
+    const longer = now === '' ? word : `${now} ${word}`;
+    if (stringWidth(longer) <= width) now = longer;
+    else {
+      lines.push(line(now, style));
+      now = word;
+    }
+  }
+  return [...lines, line(now, style)];
+}
+
+function fitText(text: string, width: number): string {
+  return fitToWidth([new Span(text)], width)
+    .map((one) => one.text)
+    .join('');
+}
+
+const graphemeSegmenter = new Intl.Segmenter();
+
+/** Returns the longest prefix that fits in `room` cells and has at most `most` graphemes. */
+function fittingPrefix(text: string, room: number, most = Infinity): string {
+  if (SINGLE_WIDTH_TEXT.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
+  let prefix = '';
+  let count = 0;
+  for (const { segment } of graphemeSegmenter.segment(text)) {
+    if (++count > most || stringWidth(prefix + segment) > room) break;
+    prefix += segment;
+  }
+  return prefix;
+}
