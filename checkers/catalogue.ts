@@ -21,7 +21,7 @@ import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongHistoryChecker, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
 import { AnswersChecker } from './run/answers.ts';
-import { LogPatternChecker, PANIC_PATTERN, type LogPatternOptions } from './run/log-pattern.ts';
+import { LogPatternChecker, PANIC_PATTERN, type LogPatternOptions } from './run/crashes/log-pattern.ts';
 import { MessageLogChecker, LOGS_FUNCTIONS } from './objects/logs.ts';
 import { MAPREDUCE_FUNCTIONS, createMapReduceOutputChecker } from './mapreduce/mapreduce-output.ts';
 import { SequentialConsistencyChecker } from './sequential/sequential.ts';

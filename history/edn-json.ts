@@ -1,4 +1,4 @@
-/** Reads maps and names alike whether they came from JSON or from EDN, whose values are tagged (`formats/edn-value.ts`). */
+/** Reads maps and names alike whether they came from JSON or from EDN, whose values are tagged (`formats/edn/edn-value.ts`). */
 import { isList, isObject, unwrapTag } from './json.ts';
 import { formatValue } from './notation.ts';
 import type { Json } from './op.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { EdnReader } from './formats/edn-reader.ts';
-import { exactJson } from './formats/edn-value.ts';
+import { EdnReader } from './formats/edn/edn-reader.ts';
+import { exactJson } from './formats/edn/edn-value.ts';
 import { formatValue, withoutTags } from './notation.ts';
 
 const EDN = [

@@ -1,6 +1,6 @@
 /**
  * Formats values for people. A history stores what JSON lacks as tagged objects, such as `{"#keyword": "a"}`
- * (`formats/edn-value.ts`); messages show these in EDN notation, `:a`, and all other values as JSON.
+ * (`formats/edn/edn-value.ts`); messages show these in EDN notation, `:a`, and all other values as JSON.
  */
 import { isList, isObject } from './json.ts';
 import type { Json } from './op.ts';

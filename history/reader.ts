@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readChunks, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
 import { detectFormat, createParser, type FormatName } from './formats/detect.ts';
-import { JsonLinesParser } from './formats/jsonl.ts';
+import { JsonLinesParser } from './formats/json/jsonl.ts';
 import type { KeySource, Parser } from './formats/parser.ts';
 import { isRunHistory } from './long.ts';
 import { HistoryFormatError, type TornLine } from './malformed.ts';

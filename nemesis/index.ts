@@ -1,5 +1,5 @@
 /** Fault injection: the catalogue of faults, and the nemesis that runs them. */
-import { faults as faultsByName } from './faults.ts';
+import { faults as faultsByName } from './faults/index.ts';
 import { shapes as shapesByName } from './grudge.ts';
 import { targets as targetsByName } from './targets.ts';
 

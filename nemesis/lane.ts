@@ -15,7 +15,7 @@ import {
   startFault,
   type Effect,
   type NemesisEntry,
-} from './faults.ts';
+} from './faults/index.ts';
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { heldPointText, type HeldNode, type Moment } from './moments/moment.ts';

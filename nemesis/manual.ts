@@ -1,4 +1,4 @@
-import type { NemesisEntry } from './faults.ts';
+import type { NemesisEntry } from './faults/index.ts';
 /**
  * Manual faults, which a user starts and heals during a run. They run one at a time in their own lane, `nemesis-hand`,
  * so they are recorded, observed and undone like planned faults but remain distinguishable from those.

@@ -3,7 +3,7 @@
  *
  * @module-tag drawn
  */
-import type { NemesisEntry } from './faults.ts';
+import type { NemesisEntry } from './faults/index.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';

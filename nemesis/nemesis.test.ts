@@ -1,4 +1,4 @@
-import type { NemesisEntry } from './faults.ts';
+import type { NemesisEntry } from './faults/index.ts';
 import { describe, expect, test } from 'vitest';
 import { runNemesis } from './nemesis.ts';
 import type { NemesisRecord } from './lane.ts';

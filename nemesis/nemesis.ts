@@ -22,7 +22,7 @@ import type { Branching } from './branching.ts';
 import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
-import type { NemesisEntry } from './faults.ts';
+import type { NemesisEntry } from './faults/index.ts';
 import { MANUAL_LANE_NAME, ManualFaultQueue, type ManualFaults } from './manual.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';

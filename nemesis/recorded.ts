@@ -1,5 +1,5 @@
 /** The recorded fault schedule of a run, which is stored in `schedule.json` and executed by a replay. */
-import { effectSchema } from './faults.ts';
+import { effectSchema } from './faults/index.ts';
 import { z } from 'zod';
 import { MANUAL_LANE_NAME } from './manual.ts';
 import { errorText } from './holds.ts';

@@ -1,7 +1,7 @@
 /** The end of an entry, and the moments that the nemesis detects itself. */
 import { expect, test } from 'vitest';
 import type { Timing } from './entry.ts';
-import type { NemesisEntry } from './faults.ts';
+import type { NemesisEntry } from './faults/index.ts';
 import type { Moment } from './moments/moment.ts';
 import { clockTiming, getProperty, fixedSpan, pauseNodeEntry, NemesisFixture } from './testing/scene.ts';
 

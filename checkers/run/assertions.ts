@@ -11,8 +11,8 @@ import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import type { LogLines } from './log-lines.ts';
-import { anomalyKindFromOutput } from './log-template.ts';
+import type { LogLines } from './crashes/log-lines.ts';
+import { anomalyKindFromOutput } from './crashes/log-template.ts';
 
 export type FailedAssertion = {
   readonly node: string;

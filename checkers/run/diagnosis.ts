@@ -3,8 +3,8 @@ import type { Op } from '../../history/op.ts';
 import { parseNodeSample } from '../invariants/samples.ts';
 import { joinWithAnd } from '../wording.ts';
 import type { ErrorCounts } from './function-outcomes.ts';
-import { NODE_LOG, formatLogLine, type LogLines } from './log-lines.ts';
-import { templateOf } from './log-template.ts';
+import { NODE_LOG, formatLogLine, type LogLines } from './crashes/log-lines.ts';
+import { templateOf } from './crashes/log-template.ts';
 
 /** A timeout with a value is a setting, which many programs print at every start. */
 const PROBLEM_PATTERN =

@@ -18,7 +18,7 @@ import { Diagnosis } from './diagnosis.ts';
 import { FaultLog, isImportedFault, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
-import type { LogLines } from './log-lines.ts';
+import type { LogLines } from './crashes/log-lines.ts';
 import { UnobservedNodeTracker } from './node-use.ts';
 import {
   listShutdownKills,

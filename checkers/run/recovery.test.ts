@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { NodeCrashChecker } from './nodes.ts';
+import { NodeCrashChecker } from './crashes/nodes.ts';
 import { RecoveryChecker } from './recovery.ts';
 import type { CheckResult } from '../types.ts';
 

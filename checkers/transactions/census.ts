@@ -3,7 +3,7 @@
  * each level, so a fractured read would hide a lost update. This module instead finds the shortest cycle through each
  * anti-dependency.
  */
-import type { Dependencies } from './dependencies.ts';
+import type { Dependencies } from './lists/dependencies.ts';
 import { stronglyConnectedComponents, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
 import type { Level } from './levels.ts';

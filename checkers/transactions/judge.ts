@@ -11,8 +11,8 @@
  * schedule is attempted: if it succeeds the level holds, and otherwise the level is undecided.
  */
 import type { LimitedResource } from '../budget.ts';
-import { dependenciesOf, type Dependencies } from './dependencies.ts';
-import { addSessionEdges } from './edges.ts';
+import { dependenciesOf, type Dependencies } from './lists/dependencies.ts';
+import { addSessionEdges } from './lists/edges.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import {
   stronglyConnectedComponents,
@@ -26,9 +26,9 @@ import {
   WRITE_READ,
   WRITE_WRITE,
 } from './graph.ts';
-import { findMissedAppend, type MissedAppend } from './missed-appends.ts';
-import { findLevelByReplay } from './replay.ts';
-import { hasSchedule } from './schedule.ts';
+import { findMissedAppend, type MissedAppend } from './lists/missed-appends.ts';
+import { findLevelByReplay } from './lists/replay.ts';
+import { hasSchedule } from './lists/schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';
 import type { Recording } from './recording.ts';
 import type { Constraints } from './registers/constraints.ts';

@@ -9,7 +9,7 @@ import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
 import { type Level, LEVELS } from './levels.ts';
 import type { Recording } from './recording.ts';
 import { judgeRegisters } from './registers/judge.ts';
-import { judgeRepeatedElements } from './repeated-elements.ts';
+import { judgeRepeatedElements } from './lists/repeated-elements.ts';
 
 export interface TransactionOptions {
   /** The initial value: one value for all keys, or an object with a value per key. */

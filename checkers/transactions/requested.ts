@@ -1,6 +1,6 @@
 /** Decides whether the requested isolation level holds, including the levels that are checked only on request. */
 import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
-import { checkAtomicView } from './atomic-view.ts';
+import { checkAtomicView } from './lists/atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
 import type { LevelCheckResult } from './limits.ts';

@@ -4,7 +4,7 @@
  */
 import type { Branch } from '../../nemesis/branching.ts';
 import type { Readable } from 'node:stream';
-import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
+import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults/index.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';

@@ -1,6 +1,6 @@
 /** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
-import { anomalyKindFromOutput } from '../../checkers/run/log-template.ts';
+import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
 import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
 import { explainsUnknown, fulfilsExpectation, type Expectation } from './findings/expectation.ts';
 import { matchesAnySignature, deriveFindingKind, signatureOf, type Finding } from './findings/finding.ts';

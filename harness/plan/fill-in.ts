@@ -1,5 +1,5 @@
 /** Applies defaults to a validated plan. */
-import type { NemesisEntry } from '../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../nemesis/faults/index.ts';
 import { randomInt } from 'node:crypto';
 import { basename } from 'node:path';
 import type { OptionSpec, OptionValues } from '../../systems/contract.ts';

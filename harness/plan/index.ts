@@ -1,5 +1,5 @@
 /** Loads plans: takes YAML text and returns either a validated plan or all of its errors. */
-export type { NemesisEntry } from '../../nemesis/faults.ts';
+export type { NemesisEntry } from '../../nemesis/faults/index.ts';
 export type { Catalogue } from './fields/catalogue.ts';
 export { defaultOptions, nemesisEntry } from './fill-in.ts';
 export { findPlans } from './catalogue/find-plans.ts';

@@ -3,7 +3,7 @@
  * further checks.
  */
 import type { Branch } from '../../nemesis/branching.ts';
-import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../nemesis/faults/index.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
 import type { Guard } from '../../checkers/leases/guard.ts';

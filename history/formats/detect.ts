@@ -1,11 +1,11 @@
 /** Detects the format of a history from its first bytes, ignoring the file name. */
 import { HistoryFormatError } from '../malformed.ts';
-import { CsvParser } from './csv.ts';
-import { findHeader } from './csv-header.ts';
-import { EdnParser } from './edn.ts';
+import { CsvParser } from './csv/csv.ts';
+import { findHeader } from './csv/csv-header.ts';
+import { EdnParser } from './edn/edn.ts';
 import { JepsenTextParser, LOGGED_OP, PRINTED_OP } from './jepsen-text.ts';
-import { WRAPPER_START, JsonParser } from './json.ts';
-import { JsonLinesParser, COMMENT_LINE } from './jsonl.ts';
+import { WRAPPER_START, JsonParser } from './json/json.ts';
+import { JsonLinesParser, COMMENT_LINE } from './json/jsonl.ts';
 import type { Parser, ParserOptions } from './parser.ts';
 
 /** Display names of the formats. */

@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
-import { FastLineParser } from './fast-line.ts';
+import { FastLineParser } from './json/fast-line.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 let folder: string;

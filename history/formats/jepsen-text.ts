@@ -8,8 +8,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json } from '../op.ts';
-import { EdnReader } from './edn-reader.ts';
-import { exactJson } from './edn-value.ts';
+import { EdnReader } from './edn/edn-reader.ts';
+import { exactJson } from './edn/edn-value.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { parseMoment } from './moment.ts';

@@ -1,8 +1,8 @@
 /** Parses a single value that a user typed, in the notation that `formatValue` prints. */
 import { unwrapTag } from '../json.ts';
 import type { Json } from '../op.ts';
-import { EdnReader } from './edn-reader.ts';
-import { exactJson } from './edn-value.ts';
+import { EdnReader } from './edn/edn-reader.ts';
+import { exactJson } from './edn/edn-value.ts';
 import { FormError } from './form-reader.ts';
 
 /** Returns undefined if the text is neither JSON nor EDN. A bare word is rejected, since it is probably an unquoted string. */

@@ -7,7 +7,7 @@ import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { CallEvents, isCallEvent, isInvocationWithId } from './call-events.ts';
-import { ABSENT_NUMBER } from './fast-line.ts';
+import { ABSENT_NUMBER } from './json/fast-line.ts';
 import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
 import { parseMoment } from './moment.ts';

@@ -1,5 +1,5 @@
 /** Test fixture for a nemesis run: an in-memory host, a virtual clock and the recorded entries. */
-import type { NemesisEntry } from '../faults.ts';
+import type { NemesisEntry } from '../faults/index.ts';
 import { expect } from 'vitest';
 import type { Json } from '../../systems/contract.ts';
 import type { Span, Target, Timing } from '../entry.ts';

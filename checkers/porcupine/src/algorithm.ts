@@ -4,7 +4,7 @@
  */
 import type { Budget } from './budget.ts';
 import type { PartitionOperations, Model } from './model.ts';
-import type { Columns } from './rows.ts';
+import type { Columns } from './structures/rows.ts';
 import type { History, UndecidedResult } from './zones/history.ts';
 
 export type AlgorithmResult =
@@ -40,7 +40,7 @@ export class LazyLinearization {
   }
 }
 
-/** A linearization given as row numbers in the operation table (`rows.ts`) instead of as operation ids. */
+/** A linearization given as row numbers in the operation table (`structures/rows.ts`) instead of as operation ids. */
 export interface RowLinearization {
   readonly order: Int32Array;
   readonly columns: Columns;

@@ -18,7 +18,7 @@ import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
-import { makeOutcomeUnknown } from './prefix.ts';
+import { makeOutcomeUnknown } from './counterexample/prefix.ts';
 import { caseCount } from './testing/draws.ts';
 
 const RUNS = caseCount(20_000, 400);

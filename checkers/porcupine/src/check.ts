@@ -7,8 +7,14 @@ import type { Model, Operations, Partition, Verdict } from './model.ts';
 import type { Recording } from './recording.ts';
 import type { Replay } from './replay.ts';
 import type { CheckedHistory, CheckedPartition, CheckOptions, ChosenAlgorithm } from './result.ts';
-import { allocateRows, ROW_BYTES, encodeOperationRows, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
-import { ScratchArena, runWithScratchArena } from './scratch.ts';
+import {
+  allocateRows,
+  ROW_BYTES,
+  encodeOperationRows,
+  MAX_EAGER_PARTITIONS,
+  type Rows,
+} from './structures/rows.ts';
+import { ScratchArena, runWithScratchArena } from './structures/scratch.ts';
 import {
   visitInMemoryOrder,
   partitionHistory,
@@ -16,7 +22,7 @@ import {
   type LazyPartition,
   type PartitionedHistory,
 } from './split.ts';
-import { STATE_BYTES } from './states.ts';
+import { STATE_BYTES } from './structures/states.ts';
 import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
 import { checkPartition } from './check-partition.ts';
@@ -101,7 +107,7 @@ function largestPartitionSize(partitions: readonly LazyPartition<unknown, unknow
 }
 
 /**
- * Returns the numeric operation tables (`rows.ts`) of some partitions, if there was time to build them. `isAsked` is
+ * Returns the numeric operation tables (`structures/rows.ts`) of some partitions, if there was time to build them. `isAsked` is
  * true if an algorithm needs the tables.
  */
 type RowTableReader<S, I, O> = (
@@ -170,7 +176,7 @@ function hasTimedOut({ verdict, reason, counterexample }: CheckedPartition, opti
 
 /**
  * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, writes them to numeric
- * tables (`rows.ts`). Returns undefined if no tables were requested or time ran out.
+ * tables (`structures/rows.ts`). Returns undefined if no tables were requested or time ran out.
  */
 function validateAndBuildRows<S, I, O>(
   model: Model<S, I, O>,

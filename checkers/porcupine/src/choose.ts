@@ -13,7 +13,7 @@ export interface AlgorithmChoice extends ChosenAlgorithm {
   readonly name: AlgorithmName;
   readonly make: MakeAlgorithm;
   /**
-   * True if the algorithm uses the numeric operation tables (`rows.ts`), which are then built for all partitions in one
+   * True if the algorithm uses the numeric operation tables (`structures/rows.ts`), which are then built for all partitions in one
    * pass.
    */
   readonly usesRows?: boolean;

@@ -1,5 +1,5 @@
 /** Validates histories and converts events to operations. */
-import { findDuplicateId } from './ids.ts';
+import { findDuplicateId } from './structures/ids.ts';
 import type { Operation, Operations } from './model.ts';
 
 /** A call or a return, in order of time. An operation without a return is of unknown outcome. */

@@ -1,16 +1,16 @@
 /**
  * Records a history incrementally, so that it can be checked as soon as it is complete, and again later. Operations are
  * read, validated and partitioned as they arrive. Most states are numbered then too, unless there are thousands of
- * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
+ * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`structures/rows.ts`). The operation object
  * is retained only if the caller does not store it.
  */
-import { growInt32Array } from './grow.ts';
+import { growInt32Array } from './structures/grow.ts';
 import { OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
-import { createChunkViews, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './rows.ts';
+import { createChunkViews, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './structures/rows.ts';
 import { splitByIndex, type LazyPartition } from './split.ts';
-import { stateHasher } from './states.ts';
+import { stateHasher } from './structures/states.ts';
 
 /** Initial and maximum number of rows per allocation. Most histories are short. */
 const FIRST_SLAB_ROWS = 64;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { register } from './models/register.ts';
-import { createChunkViews, Rows, type Columns } from './rows.ts';
-import { ScratchArena } from './scratch.ts';
+import { createChunkViews, Rows, type Columns } from './structures/rows.ts';
+import { ScratchArena } from './structures/scratch.ts';
 import { parseTimeline } from './testing/timeline.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
 import { verifyWitness } from './verify.ts';

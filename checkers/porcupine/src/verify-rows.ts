@@ -1,9 +1,9 @@
 /**
  * Verifies a linearization against the recorded rows, independently of the search. Each row was checked against the
- * model when the row was written (see `rows.ts`).
+ * model when the row was written (see `structures/rows.ts`).
  */
-import { UNKNOWN_CAS, CAS, NOOP, READ, FAILED_CAS, WRITE } from './kinds.ts';
-import type { Columns } from './rows.ts';
+import { UNKNOWN_CAS, CAS, NOOP, READ, FAILED_CAS, WRITE } from './structures/kinds.ts';
+import type { Columns } from './structures/rows.ts';
 import type { verificationErrors } from './verify.ts';
 
 /** A verification error. `operation` is the position of the offending operation. */

@@ -1,5 +1,5 @@
 /** Verifies a linearization against the model and real-time order, independently of the search. */
-import { buildIdIndex, UNKNOWN_ID } from './ids.ts';
+import { buildIdIndex, UNKNOWN_ID } from './structures/ids.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
-import type { Dependencies } from '../dependencies.ts';
-import type { VersionOrder } from '../edges.ts';
+import type { Dependencies } from '../lists/dependencies.ts';
+import type { VersionOrder } from '../lists/edges.ts';
 import {
   AUXILIARY_EDGE,
   READ_WRITE,

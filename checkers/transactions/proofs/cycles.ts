@@ -1,6 +1,6 @@
 /** Describes a cycle of dependencies between transactions on lists, one sentence per step. */
 import { firstStopBetween } from '../../run/fault-sentences.ts';
-import type { Dependencies } from '../dependencies.ts';
+import type { Dependencies } from '../lists/dependencies.ts';
 import { READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Proof } from '../judge.ts';
 import { CYCLE_SENTENCE } from '../words.ts';

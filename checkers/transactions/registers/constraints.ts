@@ -5,7 +5,7 @@
  * Under snapshot isolation a transaction has two nodes, its begin and its commit; at other levels it has one. Each
  * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
-import { addSessionEdges, addRealTimeEdges } from '../edges.ts';
+import { addSessionEdges, addRealTimeEdges } from '../lists/edges.ts';
 import { AUXILIARY_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Int32List } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';

@@ -1,9 +1,14 @@
 /** Verifies an order of writes under parallel snapshot isolation, with the check for lists. */
 import type { Budget } from '../../budget.ts';
-import type { Dependencies } from '../dependencies.ts';
-import { addWriteOrderEdges, addAntiDependencies, estimateEdgeCount, type ExternalRead } from '../edges.ts';
+import type { Dependencies } from '../lists/dependencies.ts';
+import {
+  addWriteOrderEdges,
+  addAntiDependencies,
+  estimateEdgeCount,
+  type ExternalRead,
+} from '../lists/edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import { findMissedAppend } from '../missed-appends.ts';
+import { findMissedAppend } from '../lists/missed-appends.ts';
 import type { Constraints } from './constraints.ts';
 import type { NodeOrder } from './order.ts';
 import type { VersionPair } from './versions.ts';

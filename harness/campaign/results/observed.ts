@@ -2,10 +2,10 @@
  * What a run of a program reveals about the states that it reached. The search uses this beside code coverage,
  * which interpreted programs lack.
  */
-import { templateOf } from '../../../checkers/run/log-template.ts';
+import { templateOf } from '../../../checkers/run/crashes/log-template.ts';
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import type { FaultName } from '../../../nemesis/faults.ts';
+import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
 import { readSummary } from '../../../tracer/client/comparison.ts';

@@ -6,7 +6,7 @@
  * Entries go through the plan parser, so they are valid in a plan. Parameters not generated keep their defaults.
  */
 import { MIN_NODES_BY_TARGET, type Timing } from '../../../nemesis/entry.ts';
-import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { shapes } from '../../../nemesis/grudge.ts';
 import { randomStream, type Random } from '../../../nemesis/random.ts';
 import {

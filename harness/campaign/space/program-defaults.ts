@@ -1,5 +1,5 @@
 /** Defaults of the `explore` section for external programs, whose runs cost seconds and whose timeouts are long. */
-import type { FaultName } from '../../../nemesis/faults.ts';
+import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../plan/faults/index.ts';

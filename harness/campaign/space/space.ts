@@ -3,7 +3,7 @@
  * correct system fail, so system options vary only if the plan names them. For example, a heartbeat longer than the
  * election timeout, or leases with faulty clocks, are not bugs in the system.
  */
-import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { Span } from '../../../nemesis/entry.ts';
 import type { OptionValue } from '../../../systems/contract.ts';

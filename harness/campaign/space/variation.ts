@@ -2,7 +2,7 @@
  * Generates the plan of one seed. Each part of a variation has its own random stream, so one part can change while the
  * others stay the same.
  */
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { Span } from '../../../nemesis/entry.ts';
 import { randomStream } from '../../../nemesis/random.ts';
 import type { OptionValues } from '../../../systems/contract.ts';

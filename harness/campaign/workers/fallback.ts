@@ -1,5 +1,5 @@
 /** Runs a seed again in real time if the deterministic host cannot run its program. */
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { isThreadMoment } from '../../../nemesis/moments/moment.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { SeedOutcome } from '../outcome.ts';

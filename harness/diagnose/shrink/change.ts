@@ -1,6 +1,6 @@
 /** Plan transformations that remove parts and rename the rest to keep the plan valid. They do not run the plan. */
 import { owningNodeId } from '../../../nemesis/among.ts';
-import type { Effect } from '../../../nemesis/faults.ts';
+import type { Effect } from '../../../nemesis/faults/index.ts';
 import type { Link } from '../../../nemesis/host.ts';
 import {
   roundToNanoseconds,

@@ -2,8 +2,8 @@
  * Decides whether a run shows the finding that is being shrunk or replayed. A plan that loses acknowledged writes must not
  * become one that reads unwritten values, which indicates a different bug.
  */
-import { kindOfCrash } from '../../../checkers/run/exits.ts';
-import { reasonLine } from '../../../checkers/run/nodes.ts';
+import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
+import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
 import { listAt, getOwnProperty } from '../../../history/json.ts';
 import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';

@@ -1,7 +1,7 @@
 /** Every fault does what docs/reference/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { faults, type FaultName } from '../../../nemesis/faults.ts';
+import { faults, type FaultName } from '../../../nemesis/faults/index.ts';
 import { HOST_NAMES, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { JsonReader } from '../../../history/formats/json-reader.ts';
+import { JsonReader } from '../../../history/formats/json/json-reader.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import { parseExact, parseVerbatim } from './exact-json.ts';
 import { readMessage, splitObjects, addMessageId, type Message } from './message.ts';

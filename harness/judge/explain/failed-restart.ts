@@ -1,5 +1,5 @@
 /** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
-import { reasonLine, type NodesDetails } from '../../../checkers/run/nodes.ts';
+import { reasonLine, type NodesDetails } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import type { ProofPeriod } from './power-losses.ts';

@@ -1,6 +1,6 @@
 /** Sentences about the data that power losses undid before a violation, from the details of the `nodes` check. */
 import { describeLostWrites, hasLostData } from '../../../checkers/run/data-losses.ts';
-import type { NodesDetails } from '../../../checkers/run/nodes.ts';
+import type { NodesDetails } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime, plural } from '../../../platform/text/text.ts';
 

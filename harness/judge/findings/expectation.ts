@@ -1,5 +1,5 @@
 /** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
-import { CRASH_PREFIX } from '../../../checkers/run/exits.ts';
+import { CRASH_PREFIX } from '../../../checkers/run/crashes/exits.ts';
 import { matchesAnySignature, type Finding } from './finding.ts';
 
 export interface Expectation {

@@ -1,5 +1,5 @@
 /** Builds the catalogue from the built-in systems and the custom modules that plans refer to. */
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { shapes } from '../../../nemesis/grudge.ts';
 import { isProgram, type AnySystem, type Program } from '../../../systems/program.ts';
 import { systems } from '../../../systems/index.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { CLOCK_DEFAULTS, skewText } from '../../../nemesis/clock-fault.ts';
+import { CLOCK_DEFAULTS, skewText } from '../../../nemesis/faults/clock.ts';
 import { CLOCK_MODES } from '../../../nemesis/entry.ts';
-import { faults, type EntryOf } from '../../../nemesis/faults.ts';
-import { percent } from '../../../nemesis/packet.ts';
+import { faults, type EntryOf } from '../../../nemesis/faults/index.ts';
+import { percent } from '../../../nemesis/faults/packet.ts';
 import { chance, logUniform, pick, roundToThreeDigits } from './draw.ts';
 import {
   MAX_OFFSET,

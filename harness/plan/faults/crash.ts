@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { describeLostWrites, parseLosses } from '../../../checkers/run/data-losses.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import type { FaultEvidence, FaultDefinition } from './definition.ts';

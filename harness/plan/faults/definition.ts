@@ -4,7 +4,7 @@
  */
 import type { z } from 'zod';
 import type { Timing } from '../../../nemesis/entry.ts';
-import type { EffectOf, EntryOf, FaultName } from '../../../nemesis/faults.ts';
+import type { EffectOf, EntryOf, FaultName } from '../../../nemesis/faults/index.ts';
 import type { Json } from '../../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import type { Diagnostic, Path } from '../fields/diagnostic.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LINK_SETS } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { linkSetText } from '../../../nemesis/link-sets.ts';
 import { chance, logUniform } from './draw.ts';
 import { duration, strictObjectSchema } from '../fields/fields.ts';

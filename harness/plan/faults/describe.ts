@@ -2,7 +2,7 @@
 import { isObject } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import type { Span, Timing } from '../../../nemesis/entry.ts';
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
 import { definitionOf, faultDefinitions } from './index.ts';
 import { lookup } from '../fields/diagnostic.ts';

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { isObject, getOwnProperty } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { DEFAULT_SYNC_DELAY_MS } from '../../../nemesis/disk.ts';
+import { DEFAULT_SYNC_DELAY_MS } from '../../../nemesis/faults/disk.ts';
 import { DISK_FAULT_KINDS } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { logUniform, pick } from './draw.ts';
 import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
 import { ownProperty, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';

@@ -6,7 +6,7 @@ import {
   type LinkSet,
   type NamedTarget,
 } from '../../../nemesis/entry.ts';
-import type { FaultName } from '../../../nemesis/faults.ts';
+import type { FaultName } from '../../../nemesis/faults/index.ts';
 import type { CutMode } from '../../../nemesis/host.ts';
 import type { Random } from '../../../nemesis/random.ts';
 import { chance, pick, roundToThreeDigits } from './draw.ts';

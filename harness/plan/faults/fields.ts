@@ -1,7 +1,7 @@
 /** Plan field schemas that several faults share. */
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../../nemesis/entry.ts';
-import { faults, type FaultName } from '../../../nemesis/faults.ts';
+import { faults, type FaultName } from '../../../nemesis/faults/index.ts';
 import { NODE_ID, duration, strictObjectSchema, oneOrMore, nonEmptyStringSchema } from '../fields/fields.ts';
 import { GROUP_NAME } from '../../hosts/topology.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isObject, getOwnProperty } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { minorityOf } from '../../../nemesis/grudge.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { plural } from '../../../platform/text/text.ts';

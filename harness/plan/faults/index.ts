@@ -1,6 +1,6 @@
 /** The definitions of all faults, by name. */
 import { z } from 'zod';
-import type { FaultName } from '../../../nemesis/faults.ts';
+import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { clock } from './clock.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';

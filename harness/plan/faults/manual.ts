@@ -1,6 +1,6 @@
 /** The dashboard's menu of manual faults: first a kind of fault, then the nodes or links to affect. */
 import type { LinkSet, Target } from '../../../nemesis/entry.ts';
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 
 export interface ManualFaultChoice {

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LINK_SETS } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { linkSetText } from '../../../nemesis/link-sets.ts';
-import { probabilitiesText } from '../../../nemesis/packet.ts';
+import { probabilitiesText } from '../../../nemesis/faults/packet.ts';
 import { chance, logUniform, roundToThreeDigits } from './draw.ts';
 import { strictObjectSchema, fractionSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { describeCut } from '../../../nemesis/cut.ts';
 import { DIRECTIONS, CUT_MODES, PARTITION_SHAPES, type PartitionShape } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { shapes } from '../../../nemesis/grudge.ts';
 import { chance, pick } from './draw.ts';
 import { strictObjectSchema } from '../fields/fields.ts';

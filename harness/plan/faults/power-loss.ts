@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DATA_LOSS_KINDS } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
-import { MAX_SEED } from '../../../nemesis/power-loss.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
+import { MAX_SEED } from '../../../nemesis/faults/power-loss.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { QUIET_EFFECT } from '../../../nemesis/quiet.ts';
+import { QUIET_EFFECT } from '../../../nemesis/faults/quiet.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
 import {

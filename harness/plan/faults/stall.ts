@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { stallEffect } from '../../../nemesis/stall.ts';
+import { stallEffect } from '../../../nemesis/faults/stall.ts';
 import { MAX_CLIENTS, boundedIntegerSchema, strictObjectSchema } from '../fields/fields.ts';
 import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';

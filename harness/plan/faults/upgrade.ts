@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { getOwnProperty } from '../../../history/json.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';

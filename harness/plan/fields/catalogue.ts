@@ -1,5 +1,5 @@
 /** The systems, workloads, partition shapes and hosts that a plan can refer to. */
-import type { FaultName } from '../../../nemesis/faults.ts';
+import type { FaultName } from '../../../nemesis/faults/index.ts';
 import type { PartitionShape } from '../../../nemesis/entry.ts';
 import type { ShapeSpec } from '../../../nemesis/grudge.ts';
 import type { CutMode } from '../../../nemesis/host.ts';

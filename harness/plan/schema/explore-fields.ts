@@ -1,6 +1,6 @@
 /** Schema of the `explore` section, which defines what varies from seed to seed. */
 import { z } from 'zod';
-import { faults, type FaultName } from '../../../nemesis/faults.ts';
+import { faults, type FaultName } from '../../../nemesis/faults/index.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import {
   MAX_CLIENTS,

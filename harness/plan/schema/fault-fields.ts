@@ -1,5 +1,5 @@
 /** Converts between the plan fields of a fault and a `NemesisEntry` with all defaults applied. */
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { definitionOf, type PlanFaultEntry } from '../faults/index.ts';
 import { toTimingFields, timingOf } from '../validate/timing.ts';
 

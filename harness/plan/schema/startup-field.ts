@@ -1,6 +1,6 @@
 /** The plan's `startup`: faults that are injected before the workload begins. */
 import { z } from 'zod';
-import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { nemesisEntrySchema } from '../faults/index.ts';
 import { strictObjectSchema, MAX_LANES } from '../fields/fields.ts';
 import { STARTUP_PHASES, type StartupPhase } from '../../hosts/host.ts';

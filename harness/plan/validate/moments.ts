@@ -2,7 +2,7 @@
  * Validates the `on` field of faults that start at a *moment* (such as a file operation or a change of role), and applies the default
  * target of such faults.
  */
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
 import { rawOperationOf } from '../faults/moment-fields.ts';
 import type { Catalogue } from '../fields/catalogue.ts';

@@ -1,7 +1,7 @@
 /** Validates the nodes that a fault names in `target` and `among`. */
 import { isProcessId, owningNodeId } from '../../../nemesis/among.ts';
 import { NAMED_TARGETS, MIN_NODES_BY_TARGET } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { NODE_ID, ROLE_PATTERN } from '../fields/fields.ts';
 import {
   lookup,

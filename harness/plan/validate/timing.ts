@@ -1,6 +1,6 @@
 /** Validates the timing fields of a fault and applies their defaults. */
 import type { Span, Timing } from '../../../nemesis/entry.ts';
-import { faults } from '../../../nemesis/faults.ts';
+import { faults } from '../../../nemesis/faults/index.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import type { PlanFaultEntry } from '../faults/index.ts';
 import { planFieldsToMoment, momentToPlanFields } from '../faults/moment-fields.ts';

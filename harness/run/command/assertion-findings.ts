@@ -1,6 +1,6 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
 import { AssertionsChecker, type AssertionsDetails } from '../../../checkers/run/assertions.ts';
-import { anomalyKindFromOutput } from '../../../checkers/run/log-template.ts';
+import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSERTIONS_FILE } from '../../../tracer/client/protocol.ts';

@@ -1,8 +1,8 @@
 /** Derives the findings of a command from how it ended and what it printed. */
 import { stripVTControlCharacters } from 'node:util';
-import { findCrashReports, type CrashReport } from '../../../checkers/run/crash-reports.ts';
-import { formatLogLine } from '../../../checkers/run/log-lines.ts';
-import { anomalyKindFromOutput } from '../../../checkers/run/log-template.ts';
+import { findCrashReports, type CrashReport } from '../../../checkers/run/crashes/crash-reports.ts';
+import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
+import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import type { TracerEnd } from '../../../tracer/client/protocol.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';

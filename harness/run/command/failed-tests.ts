@@ -1,5 +1,5 @@
 /** Recognizes the failed tests in the output of common test runners. */
-import { formatLogLine } from '../../../checkers/run/log-lines.ts';
+import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
 
 export interface FailedTest {
   readonly name: string;

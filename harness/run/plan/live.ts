@@ -2,7 +2,7 @@
  * Commands that a live observer, such as the dashboard, can send to a run. Their effects are emitted as events and
  * recorded in the history, so that the judge can account for them.
  */
-import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 
 export interface RunHandle {

@@ -2,8 +2,8 @@
  * Interned sets of small integers: equal sets have the same number. A set is a binary tree over 32-bit words, and equal
  * subtrees are shared. Adding an item creates at most one node per tree level, regardless of the set's size.
  */
-import { growInt32Array } from '../grow.ts';
-import { NO_ENTRY, IntPairMap } from '../pairs.ts';
+import { growInt32Array } from '../structures/grow.ts';
+import { NO_ENTRY, IntPairMap } from '../structures/pairs.ts';
 
 export const EMPTY_SET = 0;
 

@@ -6,10 +6,10 @@
  * independent evidence.
  */
 import type { Budget } from '../budget.ts';
-import { KeyInterner } from '../key.ts';
+import { KeyInterner } from '../structures/key.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
-import { NO_ENTRY, IntPairMap } from '../pairs.ts';
-import { StateTable } from '../states.ts';
+import { NO_ENTRY, IntPairMap } from '../structures/pairs.ts';
+import { StateTable } from '../structures/states.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;

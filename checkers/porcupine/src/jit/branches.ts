@@ -20,7 +20,7 @@
  *   its value, then applying the write now is usually no better than keeping the current state (`#canDeferUnobservedWrite`).
  */
 import { NO_STATE } from './classes.ts';
-import { UNKNOWN_CAS, CAS, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { Lookahead } from './lookahead.ts';
 import { hasSlot, lowestSlot } from './slots.ts';

@@ -3,10 +3,21 @@
  * model's `step` is called once per (state, class) pair, and never for effects that declare their result.
  */
 import type { Budget } from '../budget.ts';
-import { KeyInterner } from '../key.ts';
-import { UNKNOWN_CAS, CAS, NONE, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { KeyInterner } from '../structures/key.ts';
+import {
+  UNKNOWN_CAS,
+  CAS,
+  NONE,
+  NOOP,
+  OPAQUE,
+  PURE,
+  READ,
+  FAILED_CAS,
+  UPDATE,
+  WRITE,
+} from '../structures/kinds.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
-import { ABSENT, type StateTable } from '../states.ts';
+import { ABSENT, type StateTable } from '../structures/states.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
@@ -127,7 +138,7 @@ export class OperationClasses<S, I, O> {
   }
 
   /**
-   * Returns the class of an operation that is given by its kind (`kinds.ts`) and state numbers. Appends are not
+   * Returns the class of an operation that is given by its kind (`checkers/porcupine/src/structures/kinds.ts`) and state numbers. Appends are not
    * supported.
    */
   classifyTransition(kind: number, from: number, to: number, isKnown: boolean): number {

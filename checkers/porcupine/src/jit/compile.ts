@@ -16,7 +16,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { OperationClasses } from './classes.ts';
-import { UNKNOWN_CAS, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, NOOP, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import { StateDemand } from './demand.ts';
 import { ObservationHorizon } from './horizon.ts';
 import {
@@ -28,7 +28,7 @@ import {
   type Columns,
 } from './layout.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
-import { StateTable } from '../states.ts';
+import { StateTable } from '../structures/states.ts';
 import type { History } from '../zones/history.ts';
 
 /** The `classOf` entry of an operation that is left out of the search. */

@@ -11,7 +11,7 @@
  * state.
  */
 import type { OperationClasses } from './classes.ts';
-import { UNKNOWN_CAS, CAS, READ, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, READ, WRITE } from '../structures/kinds.ts';
 import type { ObservationHorizon, ObservedOperations } from './horizon.ts';
 
 const NEVER_NEEDED = -1;

@@ -14,9 +14,9 @@
  */
 import type { Budget } from '../budget.ts';
 import type { OperationClasses } from './classes.ts';
-import { UNKNOWN_CAS, CAS, READ, FAILED_CAS, UPDATE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, READ, FAILED_CAS, UPDATE } from '../structures/kinds.ts';
 import type { Model } from '../model.ts';
-import type { StateTable } from '../states.ts';
+import type { StateTable } from '../structures/states.ts';
 
 const NEVER_OBSERVED = -1;
 const NO_PARENT = -1;

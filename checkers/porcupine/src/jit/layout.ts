@@ -4,7 +4,7 @@
  * Operations are read once. After that, only numeric columns are used, indexed by position in call order.
  */
 import type { ObservedOperations } from './horizon.ts';
-import { sortByTime } from '../by-time.ts';
+import { sortByTime } from '../structures/by-time.ts';
 
 /** The return position of an operation that never returns. */
 export const NEVER_RETURNS = 2 ** 31 - 1;

@@ -3,7 +3,7 @@
  * because the state that it needs can no longer be produced (`demand.ts`). Without this lookahead the search would fail
  * only at that operation's return, after trying everything in between.
  */
-import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
+import { CAS, READ, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { lowestSlot } from './slots.ts';
 import {

@@ -17,7 +17,7 @@
  *   same states, so it joins `linearizedSlots`.
  */
 import { NO_STATE } from './classes.ts';
-import { UNKNOWN_CAS, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { EMPTY_MULTISET, MultisetTable } from './spent.ts';
 import { lowestSlot } from './slots.ts';

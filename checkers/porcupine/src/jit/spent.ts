@@ -6,9 +6,9 @@
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
  */
-import { growInt32Array } from '../grow.ts';
+import { growInt32Array } from '../structures/grow.ts';
 import { scatterHash } from '../models/hash.ts';
-import { NO_ENTRY, IntPairMap } from '../pairs.ts';
+import { NO_ENTRY, IntPairMap } from '../structures/pairs.ts';
 
 export const EMPTY_MULTISET = 0;
 

@@ -5,7 +5,7 @@
  * point where it leaves the state unchanged, or right before a write that overwrites its effect.
  */
 import { NO_STATE } from './classes.ts';
-import { UNKNOWN_CAS, NOOP, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, NOOP, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_ALREADY_LINEARIZED, CHOICE_LINEARIZE_NOW } from './position.ts';
 import type { SearchPath } from './search.ts';

@@ -3,7 +3,7 @@
  * operation returns. Until then, a read may return anything and imposes no constraint, and a compare-and-set (cas) may
  * succeed or fail.
  */
-import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import type { State, StatePool } from './state-pool.ts';
 

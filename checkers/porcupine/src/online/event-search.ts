@@ -3,7 +3,7 @@
  * limits that keep the search cheap. In both modes every resulting configuration is really possible, so the history so
  * far is linearizable if any remains. An empty result proves a violation only in exact mode.
  */
-import { CAS } from '../kinds.ts';
+import { CAS } from '../structures/kinds.ts';
 import type { Action } from './action.ts';
 import {
   Configuration,

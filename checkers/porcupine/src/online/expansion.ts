@@ -14,7 +14,7 @@
  * - Every operation is tried if the returning operation depends on the state in another way, as a failed cas or an
  *   append does, or if the model declares no effect for some operation.
  */
-import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
 import {

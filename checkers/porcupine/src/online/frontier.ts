@@ -7,7 +7,7 @@
  * read-only operation. The states may differ if B used an extra write of unknown outcome that stores B's state, because
  * A can use that write later. See `Lookahead` for further rules.
  */
-import { UNKNOWN_CAS, UPDATE } from '../kinds.ts';
+import { UNKNOWN_CAS, UPDATE } from '../structures/kinds.ts';
 import { LINEARIZED, MAYBE_LINEARIZED, PENDING, isSubMultiset, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { Lookahead } from './lookahead.ts';

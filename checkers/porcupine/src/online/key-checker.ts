@@ -22,7 +22,7 @@
  * Operations whose outcome stays unknown are only counted (see `UnknownOperations`). Because the base is complete, an
  * operation that took effect in every base configuration took effect in every linearization.
  */
-import type { KeyInterner } from '../key.ts';
+import type { KeyInterner } from '../structures/key.ts';
 import type { Model } from '../model.ts';
 import { createAction } from './action.ts';
 import { Configuration, countClassUses, type VisitedState } from './configuration.ts';

@@ -15,7 +15,7 @@
  * called before the read's return has then ended. A state that none of those operations observes must be overwritten
  * before the read takes effect, because the read saw a different state.
  */
-import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, OPAQUE, PURE, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
 import { LINEARIZED } from './configuration.ts';

@@ -3,7 +3,7 @@
  * It gives the same verdicts as the whole-history checks, without storing the history. See `KeyChecker`.
  */
 import { MalformedHistory, type Event } from '../events.ts';
-import { KeyInterner } from '../key.ts';
+import { KeyInterner } from '../structures/key.ts';
 import type { Model, Verdict } from '../model.ts';
 import { KeyChecker } from './key-checker.ts';
 import type { OnlineOperation } from './operation.ts';

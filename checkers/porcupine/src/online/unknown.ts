@@ -3,7 +3,7 @@
  * interchangeable, so they are only counted: the number called and, per configuration, the number that took effect.
  * Operations that took effect in every configuration are discarded.
  */
-import { UNKNOWN_CAS, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, WRITE } from '../structures/kinds.ts';
 import type { Action } from './action.ts';
 import type { State } from './state-pool.ts';
 

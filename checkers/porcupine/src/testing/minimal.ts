@@ -3,7 +3,7 @@
  * operations took effect.
  */
 import type { Model, Operation } from '../model.ts';
-import { makeOutcomeUnknown } from '../prefix.ts';
+import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import type { CheckedPartition } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 

@@ -10,7 +10,7 @@
 import type { Budget } from '../budget.ts';
 import type { Evidence, Violation } from './evidence.ts';
 import type { History } from './history.ts';
-import { NONE } from '../kinds.ts';
+import { NONE } from '../structures/kinds.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 export interface Blocks {

@@ -12,7 +12,7 @@
  */
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
-import { UNKNOWN_CAS, CAS, NONE, READ, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, READ, UPDATE, WRITE } from '../structures/kinds.ts';
 import { NO_PRODUCER } from './texts.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 

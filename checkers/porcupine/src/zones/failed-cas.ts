@@ -6,7 +6,7 @@ import type { Model } from '../model.ts';
 import type { Blocks } from './blocks.ts';
 import type { Evidence, Violation } from './evidence.ts';
 import type { History } from './history.ts';
-import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { Order } from './order.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 

@@ -5,7 +5,7 @@
 import type { Violation } from './evidence.ts';
 import type { Model } from '../model.ts';
 import type { History, UndecidedResult } from './history.ts';
-import { CAS, NOOP, READ, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { CAS, NOOP, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
 export type PrefixResult = Int32Array | Violation | UndecidedResult;

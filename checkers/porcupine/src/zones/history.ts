@@ -3,11 +3,11 @@
  * identified by position, in an order consistent with real time: no operation precedes an operation that returned
  * before its call.
  */
-import { MODEL_ERROR, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
+import { MODEL_ERROR, CONTRADICTORY, NONE, OTHER } from '../structures/kinds.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
-import { ROW_BYTES, encodeOperationRows, type Columns, type Rows } from '../rows.ts';
-import { ScratchArena } from '../scratch.ts';
-import type { StateTable } from '../states.ts';
+import { ROW_BYTES, encodeOperationRows, type Columns, type Rows } from '../structures/rows.ts';
+import { ScratchArena } from '../structures/scratch.ts';
+import type { StateTable } from '../structures/states.ts';
 
 /** The algorithm does not apply or could not decide. */
 export interface UndecidedResult {

@@ -3,8 +3,8 @@
  * version comes first. The operations that observed the version, and the no-ops and failed cas operations assigned to
  * it (`slots.ts`), follow in an order consistent with real time.
  */
-import { NONE } from '../kinds.ts';
-import type { ScratchArena } from '../scratch.ts';
+import { NONE } from '../structures/kinds.ts';
+import type { ScratchArena } from '../structures/scratch.ts';
 import type { PartitionFacts } from './failed-cas.ts';
 import type { Slots } from './slots.ts';
 

@@ -7,9 +7,9 @@
  * first return or, if that time is inside a forward block, just before the forward block. `blocks.ts` defines these
  * terms.
  */
-import type { ScratchArena } from '../scratch.ts';
+import type { ScratchArena } from '../structures/scratch.ts';
 import type { Blocks } from './blocks.ts';
-import { sortByTime } from '../by-time.ts';
+import { sortByTime } from '../structures/by-time.ts';
 import type { Violation } from './evidence.ts';
 
 export interface Order {

@@ -15,7 +15,7 @@
  * that no choice works.
  */
 import type { Budget } from '../budget.ts';
-import { sortByTime } from '../by-time.ts';
+import { sortByTime } from '../structures/by-time.ts';
 import { rowLinearizationOf } from './linearization.ts';
 import {
   violationFromSurroundingProofs,
@@ -24,7 +24,7 @@ import {
 } from './failed-cas.ts';
 import type { PrefixResult } from './first-violation.ts';
 import { createUndecidedResult } from './history.ts';
-import { UNKNOWN_CAS, NONE, NOOP, FAILED_CAS, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, NONE, NOOP, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
 import { Slots } from './slots.ts';
 import { INITIAL_VERSION } from './versions.ts';
 

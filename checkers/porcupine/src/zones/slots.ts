@@ -12,7 +12,7 @@
  */
 import type { Blocks } from './blocks.ts';
 import type { History } from './history.ts';
-import { NONE } from '../kinds.ts';
+import { NONE } from '../structures/kinds.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 /** Maximum number of slots that `tryMoveBlockToEnd` looks back. */

@@ -5,7 +5,7 @@
  * decompositions are searched, and the operations that produced the string are returned only if there is exactly one.
  */
 import type { Budget } from '../budget.ts';
-import { NONE } from '../kinds.ts';
+import { NONE } from '../structures/kinds.ts';
 
 /** No operation can produce the state. */
 export const NO_PRODUCER = -2;

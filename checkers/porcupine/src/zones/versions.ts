@@ -6,7 +6,7 @@
 import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
 import { createUndecidedResult, type History, type UndecidedResult } from './history.ts';
-import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
+import { UNKNOWN_CAS, CAS, NONE, UPDATE, WRITE } from '../structures/kinds.ts';
 import { NO_PRODUCER, SEVERAL_PRODUCERS, StringProducerIndex, type Producer } from './texts.ts';
 
 /** The version before any operation. */

@@ -20,7 +20,7 @@ import {
   type History,
   type UndecidedResult,
 } from './history.ts';
-import { NONE } from '../kinds.ts';
+import { NONE } from '../structures/kinds.ts';
 import { orderBlocks } from './order.ts';
 import { placeOperations } from './placement.ts';
 import { buildVersions, type Versions } from './versions.ts';

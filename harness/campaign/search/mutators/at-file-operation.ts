@@ -2,7 +2,7 @@
  * Repeats a parent, and cuts the power during sequences of file operations that no seed has interrupted yet. A node that
  * restarts usually repeats the work that was interrupted, so one run can interrupt several of its steps in turn.
  */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { parseOperation } from '../../../../nemesis/moments/moment.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../plan/faults/draw.ts';

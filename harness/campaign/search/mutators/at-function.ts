@@ -1,5 +1,5 @@
 /** Repeats a parent, and holds a thread or cuts the power where it enters a function that few seeds have reached. */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { MAX_SEEDS_PER_FUNCTION } from '../../../store/coverage/reached-code.ts';
 import { chance, logUniform, pick, pickWeighted } from '../../../plan/faults/draw.ts';

@@ -1,5 +1,5 @@
 /** A mutator is one way to make the plan of a seed. */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { SearchSpace } from '../../space/space.ts';

@@ -1,5 +1,5 @@
 /** Every seed with dense faults ends with a period without faults, in which the system can show that it makes progress. */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { roundToThreeDigits } from '../../../plan/faults/draw.ts';
 
 const CALM_PERIOD = { share: 0.25, most: 6000 } as const;

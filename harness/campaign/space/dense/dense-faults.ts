@@ -2,7 +2,7 @@
  * Generates the faults of one seed of a program, from a few long faults to one every second. A seed combines up to four
  * parts: periodic faults, slow or lossy links throughout, an action, and faults at moments.
  */
-import type { FaultName, NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../../nemesis/random.ts';
 import { chance, logUniform, pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
 import {

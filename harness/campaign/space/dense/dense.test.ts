@@ -1,6 +1,6 @@
 /** The default faults of a program. */
 import { expect, test } from 'vitest';
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
 import { randomStream } from '../../../../nemesis/random.ts';
 import { timeSlots } from '../../../../nemesis/schedule.ts';

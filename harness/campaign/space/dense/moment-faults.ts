@@ -1,5 +1,5 @@
 /** Generates faults at the moments that every replicated program has, so that no run is needed to find them. */
-import type { FaultName, NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { chance, logUniform, pick, logUniformInteger } from '../../../plan/faults/draw.ts';
 import {

@@ -1,5 +1,5 @@
 /** Generates faults for the time in which the cluster forms and `prepare` runs. */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../../nemesis/random.ts';
 import { chance, logUniform, pick } from '../../../plan/faults/draw.ts';
 import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../../plan/faults/drawing.ts';

@@ -2,7 +2,7 @@
  * One test case of a fault: a plan entry, and what the probe (a test system that reports what it sees) must observe.
  */
 import { expect } from 'vitest';
-import type { FaultName } from '../../../../nemesis/faults.ts';
+import type { FaultName } from '../../../../nemesis/faults/index.ts';
 import { NODES, type Observation } from './probe-run.ts';
 import type { ProbeObservations } from './seen.ts';
 

@@ -5,7 +5,7 @@
  */
 import { expect, vi } from 'vitest';
 import type { Op } from '../../../../history/op.ts';
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { RunHandle } from '../../../run/plan/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';

@@ -1,5 +1,5 @@
 /** Decides from a run's plan what its disks must be able to do. */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { isFileMoment, type Moment } from '../../../../nemesis/moments/moment.ts';
 import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
 

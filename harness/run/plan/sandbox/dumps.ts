@@ -1,5 +1,5 @@
 /** Decides which dumps of a finished run are worth keeping, and unwinds them. */
-import type { NodesDetails } from '../../../../checkers/run/nodes.ts';
+import type { NodesDetails } from '../../../../checkers/run/crashes/nodes.ts';
 import { pruneDumps, readDumps, type Dump } from '../../../../tracer/client/stacks/dump.ts';
 import { readSurroundings } from '../../../store/surroundings.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';

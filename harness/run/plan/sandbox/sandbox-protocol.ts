@@ -2,7 +2,7 @@
  * IPC messages between the harness and the sandbox process, sent as structured clones. The program, its clients, the
  * faults and the recorder run in the sandbox. The terminal output and the verdict stay outside.
  */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
 import type { ClusterCopy } from '../../../hosts/programs/nodes/cluster-copy.ts';
 import type { SeenViolation } from '../../../judge/online/online-protocol.ts';

@@ -2,7 +2,7 @@
  * The dashboard's UI state and key handling: a pure function from a state and a key to a new state and an optional
  * action.
  */
-import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { KeyName } from '../keys.ts';
 import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';

@@ -2,7 +2,7 @@
  * The rows of a history in the inspector: one per non-blank line. Malformed lines are kept, so that a user can see
  * where a file is damaged.
  */
-import { FastLineParser } from '../../../../../history/formats/fast-line.ts';
+import { FastLineParser } from '../../../../../history/formats/json/fast-line.ts';
 import { opProblem } from '../../../../../history/formats/op-problem.ts';
 import type { Op } from '../../../../../history/op.ts';
 

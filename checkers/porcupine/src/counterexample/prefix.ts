@@ -1,0 +1,135 @@
+/**
+ * Finds the first unexplainable completion: the history up to the previous completion is linearizable, and the history
+ * up to this completion is not.
+ *
+ * The algorithm that found the history invalid may have looked ahead and stopped long before that completion, so
+ * prefixes are checked separately. In a prefix, operations that return after its end have an unknown outcome, and
+ * operations called after its end are dropped. A prefix of a linearizable history is linearizable, so bisection finds
+ * the first invalid prefix.
+ */
+import type { AlgorithmResult, Progress } from '../algorithm.ts';
+import type { Budget } from '../budget.ts';
+import { isUnknown } from '../jit/compile.ts';
+import type { Model, Operation } from '../model.ts';
+
+export interface FirstViolation<I, O> {
+  /** The history up to the completion of `blockedOperation`. */
+  readonly operations: readonly Operation<I, O>[];
+  /** The operation whose completion cannot be explained. */
+  readonly blockedOperation: Operation<I, O>;
+  /** Ids of a linearization of the history up to the previous completion. */
+  readonly longestLinearization: readonly number[];
+  /** Ids of operations that are probably enough to show the violation. */
+  readonly suspects: readonly number[];
+}
+
+/** Number of single steps backward before the step size starts to double. */
+const LINEAR_SEARCH_STEPS = 8;
+
+/** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
+export function makeOutcomeUnknown<S, I, O>(
+  model: Model<S, I, O>,
+  operation: Operation<I, O>,
+): Operation<I, O>[] {
+  const { input, output } = operation;
+  const kind = model.effect?.(input, output)?.kind;
+  const pure =
+    kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
+  return pure ? [] : [{ ...operation, output: undefined, return: Infinity }];
+}
+
+/**
+ * Finds the first violation in `operations`, which must be invalid. `suspects` probably show the violation, `progress`
+ * gives the number of completions already explained, and `decide` checks a prefix. Throws `OutOfBudget`.
+ */
+export function firstViolation<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  progress: Progress,
+  suspects: readonly number[],
+  decide: (operations: readonly Operation<I, O>[]) => AlgorithmResult,
+  budget: Budget,
+): FirstViolation<I, O> {
+  const completed = operations.filter((operation) => !isUnknown(operation));
+  completed.sort((a, b) => a.return - b.return);
+  let { longestLinearization } = progress;
+  let shownBy = suspects;
+  const isExplained = (last: number): boolean => {
+    budget.checkLimits();
+    const answer = decide(historyPrefix(model, operations, completed[last]!));
+    if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
+    if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
+    else longestLinearization = answer.witness;
+    return answer.kind === 'valid';
+  };
+  // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
+  let low = Math.min(progress.explainedCount, completed.length - 1);
+  let high = completed.length - 1;
+  const narrow = (probe: number): void => {
+    if (isExplained(probe)) low = probe + 1;
+    else high = probe;
+  };
+  if (progress.isMaximal && progress.suspects) {
+    high = low;
+    shownBy = progress.suspects;
+  } else if (progress.isMaximal && low < high) narrow(low);
+  // Start at the likely position: the last return among the operations reported as showing the violation, or just after
+  // the prefix known to be linearizable.
+  const shown = (): number => {
+    const last = lastReturnOf(shownBy, operations);
+    return last === undefined ? -1 : completed.findLastIndex((operation) => operation.return <= last);
+  };
+  if (low < high && shown() >= low) {
+    // An invalid prefix may show a violation among operations that returned earlier. Proving a prefix valid takes
+    // longer than proving it invalid, so the first steps backward are small.
+    for (let steps = 0, explained = false; low < high && !explained;) {
+      const suspected = shown();
+      const from = high;
+      if (suspected >= low && suspected < high) narrow(suspected);
+      else {
+        narrow(Math.max(high - Math.ceil(2 ** (steps - LINEAR_SEARCH_STEPS)), low));
+        steps++;
+      }
+      explained = high === from;
+    }
+  } else {
+    for (let step = 1, from = -1; low < high && from !== low; step *= 2) {
+      from = low;
+      narrow(Math.min(low + step - 1, high - 1));
+    }
+  }
+  while (low < high) narrow((low + high) >> 1);
+  const blockedOperation = completed[high]!;
+  return {
+    operations: historyPrefix(model, operations, blockedOperation),
+    blockedOperation,
+    longestLinearization,
+    suspects: shownBy,
+  };
+}
+
+function lastReturnOf(ids: readonly number[], operations: readonly Operation[]): number | undefined {
+  const idSet = new Set(ids);
+  let last: number | undefined;
+  for (const { id, return: end } of operations) {
+    if (end !== Infinity && idSet.has(id)) last = Math.max(last ?? end, end);
+  }
+  return last;
+}
+
+/** Returns the history up to and including the return of `last`. Intervals are closed, so calls at that time count. */
+function historyPrefix<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  last: Operation<I, O>,
+): Operation<I, O>[] {
+  const end = last.return;
+  const before: Operation<I, O>[] = [];
+  // This runs for every probe, and `flatMap` is ten times slower than a loop.
+  for (const operation of operations) {
+    if (operation.call > end) continue;
+    if (operation.return <= end || isUnknown(operation)) before.push(operation);
+    else before.push(...makeOutcomeUnknown(model, operation));
+  }
+  return before;
+}

@@ -1,0 +1,234 @@
+/**
+ * Decides whether a subset of a history's operations (the *kept* operations) contradict each other, regardless of which
+ * other operations took effect.
+ *
+ * Each other operation either takes effect between its call and return, with its recorded output, or never does. A
+ * contradiction is therefore a violation that no omitted operation could repair. If there is no contradiction, the
+ * search finds the fewest other operations that explain the kept operations.
+ *
+ * All configurations advance together from one return to the next. A configuration is a possible state plus the
+ * operations that took effect but have not returned. A kept operation must take effect by its return.
+ */
+import type { Budget } from '../budget.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
+import { StateTable } from '../structures/states.ts';
+
+/** Linked list of the operations outside the candidate counterexample that took effect, latest first. */
+interface UsedOperation<I, O> {
+  readonly operation: Operation<I, O>;
+  readonly previous: UsedOperation<I, O> | undefined;
+}
+
+interface Configuration<I, O> {
+  readonly state: number;
+  /** Positions, in ascending order, of operations that took effect but have not returned. */
+  readonly linearizedPending: readonly number[];
+  readonly others: number;
+  readonly usedOperations: UsedOperation<I, O> | undefined;
+}
+
+/**
+ * Returns the fewest additional operations that make the candidate counterexample linearizable, or undefined if no
+ * additional operations can. Throws `OutOfBudget`.
+ */
+export function fewestExplainingOperations<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  keptIds: ReadonlySet<number>,
+  budget: Budget,
+  givenIds: ReadonlySet<number> = new Set(),
+): readonly Operation<I, O>[] | undefined {
+  const candidates = operations.filter(
+    ({ id, input, output }) => keptIds.has(id) || !isPure(model, input, output),
+  );
+  const search = new Search(model, candidates, keptIds, givenIds, budget);
+  for (const { position, isReturn } of eventsOf(candidates)) {
+    if (isReturn) search.applyReturn(position);
+    else search.applyCall(position);
+    if (search.isStuck) return undefined;
+  }
+  return search.fewestOperations();
+}
+
+/** Returns whether the operation is read-only. A read-only operation cannot make another operation legal. */
+function isPure<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): boolean {
+  const kind = model.effect?.(input, output)?.kind;
+  return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
+}
+
+interface Event {
+  readonly time: number;
+  readonly isReturn: boolean;
+  readonly position: number;
+}
+
+/** Returns the events in time order. Intervals are closed, so calls come before returns at equal times. */
+function eventsOf(operations: readonly Operation[]): readonly Event[] {
+  const events = operations.flatMap(({ call, return: end }, position): Event[] => [
+    { time: call, isReturn: false, position },
+    ...(end === Infinity ? [] : [{ time: end, isReturn: true, position }]),
+  ]);
+  return events.sort((a, b) => a.time - b.time || Number(a.isReturn) - Number(b.isReturn));
+}
+
+class Search<S, I, O> {
+  readonly #model: Model<S, I, O>;
+  readonly #operations: readonly Operation<I, O>[];
+  readonly #keptIds: ReadonlySet<number>;
+  readonly #givenIds: ReadonlySet<number>;
+  readonly #budget: Budget;
+  readonly #states: StateTable<S>;
+  /** Positions of operations that were called and have not returned. */
+  readonly #pendingPositions = new Set<number>();
+  #configurations: ReadonlyMap<string, Configuration<I, O>>;
+
+  constructor(
+    model: Model<S, I, O>,
+    operations: readonly Operation<I, O>[],
+    keptIds: ReadonlySet<number>,
+    givenIds: ReadonlySet<number>,
+    budget: Budget,
+  ) {
+    this.#model = model;
+    this.#operations = operations;
+    this.#keptIds = keptIds;
+    this.#givenIds = givenIds;
+    this.#budget = budget;
+    this.#states = new StateTable(model);
+    const state = this.#states.intern(model.init());
+    this.#configurations = new Map([
+      ['', { state, linearizedPending: [], others: 0, usedOperations: undefined }],
+    ]);
+  }
+
+  get isStuck(): boolean {
+    return this.#configurations.size === 0;
+  }
+
+  applyCall(position: number): void {
+    this.#pendingPositions.add(position);
+  }
+
+  applyReturn(position: number): void {
+    const next = new Map<string, Configuration<I, O>>();
+    const isNeeded = this.#isNeeded(position);
+    for (const configuration of this.#configurations.values()) {
+      this.#budget.tick();
+      if (configuration.linearizedPending.includes(position))
+        addConfiguration(next, withoutPendingOperation(configuration, position));
+      else {
+        if (!isNeeded) addConfiguration(next, configuration);
+        this.#applyAfterPending(configuration, position, next);
+      }
+    }
+    this.#pendingPositions.delete(position);
+    this.#dropSubsumed(next);
+    this.#configurations = next;
+  }
+
+  /** Drops each configuration for which another one allows the same future and needs no more other operations. */
+  #dropSubsumed(configurations: Map<string, Configuration<I, O>>): void {
+    if (this.#model.subsumes === undefined) return;
+    const groups = new Map<string, Configuration<I, O>[]>();
+    for (const one of configurations.values()) {
+      const pendingKey = one.linearizedPending.join();
+      if (!groups.get(pendingKey)?.push(one)) groups.set(pendingKey, [one]);
+    }
+    for (const group of groups.values()) {
+      for (const one of group) {
+        this.#budget.tick();
+        const isSubsumed = group.some(
+          (other) =>
+            other !== one &&
+            other.others <= one.others &&
+            this.#model.subsumes!(this.#states.get(other.state), this.#states.get(one.state)) &&
+            configurations.has(configurationKey(other)),
+        );
+        if (isSubsumed) configurations.delete(configurationKey(one));
+      }
+    }
+  }
+
+  fewestOperations(): readonly Operation<I, O>[] {
+    let best: Configuration<I, O> | undefined;
+    for (const one of this.#configurations.values())
+      if (best === undefined || one.others < best.others) best = one;
+    const operations: Operation<I, O>[] = [];
+    for (let at = best?.usedOperations; at !== undefined; at = at.previous) operations.push(at.operation);
+    return operations;
+  }
+
+  /**
+   * Applies operation `last` after any sequence of pending operations, and adds the resulting configurations to `next`.
+   */
+  #applyAfterPending(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
+    const seen = new Map<string, Configuration<I, O>>([[configurationKey(from), from]]);
+    // The configurations whose last step was an optional operation, outside the candidate counterexample. Overwriting
+    // that operation's result immediately is equivalent to omitting the operation, so the search skips that case.
+    const afterOptional = new Set<Configuration<I, O>>();
+    // Map iteration also visits the entries that are added during the loop.
+    for (const configuration of seen.values()) {
+      for (const position of this.#pendingPositions) {
+        if (configuration.linearizedPending.includes(position)) continue;
+        if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
+        this.#budget.tick();
+        const after = this.#applyOperation(configuration, position);
+        if (after === undefined) continue;
+        if (position === last) addConfiguration(next, withoutPendingOperation(after, last));
+        else if (!seen.has(configurationKey(after))) {
+          seen.set(configurationKey(after), after);
+          if (!this.#isNeeded(position)) afterOptional.add(after);
+        }
+      }
+    }
+  }
+
+  #isNeeded(position: number): boolean {
+    const { id } = this.#operations[position]!;
+    return this.#keptIds.has(id) || this.#givenIds.has(id);
+  }
+
+  #isBlindWrite(position: number): boolean {
+    const { input, output } = this.#operations[position]!;
+    return this.#model.effect?.(input, output)?.kind === 'write';
+  }
+
+  #applyOperation(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {
+    const operation = this.#operations[position]!;
+    const state = this.#states.get(configuration.state);
+    const result = this.#model.step(state, operation.input, operation.output);
+    if (result === ILLEGAL) return undefined;
+    const isOther = !this.#keptIds.has(operation.id);
+    const { linearizedPending, others, usedOperations } = configuration;
+    return {
+      state: this.#states.intern(result),
+      linearizedPending: [...linearizedPending, position].sort((a, b) => a - b),
+      others: others + Number(isOther),
+      usedOperations: isOther ? { operation, previous: usedOperations } : usedOperations,
+    };
+  }
+}
+
+function configurationKey({ state, linearizedPending }: Configuration<unknown, unknown>): string {
+  return `${state} ${linearizedPending.join()}`;
+}
+
+function withoutPendingOperation<I, O>(
+  configuration: Configuration<I, O>,
+  position: number,
+): Configuration<I, O> {
+  return {
+    ...configuration,
+    linearizedPending: configuration.linearizedPending.filter((other) => other !== position),
+  };
+}
+
+/** Adds a configuration. Of two equal configurations, keeps the one that used fewer optional operations. */
+function addConfiguration<I, O>(
+  to: Map<string, Configuration<I, O>>,
+  configuration: Configuration<I, O>,
+): void {
+  const key = configurationKey(configuration);
+  const existing = to.get(key);
+  if (existing === undefined || configuration.others < existing.others) to.set(key, configuration);
+}

@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../../history/op.ts';
+import { NodeCrashChecker, type NodesOptions } from './nodes.ts';
+
+type Line = Omit<Op, 'index' | 'time'>;
+
+function check(lines: readonly Line[], options: NodesOptions = {}) {
+  const nodes = new NodeCrashChecker(options);
+  [...lines, { process: 'runner', type: 'info', f: 'final-reads' } as const].forEach((line, index) =>
+    nodes.push({ ...line, index, time: index * 1e9 }),
+  );
+  const result = nodes.finish();
+  return { ...result, kinds: result.anomalies?.map(({ kind }) => kind) };
+}
+
+const successfulGet: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const exit = (error: string, node = 'n1', f = 'node.exited'): Line => ({
+  process: 'host',
+  type: 'info',
+  f,
+  node,
+  error,
+});
+const fault = (name: string, mayHalt: string[] = []): Line[] => [
+  { process: 'nemesis-0', type: 'invoke', f: `${name}.start` },
+  { process: 'nemesis-0', type: 'ok', f: `${name}.start`, value: { targets: ['n1'], mayHalt } },
+];
+const createOptionsWithLog = (...lines: string[]): NodesOptions => ({
+  logs: () => [{ node: 'n1', file: 'output.log', lines }],
+});
+
+test.each([
+  ['it exited with code 2: panic: index out of range [7]', 'crash: panic: index out of range [#]'],
+  ['it was killed by SIGSEGV; last output: elected 7', 'crash: killed by SIGSEGV'],
+  ['it was killed by SIGSEGV: could not reach n2', 'crash: killed by SIGSEGV'],
+  [
+    "it was killed by SIGABRT: db: a.c:9: f: Assertion `n' failed.",
+    "crash: db: a.c:#: f: Assertion `n' failed.",
+  ],
+  ['it exited with code 3; last output: bye', 'crash: exit code 3'],
+  ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
+])(
+  "a node's unexpected exit (%j) makes the run invalid, and is classified by its cause as %j",
+  (reason, kind) => {
+    expect(check([successfulGet, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
+  },
+);
+
+test.each<[string, readonly Line[]]>([
+  ['before any operation succeeded', [exit('it exited with code 1: unknown flag')]],
+  ['that the machine caused', [successfulGet, exit('it was killed by SIGKILL')]],
+  ['after an action', [successfulGet, ...fault('do'), exit('it exited with code 0; last output: removed')]],
+  [
+    'after a jump of the clock',
+    [successfulGet, ...fault('clock'), exit('it exited with code 7: FATAL clock offset')],
+  ],
+])("a node's orderly exit %s makes the run unknown", (_, lines) => {
+  expect(check(lines).verdict).toBe('unknown');
+});
+
+test('each kind of crash is reported once, whichever node it hits', () => {
+  const lines = [
+    exit('it exited with code 2: panic: a 1'),
+    exit('it exited with code 2: panic: a 2', 'n2'),
+    exit('it exited with code 2: panic: b', 'n3'),
+  ];
+  expect(check(lines).kinds).toEqual(['crash: panic: a #', 'crash: panic: b']);
+});
+
+test('a crashed thread is a finding although its node keeps running', () => {
+  const { verdict, summary } = check(
+    [successfulGet],
+    createOptionsWithLog('ready', 'Exception in thread "raft" java.lang.Error: gap'),
+  );
+  expect([verdict, summary]).toEqual([
+    'invalid',
+    'a thread or process of n1 crashed: uncaught java.lang.Error: gap; see nodes/n1/output.log:2',
+  ]);
+});
+
+test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
+  expect(
+    check([exit('it exited with code 2: panic: a')], createOptionsWithLog('panic: a')).kinds,
+  ).toHaveLength(1);
+  expect(
+    check([successfulGet], { ...createOptionsWithLog('panic: a'), reportedPattern: /^panic/ }).verdict,
+  ).toBe('valid');
+});
+
+test.each<[string, readonly Line[], string]>([
+  ['on a failing disk', fault('disk', ['n1']), 'panic: sync: input/output error'],
+  [
+    'of a thread whose peer disconnected',
+    [],
+    'Exception in thread "c" java.net.SocketException: Connection reset',
+  ],
+])('a node crash %s is only a warning', (_, lines, logged) => {
+  expect(check([successfulGet, ...lines], createOptionsWithLog(logged))).toMatchObject({
+    verdict: 'valid',
+    warnings: [expect.stringMatching(/^not counted/)],
+  });
+});

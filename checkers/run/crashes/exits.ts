@@ -1,0 +1,69 @@
+/** Decides whether a node's exit is a crash of the program, and names the crash. */
+import { findCrashReports } from './crash-reports.ts';
+import { wasActive, type Fault } from '../faults.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
+
+/** The prefix of the kind of every crash. */
+export const CRASH_PREFIX = 'crash: ';
+
+/** Errors that are more likely caused by the machine or by the plan than by the program. */
+export const EXTERNAL_CAUSE =
+  /killed by SIG(KILL|TERM|INT|HUP)|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|function not implemented|ENOSYS|not up after|in the foreground|is meant to exit/i;
+const EXIT_PATTERN = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
+const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
+
+export interface Exit {
+  readonly node: string;
+  /** `halted` or `exited`. */
+  readonly how: string;
+  readonly time: number;
+  readonly reason: string;
+}
+
+export interface ExitContext {
+  /** The faults up to the exit. */
+  readonly faults: readonly Fault[];
+  /** Whether any client operation had succeeded. */
+  readonly hasServed: boolean;
+  /** Whether the node was restarting while another fault may have kept it from its peers. */
+  readonly isRestartDisturbed: boolean;
+}
+
+/**
+ * Returns false if a correct program may exit in this situation. A panic or a fatal signal is a crash unless the disk
+ * or the machine failed. An orderly exit is also allowed after an action, which may have removed the node from its
+ * cluster, after an upgrade, and after a jump of the node's clock.
+ */
+export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: ExitContext): boolean {
+  const { node, how, reason } = exit;
+  if (EXTERNAL_CAUSE.test(reason)) return false;
+  const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
+    mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
+  if (faults.some(isDiskSuspect)) return false;
+  const [, , signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
+  if (FATAL_SIGNALS.includes(signal) || isCrashReport(cause)) return true;
+  return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node));
+}
+
+function allowsExit(fault: Fault, node: string): boolean {
+  const { name, outcome, targets } = fault;
+  if (name === 'do') return outcome !== 'skipped';
+  if (name !== 'clock' && name !== 'upgrade') return false;
+  return (
+    outcome === 'starting' ||
+    ((wasActive(fault) || outcome === 'failed') && (!Array.isArray(targets) || targets.includes(node)))
+  );
+}
+
+/** Returns the kind of a crash from the first line of its reason. Omits output that may be unrelated to the crash. */
+export function kindOfCrash(reason: string): string {
+  const [, code, signal, cause] = EXIT_PATTERN.exec(reason) ?? [];
+  if (code === undefined && signal === undefined) return CRASH_PREFIX + anomalyKindFromOutput(reason);
+  if (cause !== undefined && (signal === undefined || isCrashReport(cause)))
+    return CRASH_PREFIX + anomalyKindFromOutput(cause);
+  return CRASH_PREFIX + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);
+}
+
+function isCrashReport(line: string): boolean {
+  return findCrashReports([line]).length > 0;
+}

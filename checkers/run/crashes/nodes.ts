@@ -1,0 +1,209 @@
+/**
+ * Checks that no node crashed.
+ *
+ * - A node that cannot restart on its own data is a violation (`restarts.ts`).
+ * - So is any other crash: an exit without a known cause (`exits.ts`), or the report of a crashed thread or child process
+ *   in the node's output (`logged-crashes.ts`).
+ * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
+ *   corrupted. The fault lists such nodes in `mayHalt`.
+ * - After any other exit the run had fewer nodes than planned, so it is `unknown`.
+ */
+import { getOwnProperty } from '../../../history/json.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
+import type { Checker, CheckResult } from '../../types.ts';
+import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
+import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
+import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
+import type { LogLines } from './log-lines.ts';
+import { anomalyKindFromOutput } from './log-template.ts';
+import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
+import { RestartTracker, type FailedRestart } from './restarts.ts';
+
+export type NodeEnd = {
+  readonly node: string;
+  /** `halted` or `exited`. */
+  readonly how: string;
+  readonly time: number;
+  readonly reason: string;
+  readonly failedRestart?: FailedRestart;
+  /** Set if the exit is a violation other than a failed restart. */
+  readonly isCrash?: true;
+};
+
+export type NodesDetails = {
+  /** The nodes that exited on their own. `because` names the fault that justifies the exit, or is null. */
+  readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
+  /** The crashes of threads and child processes, with their place in the node's logs. Absent if there are none. */
+  readonly logged?: readonly {
+    readonly node: string;
+    readonly file: string;
+    readonly line: number;
+    readonly text: string;
+  }[];
+  /** What crashes and power losses undid. Absent if the host does not record it. */
+  readonly losses?: readonly TimedLoss[];
+};
+
+export interface NodesOptions {
+  readonly logs?: (() => Iterable<LogLines>) | undefined;
+  /** Matches the lines that another check reports. */
+  readonly reportedPattern?: RegExp | undefined;
+}
+
+/** Faults whose effect is never undone. */
+const PERMANENT_FAULTS = ['flip'];
+
+export class NodeCrashChecker implements Checker {
+  readonly #options: NodesOptions;
+  readonly #faults = new FaultLog();
+  readonly #restarts = new RestartTracker();
+  readonly #nodeExits: NodeEnd[] = [];
+  /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
+  #isFaultlineRun = false;
+  #isAttached = false;
+  #hasSuccessfulOp = false;
+
+  constructor(options: NodesOptions = {}) {
+    this.#options = options;
+  }
+
+  push(op: Op): void {
+    if (isClientOp(op)) {
+      this.#hasSuccessfulOp ||= op.type === 'ok';
+      return this.#restarts.push(op, undefined);
+    }
+    this.#restarts.push(op, this.#faults.push(op));
+    // A run that ends before its first fault has no other op of the harness than the final `heal`.
+    this.#isFaultlineRun ||=
+      isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
+    this.#isAttached ||= op.process === 'host' && op.f === 'attached';
+    if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
+    const { faults } = this.#faults;
+    const exit = {
+      node: op.node ?? '',
+      how: op.f.slice('node.'.length),
+      time: op.time,
+      reason: op.error ?? '',
+    };
+    const isRestartDisturbed = this.#restarts.isRestartDisturbed(exit.node, faults);
+    const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
+    const failedRestart = this.#restarts.failedRestart(op, faults);
+    // The exit at a second restart adds nothing if the first one was already a violation.
+    const last = this.#nodeExits.findLast(({ node }) => node === exit.node);
+    if (isSecondRestart && (last?.failedRestart ?? last?.isCrash) !== undefined) return;
+    if (failedRestart !== undefined) this.#nodeExits.push({ ...exit, failedRestart });
+    else if (isCrash(exit, { faults, hasServed: this.#hasSuccessfulOp, isRestartDisturbed }))
+      this.#nodeExits.push({ ...exit, isCrash: true });
+    else this.#nodeExits.push(exit);
+  }
+
+  finish(): CheckResult {
+    const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
+    const losses = collectDataLosses(this.#faults.faults);
+    const { crashes, warnings } = this.#crashesInLogs();
+    const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
+    const details: NodesDetails = {
+      ended,
+      ...(logged.length > 0 && { logged }),
+      ...(losses.length > 0 && { losses }),
+    };
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+      checker: 'nodes',
+      verdict,
+      summary,
+      ...(warnings.length > 0 && { warnings }),
+      details,
+    });
+    const unexcused = ended.filter(({ because }) => because === null);
+    const others = unexcused.length + crashes.length - 1;
+    const moreSuffix = others > 0 ? `, and ${others} more` : '';
+    const anomalies = firstOfEachKind([
+      ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
+      ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
+      ...crashes.map((crash) => ({
+        kind: CRASH_PREFIX + crash.template,
+        summary: describeLoggedCrash(crash),
+      })),
+    ]);
+    if (anomalies[0] !== undefined)
+      return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
+    if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + moreSuffix);
+    if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
+    if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
+    return result(
+      'valid',
+      [`no node exited unexpectedly${describeExpectedExits(ended)}`, ...summarizeLosses(losses)].join('; '),
+    );
+  }
+
+  #whyExitIsExpected(end: NodeEnd): string | null {
+    if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
+    return this.#faults.faults.find((fault) => faultExplainsExit(fault, end))?.name ?? null;
+  }
+
+  /** Returns the crashes in the logs that are violations, and warnings about the others. */
+  #crashesInLogs(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
+    const { logs, reportedPattern } = this.#options;
+    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [] };
+    const found = loggedCrashesIn(logs);
+    const isReported = ({ node, heading }: LoggedCrash): boolean =>
+      reportedPattern?.test(heading) === true ||
+      this.#nodeExits.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
+    const crashes: LoggedCrash[] = [];
+    const warnings = new Map<string, string>();
+    for (const crash of found.crashes.filter((one) => !isReported(one))) {
+      const allowed = this.#whyCrashIsAllowed(crash);
+      if (allowed === undefined) crashes.push(crash);
+      else if (!warnings.has(allowed))
+        warnings.set(allowed, `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`);
+    }
+    const unread = found.nodesWithIncompleteOutput.map(
+      (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
+    );
+    return { crashes, warnings: [...warnings.values(), ...unread] };
+  }
+
+  #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
+    if (isDisconnect) return 'a peer closed the connection';
+    if (EXTERNAL_CAUSE.test(text)) return 'the machine may have caused it';
+    return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))
+      ? `the disk of ${node} failed`
+      : undefined;
+  }
+}
+
+function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anomaly {
+  const description =
+    failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
+  const text = `${node} ${description} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
+  return {
+    kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : anomalyKindFromOutput(text),
+    summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
+  };
+}
+
+function describeLoggedCrash({ node, file, line, text }: LoggedCrash): string {
+  return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
+}
+
+/** Returns `reason` as one line: without an exception's stack, but with the output that older histories append. */
+export function reasonLine(reason: string): string {
+  const [first = '', ...rest] = reason.split('\n');
+  return first.endsWith(':') ? `${first} ${rest.map((line) => line.trim()).join(' | ')}` : first;
+}
+
+function faultExplainsExit(
+  { name, mayHalt, from, endTime, outcome, isUndone }: Fault,
+  { node, time }: NodeEnd,
+): boolean {
+  if (!mayHalt.includes(node) || time < from) return false;
+  if (PERMANENT_FAULTS.includes(name)) return true;
+  return outcome === 'on' || (isUndone && endTime !== undefined && time <= endTime);
+}
+
+function describeExpectedExits(ended: NodesDetails['ended']): string {
+  if (ended.length === 0) return '';
+  const nodes = new Set(ended.map(({ node, because }) => `${node} (${because})`));
+  return `; ${ended.length} halted as expected after a fault: ${[...nodes].join(', ')}`;
+}

@@ -1,0 +1,117 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../../history/op.ts';
+import { explainFailedRestart } from '../../../harness/judge/explain/failed-restart.ts';
+import { NodeCrashChecker } from './nodes.ts';
+
+type Line = Omit<Op, 'index' | 'time'>;
+
+function check(lines: readonly Line[]): ReturnType<NodeCrashChecker['finish']> {
+  const nodes = new NodeCrashChecker();
+  lines.forEach((line, index) => nodes.push({ ...line, index, time: index * 1e9 }));
+  return nodes.finish();
+}
+
+function fault(lane: number, name: string, targets: string[], mayHalt: string[] = []) {
+  const process = `nemesis-${lane}`;
+  const start: Line[] = [
+    { process, type: 'invoke', f: `${name}.start` },
+    { process, type: 'ok', f: `${name}.start`, value: { targets, mayHalt } },
+  ];
+  const stoppingLine: Line = { process, type: 'invoke', f: `${name}.stop` };
+  const stoppedLine: Line = { process, type: 'ok', f: `${name}.stop`, value: { observed: true } };
+  return { start, stopping: stoppingLine, stopped: stoppedLine, all: [...start, stoppingLine, stoppedLine] };
+}
+
+const error = 'it exited with code 2: panic: bad checksum';
+const nodeExited: Line = { process: 'host', type: 'info', f: 'node.exited', node: 'n1', error };
+const nodeHalted: Line = { ...nodeExited, f: 'node.halted' };
+const successfulGet: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const crashFault = fault(0, 'crash', ['n1']);
+const diskFault = fault(1, 'disk', ['n1'], ['n1']);
+const restartOps = [...crashFault.start, crashFault.stopping];
+
+test.each<[string, string, readonly Line[]]>([
+  ['during its restart', 'a failed restart', [...restartOps, nodeExited, crashFault.stopped]],
+  [
+    'just after a weak readiness check',
+    'a failed restart',
+    [...crashFault.all, { ...nodeExited, value: { restarting: true } }],
+  ],
+  [
+    'during its restart on a slow disk',
+    'a failed restart',
+    [...fault(1, 'disk', ['n1']).start, ...restartOps, nodeExited],
+  ],
+  [
+    'during its restart after a partition',
+    'a failed restart',
+    [...fault(1, 'partition', []).all, ...restartOps, nodeExited],
+  ],
+  [
+    'again once its disk is healthy',
+    'a failed restart',
+    [...diskFault.start, nodeHalted, diskFault.stopping, nodeExited],
+  ],
+  [
+    'while another node’s disk fails',
+    'a failed restart',
+    [...fault(1, 'disk', ['n2'], ['n2']).start, ...restartOps, nodeExited],
+  ],
+  ['later', 'a crash', [...crashFault.all, nodeExited]],
+  ['after it was ready', 'a crash', [...restartOps, { ...nodeExited, value: { restarting: false } }]],
+  ['after it served', 'a crash', [...restartOps, successfulGet, nodeExited]],
+  ['while another node restarts', 'a crash', [...restartOps, { ...nodeExited, node: 'n2' }]],
+  ['while it may be cut off', 'a crash', [...fault(1, 'partition', []).start, ...restartOps, nodeExited]],
+  ['while a peer is down', 'a crash', [...fault(1, 'crash', ['n2']).start, ...restartOps, nodeExited]],
+  [
+    'after an action while it was down',
+    'a crash',
+    [...crashFault.start, ...fault(1, 'do', ['n2']).all, crashFault.stopping, nodeExited],
+  ],
+  [
+    'because its port is taken',
+    'unknown',
+    [...restartOps, { ...nodeExited, error: 'bind: address already in use' }],
+  ],
+  ['on a failing disk', 'allowed', [...diskFault.start, ...restartOps, nodeHalted]],
+  ['on a flipped bit', 'allowed', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restartOps, nodeHalted]],
+])('a node that panics %s is classified as %s', (_name, expected, lines) => {
+  const { verdict, anomalies } = check(lines);
+  const kind = anomalies?.[0]?.kind.startsWith('crash: ') ? 'a crash' : 'a failed restart';
+  expect({ valid: 'allowed', unknown: 'unknown', invalid: kind }[verdict]).toBe(expected);
+});
+
+test('an orderly exit during a partition is a failed restart only if it recurs after the heal', () => {
+  const partition = fault(1, 'partition', []);
+  const gaveUp: Line = { ...nodeExited, error: 'it exited with code 1: no', value: { restarting: true } };
+  const again: Line = { process: 'runner', type: 'info', f: 'second-restart', node: 'n1' };
+  const first = [
+    ...partition.start,
+    ...restartOps,
+    gaveUp,
+    crashFault.stopped,
+    partition.stopping,
+    partition.stopped,
+  ];
+  expect(check([...first, again, successfulGet]).verdict).toBe('unknown');
+  const result = check([...first, again, gaveUp]);
+  expect(result.summary).toMatch(/^n1 could not restart on its own data at 10.0 s/);
+  expect(explainFailedRestart([result])?.sentences[0]).toContain('started once more at 9.000 s');
+  expect(check([...restartOps, gaveUp, crashFault.stopped, again, gaveUp]).summary).not.toContain('more');
+});
+
+test('a failed restart is summarized and explained with its cause', () => {
+  const result = check([...restartOps, nodeExited]);
+  expect(result.summary).toBe(
+    `n1 could not restart on its own data at 3.0 s: ${error}; see nodes/n1/node.log`,
+  );
+  expect(explainFailedRestart([result])?.sentences.slice(0, 2)).toEqual([
+    'n1 was stopped by a crash that was requested at 0.000 s, and its restart was requested at 2.000 s.',
+    `It exited at 3.000 s: ${error}`,
+  ]);
+});
+
+test('the summary of a failed restart keeps multi-line output from an older history', () => {
+  const { summary } = check([{ ...nodeExited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
+  expect(summary).toContain('its last lines: one | two;');
+});

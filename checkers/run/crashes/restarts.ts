@@ -1,0 +1,95 @@
+/**
+ * Decides whether a node that exited on its own failed to restart on its own data. That is a violation only if nothing
+ * else can explain it: the disk was healthy, no bit was flipped, and no other fault made the node's peers unreachable.
+ */
+import { getOwnProperty } from '../../../history/json.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { EXTERNAL_CAUSE } from './exits.ts';
+import { wasActive, type Fault } from '../faults.ts';
+
+export type FailedRestart = {
+  /** The fault that brought the node down. */
+  readonly fault: string;
+  /** The times at which the fault and the restart were requested, in ns. */
+  readonly faultTime: number;
+  readonly restartTime: number;
+  /** Set if the node had already exited during a restart, and was started once more after all faults were healed. */
+  readonly isSecond?: true;
+};
+
+interface Restart {
+  readonly fault: Fault;
+  readonly time: number;
+  readonly isSecond?: true;
+}
+
+const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
+
+export class RestartTracker {
+  /** The latest restart of each node that has not answered a client since. */
+  readonly #latestRestarts = new Map<string, Restart>();
+  /** The restart that preceded each node's latest exit. */
+  readonly #restartsBeforeExit = new Map<string, Restart>();
+  readonly #lastHalt = new Map<string, number>();
+
+  /** Processes the next op of the history. `fault` is the fault that `op` belongs to, if any. */
+  push(op: Op, fault: Fault | undefined): void {
+    if (isClientOp(op)) {
+      if (op.type === 'ok' && op.node !== undefined && this.#latestRestarts.size > 0)
+        this.#latestRestarts.delete(op.node);
+    } else if (op.process === 'runner' && op.f === 'second-restart' && op.node !== undefined) {
+      const first = this.#restartsBeforeExit.get(op.node);
+      if (first !== undefined) this.#latestRestarts.set(op.node, { ...first, time: op.time, isSecond: true });
+    } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
+      for (const node of targetsOf(fault)) {
+        const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
+        if (STOP_FAULTS.includes(fault.name) || hasHalted)
+          this.#latestRestarts.set(node, { fault, time: op.time });
+      }
+    }
+  }
+
+  /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
+  isRestartDisturbed(node: string, faults: readonly Fault[]): boolean {
+    const restart = this.#latestRestarts.get(node);
+    return restart !== undefined && faults.some((other) => mayExplainFailure(other, node, restart));
+  }
+
+  /** Returns whether the node has not answered a client since the runner started it a second time. */
+  isSecondRestart(node: string): boolean {
+    return this.#latestRestarts.get(node)?.isSecond === true;
+  }
+
+  /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */
+  failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
+    const node = end.node ?? '';
+    const restart = this.#latestRestarts.get(node);
+    this.#latestRestarts.delete(node);
+    if (restart !== undefined) this.#restartsBeforeExit.set(node, restart);
+    if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
+    if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
+    const { fault, time, isSecond } = restart;
+    // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
+    const isRestarting =
+      getOwnProperty(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
+    if (isRestarting !== true) return undefined;
+    if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
+    return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };
+  }
+}
+
+function mayExplainFailure(other: Fault, node: string, restart: Restart): boolean {
+  if (!wasActive(other) && other.outcome !== 'starting') return false;
+  const isHit = other.outcome === 'starting' || targetsOf(other).includes(node);
+  if (other.name === 'flip') return isHit;
+  if (other === restart.fault) return false;
+  // An action may have removed the node from its cluster while it was down.
+  const startTime = other.name === 'do' ? restart.fault.from : restart.time;
+  if ((other.endTime ?? Infinity) < startTime || other.name === 'delay') return false;
+  if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
+  return other.name !== 'clock' || isHit;
+}
+
+function targetsOf({ targets }: Fault): readonly string[] {
+  return Array.isArray(targets) ? targets.filter((node) => typeof node === 'string') : [];
+}

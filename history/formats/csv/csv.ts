@@ -1,0 +1,97 @@
+/**
+ * Parses CSV with a header, as written by programs or spreadsheets. Cells are untyped: numbers, arrays and objects are
+ * recognized by their JSON syntax, and an empty cell is an absent field.
+ */
+import { CsvError, parse } from 'csv-parse/sync';
+import { HistoryFormatError } from '../../malformed.ts';
+import type { Json } from '../../op.ts';
+import { findHeader, type Header } from './csv-header.ts';
+import { FieldError } from '../field-error.ts';
+import { FormError } from '../form-reader.ts';
+import { JsonReader } from '../json/json-reader.ts';
+import type { Parser, ParserOptions } from '../parser.ts';
+import { RecordConverter } from '../records.ts';
+import { Utf8Decoder } from '../text.ts';
+
+const SCIENTIFIC_NUMBER = /^-?(\d)(?:[.,](\d+))?E\+?(\d+)$/;
+const LITERALS: { readonly [word: string]: Json } = {
+  true: true,
+  false: false,
+  null: null,
+  nil: null,
+  none: null,
+};
+
+export class CsvParser implements Parser {
+  readonly #options: ParserOptions;
+  readonly #utf8: Utf8Decoder;
+  readonly #decodedChunks: string[] = [];
+
+  constructor(options: ParserOptions) {
+    this.#options = options;
+    this.#utf8 = new Utf8Decoder(options.file);
+  }
+
+  push(chunk: Buffer): void {
+    this.#decodedChunks.push(this.#utf8.decode(chunk, 1));
+  }
+
+  end(): void {
+    this.#decodedChunks.push(this.#utf8.decode(undefined, 1));
+    const text = this.#decodedChunks.join('');
+    const header = findHeader(text)!; // format detection has already checked that there is a header
+    const records = new RecordConverter(this.#options);
+    const { file } = this.#options;
+    let at = header.line;
+    try {
+      parse(text, {
+        delimiter: header.separator,
+        from_line: header.line + 1,
+        relax_column_count: true,
+        record_delimiter: ['\r\n', '\n', '\r'],
+        skip_records_with_empty_values: true,
+        trim: true,
+        on_record: (cells: readonly string[], { lines }) => {
+          at = lines;
+          records.push(parseRow(cells, header), lines);
+          return null;
+        },
+      });
+    } catch (error) {
+      if (error instanceof FieldError) throw new HistoryFormatError(file, at, 1, error.message);
+      if (error instanceof CsvError) throw new HistoryFormatError(file, at + 1, 1, error.message);
+      throw error;
+    }
+    records.end();
+  }
+}
+
+function parseRow(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {
+  if (cells.length > names.length && cells.slice(names.length).some((cell) => cell !== ''))
+    throw new FieldError(
+      `expected ${names.length} cells, as in the header, but found ${cells.length}: put a value that contains ${JSON.stringify(separator)} in double quotes`,
+    );
+  return Object.fromEntries(
+    cells.slice(0, names.length).flatMap((cell, at) => (cell === '' ? [] : [[names[at]!, parseCell(cell)]])),
+  );
+}
+
+function parseCell(cell: string): Json {
+  const [, first, digits = '', exponent] = SCIENTIFIC_NUMBER.exec(cell) ?? [];
+  // Reject scientific notation only if digits were lost. For example, `1.5E+01` is exact.
+  if (first !== undefined && first !== '0' && Number(exponent) > digits.length)
+    throw new FieldError(
+      `expected a number with all its digits, but found ${cell}: a spreadsheet shortened it; format the column as an integer or as text before saving`,
+    );
+  const word = cell.toLowerCase();
+  if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
+  if (!/^[-\d[{"]/.test(cell)) return cell;
+  try {
+    const reader = new JsonReader(cell, 0, true);
+    const value = reader.form();
+    return reader.peekCharacter() === undefined ? value : cell;
+  } catch (error) {
+    if (error instanceof FormError) return cell;
+    throw error;
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Simulates bit rot: kills a node, flips one bit of its durable data and restarts the node.
+ *
+ * A node that detects corruption must halt, and then stays down. At most a minority of the nodes is therefore hit in a
+ * whole run; otherwise the system could not be expected to serve requests. A node can also recover, if the bit was
+ * irrelevant or was in the last record, which looks like a torn write.
+ *
+ * Observed if the host reports the position of the flipped bit. An empty disk gives no evidence.
+ */
+import { z } from 'zod';
+import type { Target, Timing } from '../entry.ts';
+import type { NodeId } from '../../systems/contract.ts';
+import { effectFields, type Fault } from '../fault.ts';
+import { minorityOf } from '../grudge.ts';
+import { targetsInStates, getNodeStates, targetText } from './node-fault.ts';
+import { releaseAfterError } from '../shared-holds.ts';
+
+/** Number of possible values of `where`, chosen so that JSON represents each value exactly. */
+const POSITION_RESOLUTION = 2 ** 30;
+
+/** Kills a node with SIGKILL, flips a bit on its disk and restarts the node after `for`. */
+export interface FlipEntry {
+  readonly fault: 'flip';
+  readonly target: Target;
+  readonly timing: Timing;
+}
+
+const { about, nodes } = effectFields;
+const effectSchema = z
+  .strictObject({
+    fault: z.literal('flip'),
+    about,
+    nodes,
+    /** Position of the bit in all of the node's stored data, as a fraction in [0, 1). */
+    where: z.number().min(0).lt(1),
+  })
+  .readonly();
+
+export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
+  name: 'flip',
+  about: 'flip a bit in stored data, on at most a minority of nodes per run',
+  parameters: [{ name: 'target', about: 'which nodes' }],
+  defaults: { target: 'one', every: 20_000, for: 1000 },
+  needs: ['flip', 'crash', 'restart', 'state'],
+  effect: effectSchema,
+  recordedParameters: ({ target }) => ({ target: targetText(target) }),
+
+  async resolveEffect({ target }, options) {
+    const { host, holds, random } = options;
+    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
+    if ('skipped' in hit) return hit;
+    const maxNodes = minorityOf(host.nodes.length);
+    const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, maxNodes));
+    if (nodes.length === 0) {
+      const before = [...holds.corruptedNodes].join(', ');
+      return {
+        skipped:
+          maxNodes === 0
+            ? `no minority of ${host.nodes.length} nodes`
+            : `${before} already had a bit flipped; adding ${hit.nodes.join(', ')} would exceed a minority`,
+      };
+    }
+    const relativePosition = random.int(POSITION_RESOLUTION) / POSITION_RESOLUTION;
+    return { effect: { fault: 'flip', about: nodes.join(' '), nodes, where: relativePosition } };
+  },
+
+  async start({ nodes, where }, { host, holds }) {
+    const { flip } = host;
+    if (flip === undefined) throw new Error('this host cannot flip bits');
+    for (const node of nodes) holds.markCorrupt(node, host.nodes.length);
+    const release = await holds.holdNodes(nodes, 'down');
+    const places: Record<NodeId, { readonly file: string; readonly offset: number } | null> = {};
+    try {
+      for (const node of nodes) {
+        places[node] = (await flip(node, where)) ?? null;
+        if (places[node] !== null) holds.markDamaged(node);
+      }
+    } catch (error) {
+      await releaseAfterError(release, error);
+      throw error;
+    }
+    const hit = nodes.filter((node) => places[node] !== null);
+    return {
+      targets: nodes,
+      mayHalt: hit,
+      stop: release,
+      observe() {
+        const evidence = { places, after: getNodeStates(host, nodes) };
+        return hit.length > 0 ? { observed: true, evidence } : { observed: false, idle: true, evidence };
+      },
+    };
+  },
+};

@@ -1,0 +1,84 @@
+/**
+ * The catalogue of all faults. To add a fault, write a file that defines its plan entry, its effect and how to start
+ * and observe the effect, and list the fault here.
+ */
+import { z } from 'zod';
+import type { Json } from '../../systems/contract.ts';
+import { restrictToGroups } from '../among.ts';
+import { clock } from './clock.ts';
+import { crash } from './crash.ts';
+import { delay } from './delay.ts';
+import { disk } from './disk.ts';
+import { doFault } from './do.ts';
+import type {
+  ActiveFault,
+  ResolveEffectResult,
+  ResolveEffectOptions,
+  Fault,
+  StartOptions,
+} from '../fault.ts';
+import { flip } from './flip.ts';
+import { hold } from './hold.ts';
+import { packet } from './packet.ts';
+import { partition } from './partition.ts';
+import { pause } from './pause.ts';
+import { powerLoss } from './power-loss.ts';
+import { quiet } from './quiet.ts';
+import { shutdown } from './shutdown.ts';
+import { stall } from './stall.ts';
+import { upgrade } from './upgrade.ts';
+
+const faultDefinitions = {
+  partition,
+  pause,
+  crash,
+  'power-loss': powerLoss,
+  shutdown,
+  upgrade,
+  delay,
+  packet,
+  clock,
+  disk,
+  flip,
+  do: doFault,
+  quiet,
+  stall,
+  hold,
+};
+
+export type FaultName = keyof typeof faultDefinitions;
+export type EntryOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['resolveEffect']>[0];
+export type EffectOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['start']>[0];
+/** `among` names the nodes, kinds or processes to which the fault is limited. */
+export type NemesisEntry = EntryOf<FaultName> & { readonly among?: readonly string[] };
+export type Effect = EffectOf<FaultName>;
+
+export const faults: { readonly [N in FaultName]: Fault<EntryOf<N>, EffectOf<N>> } = faultDefinitions;
+
+function getFaultByName<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
+  return faults[name];
+}
+
+export function resolveFaultEffect(
+  entry: NemesisEntry,
+  options: ResolveEffectOptions,
+): Promise<ResolveEffectResult<Effect>> {
+  return getFaultByName(entry.fault).resolveEffect(entry, {
+    ...options,
+    host: restrictToGroups(options.host, entry.among),
+  });
+}
+
+export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {
+  return getFaultByName(effect.fault).start(effect, options);
+}
+
+export function parametersOf(entry: NemesisEntry): { readonly [name: string]: Json } {
+  return {
+    ...getFaultByName(entry.fault).recordedParameters(entry),
+    ...(entry.among && { among: entry.among }),
+  };
+}
+
+const [first, ...others] = Object.values(faultDefinitions).map(({ effect }) => effect);
+export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('fault', [first!, ...others]);

@@ -1,0 +1,108 @@
+/**
+ * Drops, duplicates and reorders messages at random.
+ *
+ * Observed if the link counters show an affected message while the fault was active. If none was affected, for example
+ * because there was little traffic, there is no evidence either way.
+ */
+import { z } from 'zod';
+import type { LinkSet, Timing } from '../entry.ts';
+import { effectFields, type Fault } from '../fault.ts';
+import type { LinkCounters } from '../host.ts';
+import { LinkCounts } from '../link-counts.ts';
+import { linkSetText, expandLinkSet } from '../link-sets.ts';
+
+/** The probabilities apply to each message independently. */
+export interface PacketEntry {
+  readonly fault: 'packet';
+  readonly links: LinkSet;
+  readonly loss: number;
+  readonly duplicate: number;
+  readonly reorder: number;
+  readonly timing: Timing;
+}
+
+const { about, links } = effectFields;
+const probabilitySchema = z.number().min(0).max(1);
+const effectSchema = z
+  .strictObject({
+    fault: z.literal('packet'),
+    about,
+    links,
+    loss: probabilitySchema,
+    duplicate: probabilitySchema,
+    reorder: probabilitySchema,
+  })
+  .readonly();
+
+export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
+  name: 'packet',
+  about: 'drop, duplicate and reorder individual messages',
+  parameters: [
+    { name: 'links', about: 'all links, links between nodes, or links between clients and nodes' },
+    { name: 'loss', about: 'probability that a message is lost' },
+    {
+      name: 'duplicate',
+      about: 'probability that a message is duplicated; client requests are never duplicated',
+    },
+    { name: 'reorder', about: 'probability that a message is overtaken by later ones' },
+  ],
+  defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
+  needs: ['shape', 'counters'],
+  effect: effectSchema,
+  recordedParameters: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
+
+  async resolveEffect({ links, loss, duplicate, reorder }, { host }) {
+    const hit = expandLinkSet(links, host.nodes);
+    if (hit.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
+    const description = `${linkSetText(links)}: ${probabilitiesText({ loss, duplicate, reorder })}`;
+    return { effect: { fault: 'packet', about: description, links: hit, loss, duplicate, reorder } };
+  },
+
+  async start({ links, loss, duplicate, reorder }, { host, holds }) {
+    const release = await holds.shape(links, { delay: 0, jitter: 0, loss, duplicate, reorder });
+    const counts = new LinkCounts(host, links);
+    const before = await counts.read();
+    let after: readonly LinkCounters[] | undefined;
+    return {
+      targets: [],
+      async stop() {
+        after = await counts.read();
+        await release();
+      },
+      observe() {
+        if (before === undefined || after === undefined) {
+          return { observed: false, evidence: { error: counts.problem } };
+        }
+        const [first, last] = [sumPacketCounts(before), sumPacketCounts(after)];
+        const mangled = last.mangled - first.mangled;
+        const evidence = { links: links.length, offered: last.offered - first.offered, mangled };
+        return mangled > 0 ? { observed: true, evidence } : { observed: false, idle: true, evidence };
+      },
+    };
+  },
+};
+
+/** Formats the non-zero probabilities: `loss 5 %, reorder 10 %`. */
+export function probabilitiesText(probabilities: { readonly [label: string]: number }): string {
+  return Object.entries(probabilities)
+    .filter(([, probability]) => probability > 0)
+    .map(([label, probability]) => `${label} ${percent(probability)}`)
+    .join(', ');
+}
+
+/** Formats `0.05` as `5 %`. */
+export function percent(share: number): string {
+  return `${Number((share * 100).toPrecision(3))} %`;
+}
+
+interface PacketCounts {
+  readonly offered: number;
+  readonly mangled: number;
+}
+
+function sumPacketCounts(counters: readonly LinkCounters[]): PacketCounts {
+  return {
+    offered: counters.reduce((total, { offered }) => total + offered, 0),
+    mangled: counters.reduce((total, { mangled = 0 }) => total + mangled, 0),
+  };
+}

@@ -1,0 +1,143 @@
+/**
+ * Cuts links between nodes, or between clients and nodes.
+ *
+ * Observed if the link counters show no byte delivered over a cut link between the time the cut took effect and just
+ * before the heal. Data in flight may still arrive before that. The fault is idle if the links carried nothing before
+ * the cut and were offered nothing during it, because the traffic may take another path.
+ */
+import { z } from 'zod';
+import { CUT_MODES, type Direction, type PartitionShape, type Target, type Timing } from '../entry.ts';
+import { effectFields, type Fault, type FaultObservation } from '../fault.ts';
+import { grudge, linkText, shapes } from '../grudge.ts';
+import type { CutMode, Link, LinkCounters } from '../host.ts';
+import { LinkCounts } from '../link-counts.ts';
+import { targetText } from './node-fault.ts';
+import { resolveTarget } from '../targets.ts';
+
+export interface PartitionEntry {
+  readonly fault: 'partition';
+  readonly shape: PartitionShape;
+  readonly direction: Direction;
+  readonly mode: CutMode;
+  /** The nodes to isolate, for the shapes `one` and `clients`. Defaults to one random node. */
+  readonly target?: Target;
+  readonly timing: Timing;
+}
+
+const { about, links } = effectFields;
+const effectSchema = z
+  .strictObject({
+    fault: z.literal('partition'),
+    about,
+    links,
+    /** The isolated side, or empty if there is none. */
+    isolated: z.array(z.string()).readonly(),
+    mode: z.enum(CUT_MODES),
+  })
+  .readonly();
+
+export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
+  name: 'partition',
+  about: 'cut links between nodes, or between clients and nodes',
+  parameters: [
+    { name: 'shape', about: 'which links are cut' },
+    {
+      name: 'direction',
+      about: 'both: all traffic to and from the isolated side; in or out: only incoming or outgoing traffic',
+    },
+    {
+      name: 'mode',
+      about:
+        'stall: data is held until the partition heals; reset: connections are reset; discard: messages are dropped',
+    },
+    { name: 'target', about: 'the node to isolate, for the shapes one and clients' },
+  ],
+  defaults: { shape: 'majority-minority', direction: 'both', mode: 'stall', every: 10_000, for: 5000 },
+  needs: ['cut', 'heal', 'counters'],
+  effect: effectSchema,
+  recordedParameters: ({ shape, direction, mode, target }) => ({
+    shape,
+    direction,
+    mode,
+    ...(target !== undefined && { target: targetText(target) }),
+  }),
+
+  async resolveEffect({ shape, direction, mode, target }, options) {
+    const { host, random } = options;
+    const { targeted } = shapes[shape];
+    const isolated =
+      shape === 'isolate-leader'
+        ? await resolveTarget('leader', options)
+        : targeted
+          ? await resolveTarget(target ?? 'one', options)
+          : { nodes: [] };
+    if ('skipped' in isolated) return isolated;
+    const cut = grudge(shape, { nodes: host.nodes, direction, random, isolatedNodes: isolated.nodes });
+    if (cut === undefined) return { skipped: `no ${shape} of ${host.nodes.length} nodes` };
+    return {
+      effect: {
+        fault: 'partition',
+        about: cut.description,
+        isolated: cut.isolatedNodes,
+        links: cut.links,
+        mode,
+      },
+    };
+  },
+
+  async start({ isolated, links, mode }, { host, holds }) {
+    const release = await holds.cutLinks(links, mode);
+    if (host.confirmsCuts) {
+      const evidence = { links: links.length, confirmed: true };
+      return { targets: isolated, stop: release, observe: () => ({ observed: true, evidence }) };
+    }
+    const counts = new LinkCounts(host, links);
+    const before = await counts.read();
+    let after: readonly LinkCounters[] | undefined;
+    return {
+      targets: isolated,
+      async stop() {
+        after = await counts.read();
+        await release();
+      },
+      observe() {
+        if (before === undefined || after === undefined) {
+          return { observed: false, evidence: { error: counts.problem } };
+        }
+        return compareLinkCounters(links, before, after);
+      },
+    };
+  },
+};
+
+/**
+ * Compares the counters at the start and end of a cut. In the evidence, `carried` is the bytes delivered before the
+ * cut, which shows that the counters work. `idle` counts the links that were offered nothing and so prove nothing.
+ */
+function compareLinkCounters(
+  links: readonly Link[],
+  before: readonly LinkCounters[],
+  after: readonly LinkCounters[],
+): FaultObservation {
+  let [carried, delivered, offered, idle] = [0, 0, 0, 0];
+  const leaks: string[] = [];
+  for (const [index, link] of links.entries()) {
+    const deliveredIncrease = after[index]!.delivered - before[index]!.delivered;
+    const sent = after[index]!.offered - before[index]!.offered;
+    carried += before[index]!.delivered;
+    delivered += deliveredIncrease;
+    offered += sent;
+    if (sent === 0) idle++;
+    if (deliveredIncrease > 0) leaks.push(linkText(link));
+  }
+  const evidence = {
+    links: links.length,
+    carried,
+    idle,
+    offered,
+    delivered,
+    ...(leaks.length > 0 && { leaks }),
+  };
+  if (carried === 0 && offered === 0 && delivered === 0) return { observed: false, idle: true, evidence };
+  return { observed: delivered === 0, evidence };
+}
