@@ -69,6 +69,12 @@ module.exports = {
     },
     ...layerRules,
     {
+      name: 'tracer-has-one-entry',
+      severity: 'error',
+      from: { pathNot: ['^tracer/', ...testSupport] },
+      to: { path: '^tracer/', pathNot: '^tracer/index\\.ts$' },
+    },
+    {
       name: 'harness-has-only-layers',
       severity: 'error',
       comment: 'a module of harness/ belongs to one of LAYERS',

@@ -22,15 +22,30 @@ async function bundle() {
   const { mergedChunks } = await import('./chunks.js');
   const { entryPoints } = await import('./entries.js');
   const { minifyLibraries } = await import('./minify.js');
-  const { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta, lazyChildProcess, licenses, productionReact } =
-    await import('./plugins.js');
+  const {
+    INPUT_OPTIONS,
+    OUTPUT_OPTIONS,
+    directTracerImports,
+    importMeta,
+    lazyChildProcess,
+    licenses,
+    productionReact,
+  } = await import('./plugins.js');
 
   const { plugin, codeSplitting } = mergedChunks(CHECK_MODULES);
   const { output } = await build({
     ...INPUT_OPTIONS,
     input: entryPoints(),
     preserveEntrySignatures: 'allow-extension',
-    plugins: [lazyChildProcess, productionReact, importMeta, plugin, licenses, minifyLibraries],
+    plugins: [
+      directTracerImports(),
+      lazyChildProcess,
+      productionReact,
+      importMeta,
+      plugin,
+      licenses,
+      minifyLibraries,
+    ],
     output: {
       ...OUTPUT_OPTIONS,
       dir: BUNDLED,

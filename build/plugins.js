@@ -1,7 +1,7 @@
 /** The bundler's options and plugins. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { BUNDLED, ROOT, relativePath } from './paths.js';
+import { BUNDLED, DIST, ROOT, relativePath } from './paths.js';
 
 const { dependencies, optionalDependencies, peerDependencies } = JSON.parse(
   readFileSync(join(ROOT, 'package.json'), 'utf8'),
@@ -39,6 +39,31 @@ export const importMeta = {
       ),
   },
 };
+
+const TRACER_ENTRY = join(DIST, 'tracer/index.js');
+
+/** Imports the tracer's modules directly. Through its entry, every command that needs one constant would load them all. */
+export function directTracerImports() {
+  const exported = readFileSync(TRACER_ENTRY, 'utf8').matchAll(
+    /^export \{([^}]*)\} from ["']\.\/(.+)["'];$/gm,
+  );
+  const listed = (names) => names.split(',').flatMap((name) => name.trim() || []);
+  const modules = new Map(
+    [...exported].flatMap(([, names, file]) => listed(names).map((name) => [name, file])),
+  );
+  return {
+    name: 'direct-tracer-imports',
+    transform: {
+      filter: { code: 'tracer/index.js' },
+      handler: (code) =>
+        code.replaceAll(/^import \{([^}]*)\} from ["'](.*\/tracer\/)index\.js["'];$/gm, (_, names, folder) =>
+          listed(names)
+            .map((name) => `import { ${name} } from '${folder}${modules.get(name.split(' ')[0])}';`)
+            .join(' '),
+        ),
+    },
+  };
+}
 
 /** Commander loads `node:child_process`, which takes several milliseconds, for a feature that no command uses. */
 export const lazyChildProcess = {

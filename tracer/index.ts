@@ -1,9 +1,67 @@
 /**
- * The tracer's interface for the rest of the harness. Modules that every command loads import the constants of
- * `client/protocol.ts` instead, which has no dependencies.
+ * The tracer's only entry: everything that the harness may import. See README.md. The build replaces an import from this
+ * file by imports from the modules below, so that a command loads only what it uses.
  */
-export { OUTPUT_FILE, runInLockstep } from './client/command.ts';
+export { Binary, readFunctions } from './binaries/binary.ts';
+export { ElfFile } from './binaries/elf.ts';
+export { functionMatcher, shortName } from './binaries/function-names.ts';
+export { writeGoSymbols } from './binaries/go-symbols/symbol-file.ts';
+export { noFunctionText, similarNames } from './binaries/similar-names.ts';
+export { runInLockstep, type CommandOptions } from './client/command.ts';
 export { compareRuns, readSummary, type Comparison } from './client/comparison.ts';
-export { enableTracerReuse } from './client/pool.ts';
-export type { TracerEnd, TracerSummary } from './client/protocol.ts';
-export type { LoggedStep } from './client/step-log.ts';
+export { unpackCodeMap, type MappedFunction } from './client/coverage/code-map.ts';
+export { COVERAGE_FILE, readCoverage, type RunCoverage } from './client/coverage/run-coverage.ts';
+export {
+  END_POSITION,
+  MAX_HITS,
+  type DebugCommand,
+  type DebugQueries,
+  type DebugReport,
+  type DebugRequest,
+  type Moment,
+  type ObservedProgram,
+  type Position,
+  type ResumeCommand,
+  type StopReport,
+  type Stretch,
+  type Target,
+  type ThreadInfo,
+  type ThreadMove,
+  type TrapHit,
+  type Traps,
+  type WatchedRange,
+} from './client/debug-protocol.ts';
+export { RESTORED_VARIABLES, tracedEnvironment, variablesMatching } from './client/environment.ts';
+export { holdSchema } from './client/holds/hold-schema.ts';
+export { formatHoldLocation, holdLines, holdText, unmatchedText } from './client/holds/hold-text.ts';
+export { type EndlessLoop, HOLDS_FILE, type Hold, readHolds, type HeldThread } from './client/holds/hold.ts';
+export { INPUTS_FILE, hashOfFile, type Input } from './client/inputs.ts';
+export { isLauncher } from './client/launchers.ts';
+export { Lease, enableTracerReuse } from './client/pool.ts';
+export {
+  ASSERTIONS_FILE,
+  DEFAULT_SPIN_LIMIT_SECONDS,
+  EPOCH,
+  MAX_CPUS,
+  NODE_VARIABLE,
+  OUTPUT_FILE,
+  REFUSED_CALL_MESSAGE,
+  STEPS_FILE,
+  SUMMARY_FILE,
+  TRACER_FOLDER,
+  type FolderAlias,
+  type TracerEnd,
+  type TracerOptions,
+  type TracerSummary,
+} from './client/protocol.ts';
+export { MomentWatches, request } from './client/requests.ts';
+export type { CoverageOptions } from './client/settings/coverage.ts';
+export type { HoldOptions } from './client/settings/holds.ts';
+export type { TimelineOptions, ToolOptions } from './client/settings/tools.ts';
+export { STACKS_FILE, dropCores, pruneDumps, readDumps, type Dump } from './client/stacks/dump.ts';
+export { stackLines } from './client/stacks/stack-text.ts';
+export { unwindDumps } from './client/stacks/unwind.ts';
+export { checksumUntil, hasHashAt, storedStep, type LoggedStep } from './client/step-log.ts';
+export { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from './client/timeline-entry.ts';
+export { HEAP_FLAGS } from './client/tracer-process.ts';
+export { TCP_TUNING } from './client/tuning.ts';

@@ -2,7 +2,7 @@
 import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { deriveFindingKind, type Finding } from '../judge/findings/finding.ts';
-import type { RunCoverage } from '../../tracer/client/coverage/run-coverage.ts';
+import type { RunCoverage } from '../../tracer/index.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';

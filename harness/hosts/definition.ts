@@ -15,10 +15,8 @@ import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from '../../platform/sandbox/addresses.ts';
 import type { Backend } from './programs/nodes/backend.ts';
 import type { AttachSettings } from './settings/attach.ts';
-import type { CoverageOptions } from '../../tracer/client/settings/coverage.ts';
-import type { HoldOptions } from '../../tracer/client/settings/holds.ts';
+import type { CoverageOptions, HoldOptions, ToolOptions } from '../../tracer/index.ts';
 import type { SshSettings } from './settings/machines.ts';
-import type { ToolOptions } from '../../tracer/client/settings/tools.ts';
 
 export interface HostDefinition {
   /**

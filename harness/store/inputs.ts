@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
-import { hashOfFile, INPUTS_FILE, type Input } from '../../tracer/client/inputs.ts';
+import { INPUTS_FILE, hashOfFile, type Input } from '../../tracer/index.ts';
 import { locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';

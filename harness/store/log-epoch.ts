@@ -1,7 +1,7 @@
 /** Relates the timestamps in node logs to the times of a history. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { EPOCH, SUMMARY_FILE } from '../../tracer/client/protocol.ts';
+import { EPOCH, SUMMARY_FILE } from '../../tracer/index.ts';
 import { isVirtual } from '../hosts/registry.ts';
 import type { RunVerdict } from './verdict.ts';
 

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { RESTORED_VARIABLES } from '../../tracer/client/environment.ts';
+import { RESTORED_VARIABLES } from '../../tracer/index.ts';
 import { isSafeFile, replaceFile } from './run-files.ts';
 
 const SURROUNDINGS_FILE = 'surroundings.json';

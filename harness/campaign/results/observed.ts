@@ -8,7 +8,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
-import { readSummary } from '../../../tracer/client/comparison.ts';
+import { readSummary } from '../../../tracer/index.ts';
 import { readFileOperations } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines } from '../../run/plan/trial/marks.ts';

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
 import { randomStream } from '../../../nemesis/random.ts';
-import type { RunCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
+import type { RunCoverage } from '../../../tracer/index.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../space/draw-faults.ts';

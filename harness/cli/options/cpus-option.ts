@@ -1,6 +1,6 @@
 /** `--cpus`, for the commands that run programs under the tracer. */
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_CPUS } from '../../../tracer/client/protocol.ts';
+import { MAX_CPUS } from '../../../tracer/index.ts';
 
 export function cpusOption(): Option {
   const description =

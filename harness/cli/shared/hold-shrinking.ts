@@ -1,5 +1,5 @@
 /** Shows the progress and the result of shrinking holds, for `exec` and `go-test`. */
-import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
+import { holdLines } from '../../../tracer/index.ts';
 import type { HoldExplanation } from '../../run/command/explain-holds.ts';
 import { statusLine } from '../../../platform/text/status-line.ts';
 import { plural } from '../../../platform/text/text.ts';

@@ -3,9 +3,7 @@ import { execa } from 'execa';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Binary } from '../../../tracer/binaries/binary.ts';
-import { ElfFile } from '../../../tracer/binaries/elf.ts';
-import { readHolds } from '../../../tracer/client/holds/hold.ts';
+import { Binary, ElfFile, readHolds } from '../../../tracer/index.ts';
 import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 
 const LEDGER_BUILD_COMMAND = 'cc -g -O0 -pthread -o ledger ledger.c';

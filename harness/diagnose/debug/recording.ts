@@ -1,8 +1,12 @@
 /** A run under the tracer, of a plan or a seed of `exec`, that can be replayed with tools. */
 import { rmSync } from 'node:fs';
-import { readHolds, type HoldOptions } from '../../../tracer/client/holds/hold.ts';
-import { enableTracerReuse, type TracerSummary } from '../../../tracer/index.ts';
-import type { ToolOptions } from '../../../tracer/client/settings/tools.ts';
+import {
+  enableTracerReuse,
+  readHolds,
+  type HoldOptions,
+  type ToolOptions,
+  type TracerSummary,
+} from '../../../tracer/index.ts';
 import { nodeNames, type Plan } from '../../plan/index.ts';
 import { runPlanWithoutChecking } from '../../run/plan/run.ts';
 import { usesPlaceholderValues } from '../../run/plan/sandbox/surroundings.ts';

@@ -2,14 +2,15 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type {
-  DebugRequest,
-  DebugCommand,
-  DebugQueries,
-  DebugReport,
-  Target,
-} from '../../../tracer/client/debug-protocol.ts';
-import { compareRuns, type Comparison } from '../../../tracer/index.ts';
+import {
+  compareRuns,
+  type Comparison,
+  type DebugCommand,
+  type DebugQueries,
+  type DebugReport,
+  type DebugRequest,
+  type Target,
+} from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { Recording } from './recording.ts';
 

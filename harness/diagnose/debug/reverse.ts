@@ -5,15 +5,15 @@
 import {
   END_POSITION,
   MAX_HITS,
-  type TrapHit,
-  type ThreadMove,
-  type Position,
   type DebugReport,
+  type Position,
   type StopReport,
   type Stretch,
+  type ThreadMove,
+  type TrapHit,
   type Traps,
   type WatchedRange,
-} from '../../../tracer/client/debug-protocol.ts';
+} from '../../../tracer/index.ts';
 import { ReplayClosed } from './replay.ts';
 import { START_MOMENT, type Session } from './session.ts';
 

@@ -2,18 +2,19 @@
 import { basename, join } from 'node:path';
 import {
   END_POSITION,
-  type Moment,
+  STEPS_FILE,
+  hasHashAt,
+  isLauncher,
+  type Comparison,
   type DebugCommand,
-  type ObservedProgram,
   type DebugReport,
+  type Moment,
+  type ObservedProgram,
   type ResumeCommand,
   type StopReport,
   type Target,
-} from '../../../tracer/client/debug-protocol.ts';
-import type { Comparison, TracerEnd } from '../../../tracer/index.ts';
-import { isLauncher } from '../../../tracer/client/launchers.ts';
-import { STEPS_FILE } from '../../../tracer/client/protocol.ts';
-import { hasHashAt } from '../../../tracer/client/step-log.ts';
+  type TracerEnd,
+} from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import type { Recording } from './recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';

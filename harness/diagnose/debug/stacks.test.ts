@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'n
 import { dirname, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { findExecutable } from '../../../platform/os/executables.ts';
-import { unwindDumps } from '../../../tracer/client/stacks/unwind.ts';
+import { unwindDumps } from '../../../tracer/index.ts';
 import { trace } from '../../../tracer/client/testing/trace.ts';
 import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.ts';
 

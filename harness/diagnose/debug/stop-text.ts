@@ -1,6 +1,5 @@
 /** Describes where a session stands. */
-import { END_POSITION, type StopReport } from '../../../tracer/client/debug-protocol.ts';
-import type { TracerEnd } from '../../../tracer/index.ts';
+import { END_POSITION, type StopReport, type TracerEnd } from '../../../tracer/index.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
 
 /** Returns `1.500031 s, step 4,211`. */

@@ -1,5 +1,5 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
-import type { HeldThread } from '../../../tracer/client/holds/hold.ts';
+import type { HeldThread } from '../../../tracer/index.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import type { RealTimeConfirmation } from './confirm.ts';
 import { measurePlanSize, type PlanSize } from './failing.ts';

@@ -3,11 +3,15 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
-import { readCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
-import { readHolds, type HoldOptions } from '../../../tracer/client/holds/hold.ts';
-import { compareRuns, type TracerSummary } from '../../../tracer/index.ts';
-import { STEPS_FILE } from '../../../tracer/client/protocol.ts';
-import { checksumUntil } from '../../../tracer/client/step-log.ts';
+import {
+  STEPS_FILE,
+  checksumUntil,
+  compareRuns,
+  readCoverage,
+  readHolds,
+  type HoldOptions,
+  type TracerSummary,
+} from '../../../tracer/index.ts';
 import { determineCommandOutcome } from '../../run/command/command-findings.ts';
 import { holdOptionsOf } from '../../run/command/hold-settings.ts';
 import type { SavedCommand } from '../../run/command/saved-command.ts';

@@ -4,8 +4,7 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { excerpt } from '../../../history/notation.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { describeFault } from '../../plan/faults/describe.ts';
-import { holdText } from '../../../tracer/client/holds/hold-text.ts';
-import type { HeldThread } from '../../../tracer/client/holds/hold.ts';
+import { holdText, type HeldThread } from '../../../tracer/index.ts';
 import type { WhyEvent, WhySpan } from '../../store/why.ts';
 import { startedFaults } from './fault-factors.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the functions that ran in a failing run and in none of its passing neighbours. */
 import { basename } from 'node:path';
 import { addBranch } from '../../../nemesis/branching.ts';
-import type { RunCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
+import type { RunCoverage } from '../../../tracer/index.ts';
 import type { WhyFunctions } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import type { BranchableCase, EnteredFunction, Failure } from './subject.ts';

@@ -1,6 +1,5 @@
 /** The reductions that plans and commands share. */
-import { holdText, formatHoldLocation } from '../../../tracer/client/holds/hold-text.ts';
-import type { Hold } from '../../../tracer/client/holds/hold.ts';
+import { formatHoldLocation, holdText, type Hold } from '../../../tracer/index.ts';
 import { ddmin } from '../../run/command/ddmin.ts';
 import { fewestHolds } from '../../run/command/fewest-holds.ts';
 import { plural } from '../../../platform/text/text.ts';

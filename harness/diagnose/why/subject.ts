@@ -1,7 +1,7 @@
 /** What `why` needs of a recorded failure: a plan's run, or a seed of `exec`. A *case* is the input of one run. */
 import type { Branch } from '../../../nemesis/branching.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
-import type { HeldThread } from '../../../tracer/client/holds/hold.ts';
+import type { HeldThread } from '../../../tracer/index.ts';
 import type { WhyEvent, WhyFactor, WhyFunctions } from '../../store/why.ts';
 
 export interface BranchableCase {

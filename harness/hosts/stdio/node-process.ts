@@ -12,7 +12,7 @@ import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import { ProcessTree } from '../../../platform/os/process-tree.ts';
 import { ProcessGroup } from '../../../platform/os/process-group.ts';
 import { threadStates } from '../../../platform/os/process-table.ts';
-import { NODE_VARIABLE } from '../../../tracer/client/protocol.ts';
+import { NODE_VARIABLE } from '../../../tracer/index.ts';
 import type { Supervisor } from '../../../platform/os/supervisor.ts';
 
 /** Messages to a node are dropped while more than this many characters wait on its stdin. */

@@ -5,8 +5,7 @@ import { rawOperationOf } from '../faults/moment-fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { strictObjectSchema, oneOrMore } from '../fields/fields.ts';
 import { STARTUP_PHASES } from '../../hosts/host.ts';
-import { holdSchema } from '../../../tracer/client/holds/hold-schema.ts';
-import type { Hold, HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import { holdSchema, type Hold, type HoldOptions } from '../../../tracer/index.ts';
 import { findHost, HOST_NAMES } from '../../hosts/registry.ts';
 
 export type PlanHolds =

@@ -32,7 +32,7 @@ import {
 import { MAX_NODES } from '../../hosts/topology.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
-import { MAX_CPUS } from '../../../tracer/client/protocol.ts';
+import { MAX_CPUS } from '../../../tracer/index.ts';
 import { HOST_NAMES } from '../../hosts/registry.ts';
 import { customFunctionsSchema } from './own-fields.ts';
 import { SELECTABLE_CHECKS, type SeedName } from '../plan.ts';

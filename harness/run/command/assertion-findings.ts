@@ -3,7 +3,7 @@ import { AssertionsChecker, type AssertionsDetails } from '../../../checkers/run
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ASSERTIONS_FILE } from '../../../tracer/client/protocol.ts';
+import { ASSERTIONS_FILE } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import type { SeedFinding } from './engine.ts';
 

@@ -2,9 +2,7 @@
 import { createHash } from 'node:crypto';
 import { realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { OUTPUT_FILE } from '../../../tracer/client/command.ts';
-import { compareRuns, type Comparison } from '../../../tracer/client/comparison.ts';
-import { dropCores } from '../../../tracer/client/stacks/dump.ts';
+import { OUTPUT_FILE, compareRuns, dropCores, type Comparison } from '../../../tracer/index.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { CoreQuota } from './core-quota.ts';
 import type { Engine, SeedRun } from './engine.ts';

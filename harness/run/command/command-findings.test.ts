@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { signatureOf } from '../../judge/findings/finding.ts';
-import type { TracerEnd } from '../../../tracer/client/protocol.ts';
+import type { TracerEnd } from '../../../tracer/index.ts';
 import { determineCommandOutcome } from './command-findings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { findCrashReports, type CrashReport } from '../../../checkers/run/crashes/crash-reports.ts';
 import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
-import type { TracerEnd } from '../../../tracer/client/protocol.ts';
+import type { TracerEnd } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { readAssertionFindings } from './assertion-findings.ts';

@@ -1,6 +1,6 @@
 /** Shrinks the holds of a command's failing seed, and names those that remain. */
 import { signatureOf } from '../../judge/findings/finding.ts';
-import { readHolds, type HeldThread, type Hold } from '../../../tracer/client/holds/hold.ts';
+import { readHolds, type HeldThread, type Hold } from '../../../tracer/index.ts';
 import { fewestHolds } from './fewest-holds.ts';
 import { determineCommandOutcome } from './command-findings.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Hold } from '../../../tracer/client/holds/hold.ts';
+import type { Hold } from '../../../tracer/index.ts';
 import { fewestHolds } from './fewest-holds.ts';
 
 const holds = Array.from({ length: 40 }, (_, at): Hold => ({ binary: 'b', at, from: 0, pass: 1, for: 8 }));

@@ -1,5 +1,5 @@
 /** Finds the few thread holds that a failure needs, and how short they can be. Serves both plans and commands. */
-import type { Hold } from '../../../tracer/client/holds/hold.ts';
+import type { Hold } from '../../../tracer/index.ts';
 import { ddmin } from './ddmin.ts';
 
 /** Runs with these holds. Resolves with those that took place if the failure recurs, and otherwise with undefined. */

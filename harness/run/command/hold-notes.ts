@@ -1,6 +1,5 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
-import { unmatchedText } from '../../../tracer/client/holds/hold-text.ts';
-import type { HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import { unmatchedText, type HoldOptions } from '../../../tracer/index.ts';
 import { plural } from '../../../platform/text/text.ts';
 import type { JudgedRun } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';

@@ -1,8 +1,7 @@
 /** Turns the settings of `exec` and `go-test` into the tracer's options for holds. */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { holdSchema } from '../../../tracer/client/holds/hold-schema.ts';
-import type { HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import { holdSchema, type HoldOptions } from '../../../tracer/index.ts';
 import type { RunSettings } from './engine.ts';
 
 const recordedHoldsSchema = z.object({ held: z.array(z.object({ hold: holdSchema })) });

@@ -3,8 +3,7 @@
  * slow loop can cause a timeout, so only a seed that passes may keep that result; a failing seed runs again.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { TracerSummary } from '../../../tracer/client/protocol.ts';
-import type { EndlessLoop, HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import type { EndlessLoop, HoldOptions, TracerSummary } from '../../../tracer/index.ts';
 
 export interface JudgedRun extends TracerSummary {
   /** Whether the command exited with 0 and has no finding. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { HOLDS_FILE } from '../../../tracer/client/holds/hold.ts';
+import { HOLDS_FILE } from '../../../tracer/index.ts';
 import { locateProject, replaceFolderInPaths } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import type { SeedSettings } from './traced-runs.ts';

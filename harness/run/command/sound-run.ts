@@ -1,5 +1,5 @@
 /** Runs a seed with holds, and makes sure that a failure comes from the program and not from the way of holding it. */
-import type { HoldOptions } from '../../../tracer/client/holds/hold.ts';
+import type { HoldOptions } from '../../../tracer/index.ts';
 import {
   endedInSpinLoop,
   type JudgedRun,

@@ -1,10 +1,14 @@
 /** Runs commands under the tracer for `exec` and `go-test`. This is the only place that passes their settings to it. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { HoldOptions } from '../../../tracer/client/holds/hold.ts';
-import type { CommandOptions } from '../../../tracer/client/command.ts';
-import { readSummary } from '../../../tracer/client/comparison.ts';
-import { enableTracerReuse, OUTPUT_FILE, runInLockstep } from '../../../tracer/index.ts';
+import {
+  OUTPUT_FILE,
+  enableTracerReuse,
+  readSummary,
+  runInLockstep,
+  type CommandOptions,
+  type HoldOptions,
+} from '../../../tracer/index.ts';
 import type { ReplaySettings } from '../plan/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../plan/sandbox/surroundings.ts';
 import { makeFolder } from '../../store/make-folder.ts';

@@ -1,8 +1,7 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { ClusterCopy } from '../../hosts/programs/nodes/cluster-copy.ts';
-import type { CoverageOptions } from '../../../tracer/client/settings/coverage.ts';
-import type { ToolOptions } from '../../../tracer/client/settings/tools.ts';
+import type { CoverageOptions, ToolOptions } from '../../../tracer/index.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';

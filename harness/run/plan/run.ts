@@ -6,7 +6,7 @@
  */
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { HostStart } from '../../hosts/definition.ts';
-import { stackLines } from '../../../tracer/client/stacks/stack-text.ts';
+import { REFUSED_CALL_MESSAGE, stackLines } from '../../../tracer/index.ts';
 import { hosts } from '../../hosts/registry.ts';
 import type { ProgramVersion } from '../../../systems/program.ts';
 import { isSystemPath, systemDisplayPath, systemPathFor } from '../../hosts/system-path.ts';
@@ -22,7 +22,6 @@ import { dropIrrelevantDumps, unwindRunStacks } from './sandbox/dumps.ts';
 import { recordInputs } from './sandbox/inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
-import { REFUSED_CALL_MESSAGE } from '../../../tracer/client/protocol.ts';
 import { recordProject } from './sandbox/surroundings.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 

@@ -1,7 +1,7 @@
 /** The part of a campaign's report that says which code its seeds reached, by package. */
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { shortName } from '../../../tracer/binaries/function-names.ts';
+import { shortName } from '../../../tracer/index.ts';
 import type { CoveredBinary, CoveredFunction } from './covered-functions.ts';
 
 const MAX_NAMED_FUNCTIONS = 10;

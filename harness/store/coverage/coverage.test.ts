@@ -3,12 +3,12 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
+  enableTracerReuse,
   readCoverage,
   type CoverageOptions,
   type RunCoverage,
-} from '../../../tracer/client/coverage/run-coverage.ts';
+} from '../../../tracer/index.ts';
 import { buildFixtures, isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
-import { enableTracerReuse } from '../../../tracer/index.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { trace } from '../../../tracer/client/testing/trace.ts';
 import { COVERAGE_FILE_NAMES, saveCodeCoverage, saveMergedCodeCoverage } from './code-files.ts';

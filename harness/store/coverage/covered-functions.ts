@@ -1,5 +1,5 @@
 /** Combines the code map of a binary with the blocks that have run. */
-import { unpackCodeMap, type MappedFunction } from '../../../tracer/client/coverage/code-map.ts';
+import { unpackCodeMap, type MappedFunction } from '../../../tracer/index.ts';
 import type { ReachedBinary } from './reached-code.ts';
 
 /** All copies of one function, such as the instances of a template. */

@@ -1,6 +1,6 @@
 /** The code that the seeds of a campaign have reached. */
 import { z } from 'zod';
-import type { CoverageOptions, RunCoverage } from '../../../tracer/client/coverage/run-coverage.ts';
+import type { CoverageOptions, RunCoverage } from '../../../tracer/index.ts';
 
 /** A function is no longer recorded once this many seeds have entered it. Other blocks are recorded only once. */
 export const MAX_SEEDS_PER_FUNCTION = 10;

@@ -1,7 +1,7 @@
 /** The commands with which a reader can examine a failing run. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { SUMMARY_FILE } from '../../../tracer/client/protocol.ts';
+import { SUMMARY_FILE } from '../../../tracer/index.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';

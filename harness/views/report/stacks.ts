@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { readDumps, STACKS_FILE } from '../../../tracer/client/stacks/dump.ts';
-import { stackLines } from '../../../tracer/client/stacks/stack-text.ts';
+import { STACKS_FILE, readDumps, stackLines } from '../../../tracer/index.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 
 /** Returns the stacks of a run's crashes, deadlocks, spins and stalls as lines of text. */

@@ -1,7 +1,7 @@
 /** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
 import chalk from 'chalk';
 import { momentText } from '../../../nemesis/moments/moment.ts';
-import { holdLines } from '../../../tracer/client/holds/hold-text.ts';
+import { holdLines } from '../../../tracer/index.ts';
 import { formatDuration, type Plan } from '../../plan/index.ts';
 import type { PlanSize } from '../../diagnose/shrink/failing.ts';
 import type { ShrinkReport } from '../../diagnose/shrink/report.ts';

@@ -4,10 +4,14 @@ import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import type { Recording } from '../../../diagnose/debug/recording.ts';
 import { END_MOMENT, START_MOMENT } from '../../../diagnose/debug/session.ts';
-import type { Moment, Target } from '../../../../tracer/client/debug-protocol.ts';
-import { STEPS_FILE } from '../../../../tracer/client/protocol.ts';
-import { readDumps, type Dump } from '../../../../tracer/client/stacks/dump.ts';
-import { storedStep } from '../../../../tracer/client/step-log.ts';
+import {
+  STEPS_FILE,
+  readDumps,
+  storedStep,
+  type Dump,
+  type Moment,
+  type Target,
+} from '../../../../tracer/index.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { evidenceOf } from '../../../views/report/evidence.ts';
 import { readVerdict } from '../../../store/read-verdict.ts';

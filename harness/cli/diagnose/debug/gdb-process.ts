@@ -3,8 +3,7 @@ import { spawn } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Session } from '../../../diagnose/debug/session.ts';
-import type { DebugQueries } from '../../../../tracer/client/debug-protocol.ts';
-import { writeGoSymbols } from '../../../../tracer/binaries/go-symbols/symbol-file.ts';
+import { writeGoSymbols, type DebugQueries } from '../../../../tracer/index.ts';
 import { readSurroundings } from '../../../store/surroundings.ts';
 import { locateProject } from '../../../store/project.ts';
 

@@ -1,7 +1,7 @@
 /** Replays a seed that failed in `exec`, and compares its schedule and all bytes written. */
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { compareRuns, OUTPUT_FILE } from '../../../../tracer/index.ts';
+import { OUTPUT_FILE, compareRuns } from '../../../../tracer/index.ts';
 import { usesPlaceholderValues } from '../../../run/plan/sandbox/surroundings.ts';
 import { commandFolder } from '../../../run/command/command-engine.ts';
 import { determineCommandOutcome } from '../../../run/command/command-findings.ts';

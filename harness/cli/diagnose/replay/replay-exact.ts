@@ -4,8 +4,7 @@
  */
 import { relative } from 'node:path';
 import { readHistory } from '../../../../history/reader.ts';
-import { compareRuns, readSummary, type Comparison } from '../../../../tracer/index.ts';
-import { SUMMARY_FILE } from '../../../../tracer/client/protocol.ts';
+import { SUMMARY_FILE, compareRuns, readSummary, type Comparison } from '../../../../tracer/index.ts';
 import { firstDivergence } from '../../../run/plan/divergence.ts';
 import { packageVersion } from '../../../run/plan/environment.ts';
 import { runPlan, type RunOutcome } from '../../../run/plan/run.ts';

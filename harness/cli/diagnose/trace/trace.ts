@@ -17,9 +17,8 @@ import {
   logEvents,
 } from '../../../diagnose/debug/timeline/recorded.ts';
 import { replayedEvents } from '../../../diagnose/debug/timeline/replayed.ts';
-import { compareRuns } from '../../../../tracer/index.ts';
+import { compareRuns, type TimelineOptions } from '../../../../tracer/index.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
-import type { TimelineOptions } from '../../../../tracer/client/settings/tools.ts';
 import { logEpochOf } from '../../../store/log-epoch.ts';
 import { listNodes } from '../../../store/node-logs.ts';
 import { readVerdict } from '../../../store/read-verdict.ts';

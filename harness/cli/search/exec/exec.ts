@@ -2,11 +2,7 @@
 import { basename, dirname, join } from 'node:path';
 import type { KnownSignatures } from '../../../judge/findings/known.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
-import { holdLines } from '../../../../tracer/client/holds/hold-text.ts';
-import { readHolds } from '../../../../tracer/client/holds/hold.ts';
-import type { Dump } from '../../../../tracer/client/stacks/dump.ts';
-import { stackLines } from '../../../../tracer/client/stacks/stack-text.ts';
-import { unwindDumps } from '../../../../tracer/client/stacks/unwind.ts';
+import { holdLines, readHolds, stackLines, unwindDumps, type Dump } from '../../../../tracer/index.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { debugLines } from '../../../views/terminal/debug-lines.ts';

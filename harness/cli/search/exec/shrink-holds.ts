@@ -1,7 +1,7 @@
 /** Shrinks the holds of a seed that failed in `faultline exec`, at the end of its seeds or for `faultline shrink`. */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { HOLDS_FILE } from '../../../../tracer/client/holds/hold.ts';
+import { HOLDS_FILE } from '../../../../tracer/index.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { explainHolds, type HoldExplanation } from '../../../run/command/explain-holds.ts';
 import { readCommand } from '../../../run/command/saved-command.ts';

@@ -1,10 +1,13 @@
 /** Looks up the functions of a plan's failpoints in its programs, as far as that is possible without starting them. */
 import { execa } from 'execa';
 import { isProgram } from '../../../../systems/program.ts';
-import { readFunctions } from '../../../../tracer/binaries/binary.ts';
-import { ElfFile } from '../../../../tracer/binaries/elf.ts';
-import { functionMatcher } from '../../../../tracer/binaries/function-names.ts';
-import { noFunctionText, similarNames } from '../../../../tracer/binaries/similar-names.ts';
+import {
+  ElfFile,
+  functionMatcher,
+  noFunctionText,
+  readFunctions,
+  similarNames,
+} from '../../../../tracer/index.ts';
 import { plannedMoments } from '../../../hosts/programs/fuse/disk-plan.ts';
 import { resolveRelease } from '../../../hosts/programs/nodes/release.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';

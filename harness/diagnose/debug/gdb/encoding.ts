@@ -1,6 +1,6 @@
 /** Registers, signals and threads as gdb expects them of Linux on x86-64. */
 import { constants } from 'node:os';
-import type { ThreadInfo } from '../../../../tracer/client/debug-protocol.ts';
+import type { ThreadInfo } from '../../../../tracer/index.ts';
 
 export const TARGET_DESCRIPTION =
   '<?xml version="1.0"?><target><architecture>i386:x86-64</architecture><osabi>GNU/Linux</osabi></target>';

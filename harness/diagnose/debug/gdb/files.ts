@@ -1,5 +1,5 @@
 /** Serves `vFile` packets, with which gdb reads the executable and the libraries as the program sees them. */
-import type { DebugQueries } from '../../../../tracer/client/debug-protocol.ts';
+import type { DebugQueries } from '../../../../tracer/index.ts';
 import { escapeBinary, fromHex, hexNumbers } from './connection.ts';
 
 const [NO_FILE, BAD_DESCRIPTOR, READ_ONLY] = ['F-1,2', 'F-1,9', 'F-1,1e'];

@@ -1,7 +1,7 @@
 /** Serves one connection of gdb's remote protocol, in all-stop mode. This file has the packets that move the run. */
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
-import type { ResumeCommand, WatchedRange } from '../../../../tracer/client/debug-protocol.ts';
+import type { ResumeCommand, WatchedRange } from '../../../../tracer/index.ts';
 import { ReverseExecutor, type ReverseStop } from '../reverse.ts';
 import type { Session } from '../session.ts';
 import { endText, formatStopPosition } from '../stop-text.ts';

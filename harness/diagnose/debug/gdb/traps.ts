@@ -1,5 +1,5 @@
 /** The breakpoints and watchpoints that gdb has inserted. */
-import type { Traps, WatchedRange } from '../../../../tracer/client/debug-protocol.ts';
+import type { Traps, WatchedRange } from '../../../../tracer/index.ts';
 
 /** The processor has this many debug registers. */
 const MAX_WATCHES = 4;

@@ -2,12 +2,12 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { OUTPUT_FILE } from '../../../../tracer/client/protocol.ts';
 import {
+  OUTPUT_FILE,
   TIMELINE_FILE,
   type EntryOrigin,
   type TimelineEntry,
-} from '../../../../tracer/client/timeline-entry.ts';
+} from '../../../../tracer/index.ts';
 import { readLogLines } from '../../../judge/logs.ts';
 import { formatMilliseconds } from '../../../../platform/text/text.ts';
 import type { TraceEvent } from './event.ts';

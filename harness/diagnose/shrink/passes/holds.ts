@@ -1,5 +1,5 @@
 /** Removes the holds of threads. */
-import type { Hold } from '../../../../tracer/client/holds/hold.ts';
+import type { Hold } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { fewestHolds } from '../../../run/command/fewest-holds.ts';

@@ -11,9 +11,13 @@ import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namesp
 import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../nodes/backend.ts';
 import type { DiskOptions } from '../fuse/disk.ts';
 import { delegateSetup } from '../../../../platform/sandbox/setup-command.ts';
-import { NODE_VARIABLE, TRACER_FOLDER } from '../../../../tracer/client/protocol.ts';
-import { MomentWatches, request } from '../../../../tracer/client/requests.ts';
-import { TCP_TUNING } from '../../../../tracer/client/tuning.ts';
+import {
+  MomentWatches,
+  NODE_VARIABLE,
+  TCP_TUNING,
+  TRACER_FOLDER,
+  request,
+} from '../../../../tracer/index.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
   readonly startsAtOnce = true;

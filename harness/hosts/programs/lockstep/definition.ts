@@ -1,4 +1,5 @@
 /** Host `lockstep`: unchanged programs run one thread at a time, in virtual time, in an order that the seed decides. */
+import { request } from '../../../../tracer/index.ts';
 import type { HostDefinition } from '../../definition.ts';
 import { netns } from '../netns/definition.ts';
 
@@ -14,7 +15,7 @@ export const lockstep: HostDefinition = {
   start: {
     kind: 'sandbox',
     spawn: async (argv, run, env) => (await import('./launch.ts')).startDriver(argv, run, env),
-    endRun: async () => (await import('../../../../tracer/client/requests.ts')).request('endRun'),
+    endRun: async () => request('endRun'),
     async backend({ nodes, identities, visiblePaths }) {
       const { LockstepBackend } = await import('./backend.ts');
       return new LockstepBackend({ nodes, identities, neededPaths: visiblePaths });

@@ -2,10 +2,13 @@
 import { resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { SandboxEnd, SandboxProcess, SandboxRun } from '../../definition.ts';
-import { unmatchedText } from '../../../../tracer/client/holds/hold-text.ts';
-import { Lease } from '../../../../tracer/client/pool.ts';
-import { DEFAULT_SPIN_LIMIT_SECONDS, type TracerOptions } from '../../../../tracer/client/protocol.ts';
-import { HEAP_FLAGS } from '../../../../tracer/client/tracer-process.ts';
+import {
+  DEFAULT_SPIN_LIMIT_SECONDS,
+  HEAP_FLAGS,
+  Lease,
+  unmatchedText,
+  type TracerOptions,
+} from '../../../../tracer/index.ts';
 
 /**
  * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver

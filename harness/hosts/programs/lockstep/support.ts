@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
 import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { sandboxAvailability } from '../../../../platform/sandbox/support.ts';
-import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/client/command.ts';
+import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
 
 interface SupportProblem {
   readonly reason: string;

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
-import type { TracerEnd } from '../../../../tracer/client/protocol.ts';
+import type { TracerEnd } from '../../../../tracer/index.ts';
 import { readAssertionFindings } from '../../command/assertion-findings.ts';
 import { describeEnd } from '../../command/command-findings.ts';
 import type { TestCase } from '../../command/engine.ts';

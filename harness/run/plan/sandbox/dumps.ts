@@ -1,6 +1,6 @@
 /** Decides which dumps of a finished run are worth keeping, and unwinds them. */
 import type { NodesDetails } from '../../../../checkers/run/crashes/nodes.ts';
-import { pruneDumps, readDumps, type Dump } from '../../../../tracer/client/stacks/dump.ts';
+import { pruneDumps, readDumps, unwindDumps, type Dump } from '../../../../tracer/index.ts';
 import { readSurroundings } from '../../../store/surroundings.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
 
@@ -24,7 +24,6 @@ export function dropIrrelevantDumps(
 
 export async function unwindRunStacks(folder: string): Promise<readonly Dump[]> {
   if (readDumps(folder).length === 0) return [];
-  const { unwindDumps } = await import('../../../../tracer/client/stacks/unwind.ts');
   const { path, shownAs } = readSurroundings(folder)?.project ?? {};
   return unwindDumps(folder, path === undefined || shownAs === undefined ? undefined : { path, shownAs });
 }

@@ -5,7 +5,7 @@
 import { chmodSync, existsSync, lutimesSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isProgram } from '../../../../systems/program.ts';
-import { EPOCH } from '../../../../tracer/client/protocol.ts';
+import { EPOCH } from '../../../../tracer/index.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/index.ts';

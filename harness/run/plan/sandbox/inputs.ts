@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ProgramVersion } from '../../../../systems/program.ts';
-import { hashOfFile, INPUTS_FILE, type Input } from '../../../../tracer/client/inputs.ts';
+import { INPUTS_FILE, hashOfFile, type Input } from '../../../../tracer/index.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { RunFolder } from '../../../store/run-folder.ts';

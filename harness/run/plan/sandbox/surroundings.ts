@@ -1,8 +1,7 @@
 /** Records what a run takes from its machine, and gives the replay of a recording the same. */
 import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { variablesMatching, tracedEnvironment } from '../../../../tracer/client/environment.ts';
-import type { FolderAlias } from '../../../../tracer/client/protocol.ts';
+import { tracedEnvironment, variablesMatching, type FolderAlias } from '../../../../tracer/index.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ReachedCode } from '../../../store/coverage/reached-code.ts';
-import { COVERAGE_FILE } from '../../../../tracer/client/coverage/run-coverage.ts';
+import { COVERAGE_FILE } from '../../../../tracer/index.ts';
 import { selectTrialRunner } from './index.ts';
 import type { Trial } from './trial.ts';
 

@@ -1,8 +1,7 @@
 /** Runs a plan on any host and returns its result. Searches use this interface; code that needs a lasting run folder calls `runPlan`. */
 import type { RecordedFault } from '../../../../nemesis/index.ts';
 import type { Op } from '../../../../history/op.ts';
-import type { CoverageOptions, RunCoverage } from '../../../../tracer/client/coverage/run-coverage.ts';
-import type { HeldThread } from '../../../../tracer/client/holds/hold.ts';
+import type { CoverageOptions, HeldThread, RunCoverage } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
