@@ -13,9 +13,9 @@ import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
 import { loadPlans } from '../harness/cli/shared/plans.ts';
-import { mergedReport } from '../harness/campaign/results/merged-report.ts';
+import { mergedReport } from '../harness/campaign/report/merged-report.ts';
 import type { SeedOutcome } from '../harness/campaign/outcome.ts';
-import type { ExplorationReport } from '../harness/campaign/results/report.ts';
+import type { ExplorationReport } from '../harness/campaign/report/report.ts';
 import { buildSpace } from '../harness/campaign/space/space.ts';
 import {
   createSeedThreadPool,

@@ -12,8 +12,8 @@ export const CHECK_MODULES = [
   'cli/start',
   'cli/program',
   'cli/options/interpretation-names',
-  'cli/results/check/command',
-  'cli/results/check/check',
+  'cli/examine/check/command',
+  'cli/examine/check/check',
   'judge/check/serve',
 ].map((name) => join(DIST, 'harness', `${name}.js`));
 

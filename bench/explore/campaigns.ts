@@ -2,7 +2,7 @@
 import { execa, type ResultPromise } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { listenForInterruption } from '../../harness/cli/interruption.ts';
-import type { ExplorationReport } from '../../harness/campaign/results/report.ts';
+import type { ExplorationReport } from '../../harness/campaign/report/report.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 export const PLAN_PATH = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));

@@ -10,7 +10,7 @@ import { stderr } from '../../harness/cli/output.ts';
 import { printable } from '../../platform/text/printable.ts';
 import { statusLine } from '../../platform/text/status-line.ts';
 import { formatWithCommas, formatMilliseconds } from '../../platform/text/text.ts';
-import { ExplorationFolder } from '../../harness/campaign/results/exploration-folder.ts';
+import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
 import { createSeedThreadPool, THREAD_MEMORY_BYTES } from '../../harness/campaign/workers/threads.ts';
 import { shippedPlans } from '../../harness/plan/catalogue/bug-plans.ts';
 import { loadCatalogue } from '../../harness/plan/index.ts';

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { ExplorationFolder } from '../../harness/campaign/results/exploration-folder.ts';
+import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
 import { createSeedThreadPool } from '../../harness/campaign/workers/threads.ts';
 import { loadCatalogue, loadPlan } from '../../harness/plan/index.ts';
 import { simulate } from '../../harness/run/plan/run-in-memory.ts';

@@ -5,9 +5,9 @@
 import { relative } from 'node:path';
 import { isSimulator } from '../../harness/hosts/registry.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../harness/plan/index.ts';
-import { ExplorationFolder } from '../../harness/campaign/results/exploration-folder.ts';
+import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
 import { explore } from '../../harness/campaign/explore.ts';
-import { hasVerdict } from '../../harness/campaign/results/failures.ts';
+import { hasVerdict } from '../../harness/campaign/report/failures.ts';
 import type { JudgedSeed } from '../../harness/campaign/outcome.ts';
 import { buildSpace } from '../../harness/campaign/space/space.ts';
 import type { SeedRunnerPool } from '../../harness/campaign/workers/threads.ts';

@@ -7,8 +7,8 @@ import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
-import { faultsAndOverlaps } from './results/variation-coverage.ts';
-import { observeRun, type RunObservations } from './results/observed.ts';
+import { faultsAndOverlaps } from './report/variation-coverage.ts';
+import { observeRun, type RunObservations } from './report/observed.ts';
 
 export type SeedOutcome =
   | JudgedSeed

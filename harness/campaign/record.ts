@@ -11,8 +11,8 @@ import type { RunEvent } from '../run/plan/events.ts';
 import type { RunOutcome } from '../run/plan/run.ts';
 import type { RunOptions } from '../run/plan/executor.ts';
 import type { Plan } from '../plan/index.ts';
-import { hasVerdict, type FailureGroup } from './results/failures.ts';
-import type { RecordedFailure } from './results/report.ts';
+import { hasVerdict, type FailureGroup } from './report/failures.ts';
+import type { RecordedFailure } from './report/report.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
 const MAX_RECORDED_KINDS = 5;

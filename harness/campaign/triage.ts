@@ -2,7 +2,7 @@
 import { explainsUnknown, isDocumented, type Expectation } from '../judge/findings/expectation.ts';
 import { matchesAnySignature, type Finding } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
-import { describeSeedError } from './results/failures.ts';
+import { describeSeedError } from './report/failures.ts';
 import type { SeedOutcome } from './outcome.ts';
 
 export type FinishedSeed = Exclude<SeedOutcome, { kind: 'aborted' }>;

@@ -3,7 +3,7 @@ import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { momentText, parseOperation } from '../../../nemesis/moments/moment.ts';
 import { planFrom, SMALL_PLAN } from '../workers/fixtures/plans.ts';
 import { withPowerLossAt, candidateMoments } from './moments.ts';
-import { findOperationSequences } from '../results/observed.ts';
+import { findOperationSequences } from '../report/observed.ts';
 
 test('explore --moments tries a crash at each kind of file operation, and again at a common kind that follows a rare one', () => {
   const snapshot = (number: number): string[] => [

@@ -6,7 +6,7 @@ import type { Losses } from '../../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
 import { momentToPlanFields } from '../../plan/faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../../plan/index.ts';
-import type { RunObservations } from '../results/observed.ts';
+import type { RunObservations } from '../report/observed.ts';
 import { repeatPlanAsSeed, type Candidate, type Strategy } from '../strategy.ts';
 
 const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };

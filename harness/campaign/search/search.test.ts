@@ -8,7 +8,7 @@ import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../space/draw-faults.ts';
 import { catalogue as loaded } from '../workers/fixtures/plans.ts';
-import { findOperationSequences, type RunObservations } from '../results/observed.ts';
+import { findOperationSequences, type RunObservations } from '../report/observed.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { freshCandidate } from '../strategy.ts';

@@ -7,7 +7,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { explorationReportSchema } from '../results/report-schema.ts';
+import { explorationReportSchema } from '../report/report-schema.ts';
 import { stringifyPlan, type Plan } from '../../plan/index.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
 import { makeFolder } from '../../store/make-folder.ts';

@@ -7,8 +7,8 @@ import {
   saveShard,
   type ShardRecord,
 } from '../../campaign/shards/shard-record.ts';
-import { relocateReport } from '../../campaign/results/relocate-report.ts';
-import type { ExplorationReport } from '../../campaign/results/report.ts';
+import { relocateReport } from '../../campaign/report/relocate-report.ts';
+import type { ExplorationReport } from '../../campaign/report/report.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../views/ci/outcome.ts';

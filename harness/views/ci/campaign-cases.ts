@@ -13,9 +13,9 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
-import { campaignResult, coverageWarnings } from '../../campaign/results/campaign-result.ts';
-import { hasVerdict, type FailureGroup } from '../../campaign/results/failures.ts';
-import type { ExplorationReport } from '../../campaign/results/report.ts';
+import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
+import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
+import type { ExplorationReport } from '../../campaign/report/report.ts';
 
 /** `folder` contains the campaign's report. */
 export function campaignCases(report: ExplorationReport, folder: string | undefined): readonly TestCase[] {

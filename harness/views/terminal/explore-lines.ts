@@ -1,8 +1,8 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../campaign/results/report.ts';
-import { hasVerdict, type FailureGroup } from '../../campaign/results/failures.ts';
-import { campaignResult, coverageWarnings } from '../../campaign/results/campaign-result.ts';
+import type { ExplorationReport } from '../../campaign/report/report.ts';
+import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
+import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../judge/findings/finding.ts';
 import { findHost, isSimulator } from '../../hosts/registry.ts';
 import { formatCodeCoverage } from './code-lines.ts';

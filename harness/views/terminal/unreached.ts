@@ -1,6 +1,6 @@
 /** Lists the situations that an exploration never covered, with the options that would produce them. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../campaign/report/report.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 
 /** `report.json` has the full list. */

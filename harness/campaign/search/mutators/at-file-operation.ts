@@ -9,7 +9,7 @@ import { pick } from '../../../plan/faults/draw.ts';
 import { formatRoundedDuration } from '../../../plan/faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
 import { endBeforeCalmPeriod } from '../../space/dense/calm.ts';
-import { rarestOperationCount, type RunObservations } from '../../results/observed.ts';
+import { rarestOperationCount, type RunObservations } from '../../report/observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';

@@ -7,7 +7,7 @@ import { CHALLENGES } from '../../../plan/starters/maelstrom/challenges.ts';
 import { describeIgnoredOption } from './maelstrom-options.ts';
 import type { MaelstromCliOptions } from './maelstrom.ts';
 import { reporterOption } from '../../options/reporter-option.ts';
-import { portOption } from '../../results/serve/command.ts';
+import { portOption } from '../../examine/serve/command.ts';
 import { RUN_VERBOSE_HELP, verboseOption } from '../../options/verbose-option.ts';
 
 const WORKLOADS = [
@@ -113,7 +113,7 @@ Examples:
           (option) => isGiven(option.attributeName()) && !/^(out|port)$/.test(option.name()),
         );
         if (unused !== undefined) command.error(`error: ${unused.long} has no effect on \`serve\``);
-        process.exitCode = await (await import('../../results/serve/serve.ts')).serve(given.out, given.port);
+        process.exitCode = await (await import('../../examine/serve/serve.ts')).serve(given.out, given.port);
         return;
       }
       if (!isGiven('bin')) command.error("error: required option '--bin <path>' not specified");

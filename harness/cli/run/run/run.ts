@@ -260,7 +260,7 @@ async function inspectFinishedRun(folder: string, writeLine: (line: string) => v
   const path = relative(process.cwd(), folder) || '.';
   writeLine(`inspect it:    faultline inspect ${shellWord(path)}`);
   try {
-    await (await import('../../results/inspect/inspect.ts')).inspectRun(path);
+    await (await import('../../examine/inspect/inspect.ts')).inspectRun(path);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     printError(`the inspector can't show it: ${reason}`);

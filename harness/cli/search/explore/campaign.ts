@@ -1,7 +1,7 @@
 /** Loads and checks everything that `faultline explore` needs before the first seed runs. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Journal } from '../../../campaign/results/journal.ts';
+import { Journal } from '../../../campaign/report/journal.ts';
 import { readKnownSignatures, type KnownSignatures } from '../../../judge/findings/known.ts';
 import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';

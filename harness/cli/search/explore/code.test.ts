@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { buildFixtures, isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';

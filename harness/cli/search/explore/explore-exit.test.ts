@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EMPTY_TALLY } from '../../../campaign/results/tally.ts';
+import { EMPTY_TALLY } from '../../../campaign/report/tally.ts';
 import { exploreExitCode } from './explore-exit.ts';
 
 const LOST_ELEMENT_FINDING = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };

@@ -3,7 +3,7 @@ import {
   campaignResult,
   type CampaignResult,
   type VerdictFields,
-} from '../../../campaign/results/campaign-result.ts';
+} from '../../../campaign/report/campaign-result.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 
 const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode } = {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { ReachedCode } from '../../../store/coverage/reached-code.ts';
-import { Coverage } from '../../../campaign/results/coverage.ts';
+import { Coverage } from '../../../campaign/report/coverage.ts';
 import type { ExplorationResult } from '../../../campaign/explore.ts';
-import { Failures } from '../../../campaign/results/failures.ts';
+import { Failures } from '../../../campaign/report/failures.ts';
 import { catalogue, planFrom, SMALL_PLAN } from '../../../campaign/workers/fixtures/plans.ts';
-import { VariationCoverage } from '../../../campaign/results/variation-coverage.ts';
+import { VariationCoverage } from '../../../campaign/report/variation-coverage.ts';
 import { buildSpace } from '../../../campaign/space/space.ts';
-import { EMPTY_TALLY } from '../../../campaign/results/tally.ts';
-import { TraitCounts } from '../../../campaign/results/traits/trait-counts.ts';
+import { EMPTY_TALLY } from '../../../campaign/report/tally.ts';
+import { TraitCounts } from '../../../campaign/report/traits/trait-counts.ts';
 import { createExploreProgress } from './explore-progress.ts';
 import { createStreamOutput } from '../../output.ts';
 

@@ -1,6 +1,6 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { ExplorationResult } from '../../../campaign/explore.ts';
-import { computeThroughput } from '../../../campaign/results/report.ts';
+import { computeThroughput } from '../../../campaign/report/report.ts';
 import { statusLine, type StatusOptions, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 

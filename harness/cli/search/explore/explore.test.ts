@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { MAX_SEEDS_IN_FLIGHT } from '../../../campaign/seeds-in-flight.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { faultlineIn, type CommandResult } from '../../testing/in-process.ts';
 
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));

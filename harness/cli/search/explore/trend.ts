@@ -1,7 +1,7 @@
 /** Implements the `--trend FILE` option of `explore` and `merge`. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
-import { addToTrend, readTrend, type Trend } from '../../../campaign/results/trend.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import { addToTrend, readTrend, type Trend } from '../../../campaign/report/trend.ts';
 import { tryWriting } from '../../../store/try-writing.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { plural } from '../../../../platform/text/text.ts';

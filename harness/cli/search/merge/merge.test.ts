@@ -7,10 +7,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { mergedReport } from '../../../campaign/results/merged-report.ts';
+import { mergedReport } from '../../../campaign/report/merged-report.ts';
 import type { MarkSearchResult } from '../../../campaign/search/reach.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
-import { readTrend } from '../../../campaign/results/trend.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import { readTrend } from '../../../campaign/report/trend.ts';
 import type { ReportedRun } from '../../../views/ci/outcome.ts';
 import { faultlineIn, type CommandResult } from '../../testing/in-process.ts';
 

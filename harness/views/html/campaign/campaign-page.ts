@@ -1,7 +1,7 @@
 /** Renders the page of a campaign. */
-import { campaignResult, coverageWarnings } from '../../../campaign/results/campaign-result.ts';
-import { hasVerdict, type FailureGroup } from '../../../campaign/results/failures.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
+import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
 import { pageHtml, type Section, type Tone } from '../document.ts';

@@ -1,6 +1,6 @@
 /** The label and colour of a campaign's result, which follow the exit code of `explore` and `merge`. */
-import { campaignResult } from '../../../campaign/results/campaign-result.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import { campaignResult } from '../../../campaign/report/campaign-result.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import type { Status } from '../document.ts';
 
 export function campaignStatus(report: ExplorationReport): Status {

@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import { COVERAGE_FILE_NAMES } from '../../../store/coverage/code-files.ts';
 import type { CodeReport } from '../../../store/coverage/code-report.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { chartFrame, code, link, longTable, narrowColumn, note, ratioBar } from '../components.ts';
 import type { Section } from '../document.ts';
 import type { Links } from '../links.ts';

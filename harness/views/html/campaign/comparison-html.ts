@@ -1,6 +1,6 @@
 /** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
-import type { TraitSample, TraitReport } from '../../../campaign/results/traits/trait-report.ts';
-import { splitTrait } from '../../../campaign/results/traits/traits-of.ts';
+import type { TraitSample, TraitReport } from '../../../campaign/report/traits/trait-report.ts';
+import { splitTrait } from '../../../campaign/report/traits/traits-of.ts';
 import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../components.ts';
 import type { Tone } from '../document.ts';
 import { markup, type Content } from '../markup.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { randomStream } from '../../../../nemesis/random.ts';
-import type { TraitSample } from '../../../campaign/results/traits/trait-report.ts';
+import type { TraitSample } from '../../../campaign/report/traits/trait-report.ts';
 import { compareTraitSamples } from './comparison.ts';
 
 const significantTraits = (failing: TraitSample, passing: TraitSample): readonly string[] =>

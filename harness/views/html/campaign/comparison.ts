@@ -3,8 +3,8 @@
  * are too large to be chance: a one-sided Fisher's exact test, with Tarone's correction for the number of traits
  * (Tarone, "A modified Bonferroni method for discrete data", 1990).
  */
-import type { TraitSample } from '../../../campaign/results/traits/trait-report.ts';
-import { impliedTraits } from '../../../campaign/results/traits/traits-of.ts';
+import type { TraitSample } from '../../../campaign/report/traits/trait-report.ts';
+import { impliedTraits } from '../../../campaign/report/traits/traits-of.ts';
 import { fisherExactTest } from '../../../judge/findings/fisher.ts';
 
 /** Bounds on the probability that chance alone yields any significant trait, in one comparison and on a whole page. */

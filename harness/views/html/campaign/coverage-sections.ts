@@ -1,6 +1,6 @@
 /** The sections of a campaign's page on coverage: how it grew, and what no seed reached. */
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
-import { splitTrait } from '../../../campaign/results/traits/traits-of.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import { splitTrait } from '../../../campaign/report/traits/traits-of.ts';
 import {
   chartFrame,
   code,

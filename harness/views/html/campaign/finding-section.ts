@@ -1,6 +1,6 @@
 /** The section of a campaign's page for one finding. */
 import { titleOf } from '../../../../checkers/transactions/explain.ts';
-import type { Failure } from '../../../campaign/results/failures.ts';
+import type { Failure } from '../../../campaign/report/failures.ts';
 import { matchesAnySignature, quotedSignature } from '../../../judge/findings/finding.ts';
 import { findingsOf } from '../../../judge/findings.ts';
 import { truncateText } from '../../report/counterexample.ts';

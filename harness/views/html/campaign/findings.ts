@@ -1,5 +1,5 @@
 /** Collects what a campaign's folders say about each finding, and groups the findings that share a necessary cause. */
-import { hasVerdict, type FailureGroup } from '../../../campaign/results/failures.ts';
+import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { isExpected } from '../../../judge/findings/expectation.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
 import type { Status } from '../document.ts';

@@ -1,5 +1,5 @@
 /** The sections of a campaign's page that relate its findings to each other. */
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import { joinContent, markup, type Content } from '../markup.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
-import type { FailureGroup } from '../../../campaign/results/failures.ts';
+import type { FailureGroup } from '../../../campaign/report/failures.ts';
 import { describeFault } from '../../../plan/faults/describe.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
 import { operationText } from '../../report/excerpt.ts';

@@ -1,8 +1,8 @@
 /** Reads the folder of a campaign, which may have been moved or downloaded since `explore` or `merge` wrote it. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { explorationReportSchema } from '../../../campaign/results/report-schema.ts';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import { explorationReportSchema } from '../../../campaign/report/report-schema.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import { NoRunError } from '../../report/run-report.ts';
 import { listFolders } from '../../../store/folder-files.ts';
 import { isInside, unsafeFileReason } from '../../../store/run-files.ts';

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { ExplorationReport } from '../../../campaign/results/report.ts';
+import type { ExplorationReport } from '../../../campaign/report/report.ts';
 import {
   expectOnlyText,
   expectToFit,
