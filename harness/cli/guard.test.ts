@@ -198,7 +198,7 @@ describe('an error in a check', { tags: ['deep'] }, () => {
 
 test('an error while loading a command is printed on one line, with exit code 255', async () => {
   const list = await faultline(
-    preloadReplacing('list/list', 'throw new Error("thrown here")'),
+    preloadReplacing('setup/list/list', 'throw new Error("thrown here")'),
     'list',
     'bugs',
   );
