@@ -1,4 +1,4 @@
-# Runs plans and fails unless every one of them is as expected. On a runner with Node 20.19 or newer:
+# Runs plans, or a command under many seeds, and fails at an unexpected result. On a runner with Node 20.19 or newer:
 #
 #   - uses: actions/checkout@v4
 #   - uses: OWNER/faultline@TAG
@@ -16,6 +16,9 @@ inputs:
   explore:
     description: A plan to explore. Replaces `plans`.
     default: ''
+  exec:
+    description: One command to run under many seeds, such as go test ./..., quoted as in a shell. Replaces `plans`.
+    default: ''
   merge:
     description: Folders with the results of shards to merge. Replaces `plans`.
     default: ''
@@ -26,7 +29,7 @@ inputs:
     description: The first seed, which must be the same for all shards. Defaults to the plan's seed, or a random one.
     default: ''
   seeds:
-    description: Number of seeds to explore. Defaults to as many as fit in `budget` if that is set, and otherwise to 1000.
+    description: Number of seeds to try. Defaults to as many as fit in `budget` if that is set, and otherwise to 1000, or 100 for `exec`.
     default: ''
   repeat:
     description: Number of runs per plan, with consecutive seeds.
@@ -65,42 +68,53 @@ runs:
       shell: bash
       # Builds Faultline, even if the job sets NODE_ENV=production.
       run: npm ci --include=dev --prefix "$GITHUB_ACTION_PATH"
-    - name: Run the plans
+    - name: Run Faultline
       shell: bash
       env:
-        PLANS: ${{ inputs.plans }}
-        EXPLORE: ${{ inputs.explore }}
-        MERGE: ${{ inputs.merge }}
-        SHARD: ${{ inputs.shard }}
-        SEED: ${{ inputs.seed }}
-        SEEDS: ${{ inputs.seeds }}
-        REPEAT: ${{ inputs.repeat }}
-        JOBS: ${{ inputs.jobs }}
-        BUDGET: ${{ inputs.budget }}
-        KNOWN: ${{ inputs.known }}
-        KEEP_GOING: ${{ inputs.keep-going }}
-        NODE_HOST: ${{ inputs.host }}
-        BIN: ${{ inputs.bin }}
-        TREND: ${{ inputs.trend }}
-        OPTIONS: ${{ inputs.options }}
-        JUNIT: ${{ inputs.junit }}
-      # Unquoted so that the shell expands glob patterns. No input is evaluated as code.
+        INPUT_PLANS: ${{ inputs.plans }}
+        INPUT_EXPLORE: ${{ inputs.explore }}
+        INPUT_EXEC: ${{ inputs.exec }}
+        INPUT_MERGE: ${{ inputs.merge }}
+        INPUT_SHARD: ${{ inputs.shard }}
+        INPUT_SEED: ${{ inputs.seed }}
+        INPUT_SEEDS: ${{ inputs.seeds }}
+        INPUT_REPEAT: ${{ inputs.repeat }}
+        INPUT_JOBS: ${{ inputs.jobs }}
+        INPUT_BUDGET: ${{ inputs.budget }}
+        INPUT_KNOWN: ${{ inputs.known }}
+        INPUT_KEEP_GOING: ${{ inputs.keep-going }}
+        INPUT_HOST: ${{ inputs.host }}
+        INPUT_BIN: ${{ inputs.bin }}
+        INPUT_TREND: ${{ inputs.trend }}
+        INPUT_OPTIONS: ${{ inputs.options }}
+        INPUT_JUNIT: ${{ inputs.junit }}
+      # Unquoted so that the shell expands glob patterns. Only `exec`, which is a command, is evaluated as code.
       run: |
         faultline() { node "$GITHUB_ACTION_PATH/dist/harness/cli/main.js" "$@"; }
-        read -ra options <<<"${OPTIONS//$'\n'/ }"
-        options+=(--reporter "junit=$JUNIT" --reporter github ${TREND:+--trend "$TREND"})
-        [ -n "$MERGE" ] || options+=(${SHARD:+--shard "$SHARD"} ${SEED:+--seed "$SEED"} ${JOBS:+--jobs "$JOBS"})
-        options+=(${KNOWN:+--known "$KNOWN"} ${NODE_HOST:+--host "$NODE_HOST"} ${BIN:+--bin "$BIN"})
-        case $KEEP_GOING in
-          true) options+=(--keep-going) ;;
-          false) options+=(--no-keep-going) ;;
-          ?*) echo "::error::keep-going must be true or false" && exit 254 ;;
+        refuse() { echo "::error::$1" && exit 254; }
+        # The programs under test must not inherit the inputs.
+        export -n "${!INPUT_@}"
+        read -ra options <<<"${INPUT_OPTIONS//$'\n'/ }"
+        options+=(--reporter "junit=$INPUT_JUNIT" --reporter github ${INPUT_TREND:+--trend "$INPUT_TREND"})
+        [ -n "$INPUT_MERGE" ] || options+=(${INPUT_SHARD:+--shard "$INPUT_SHARD"} ${INPUT_SEED:+--seed "$INPUT_SEED"} ${INPUT_JOBS:+--jobs "$INPUT_JOBS"})
+        options+=(${INPUT_KNOWN:+--known "$INPUT_KNOWN"} ${INPUT_HOST:+--host "$INPUT_HOST"} ${INPUT_BIN:+--bin "$INPUT_BIN"})
+        case $INPUT_KEEP_GOING in
+          true) [ -n "$INPUT_EXEC" ] || options+=(--keep-going) ;;
+          false) if [ -n "$INPUT_EXEC" ]; then options+=(--fail-fast); else options+=(--no-keep-going); fi ;;
+          ?*) refuse 'keep-going must be true or false' ;;
         esac
-        if [ -n "$MERGE" ]; then
-          faultline merge $MERGE "${options[@]}"
-        elif [ -n "$EXPLORE" ]; then
-          [ -n "$SEEDS$BUDGET" ] || SEEDS=1000
-          faultline explore "$EXPLORE" ${SEEDS:+--seeds "$SEEDS"} --for "${BUDGET:-30m}" "${options[@]}"
+        if [ -n "$INPUT_MERGE" ]; then
+          faultline merge $INPUT_MERGE "${options[@]}"
+        elif [ -n "$INPUT_EXEC" ]; then
+          [ -z "$INPUT_PLANS$INPUT_EXPLORE" ] || refuse 'exec cannot be combined with plans or explore'
+          [[ ${INPUT_EXEC//\\$'\n'/} != *$'\n'*[![:space:]]* ]] && (eval "words=($INPUT_EXEC)") ||
+            refuse "exec takes one command; put several in a script, or in sh -c '...'"
+          eval "words=($INPUT_EXEC)"
+          [ -n "$INPUT_SEEDS$INPUT_BUDGET" ] || INPUT_SEEDS=100
+          faultline exec ${INPUT_SEEDS:+--seeds "$INPUT_SEEDS"} ${INPUT_BUDGET:+--for "$INPUT_BUDGET"} "${options[@]}" -- "${words[@]}"
+        elif [ -n "$INPUT_EXPLORE" ]; then
+          [ -n "$INPUT_SEEDS$INPUT_BUDGET" ] || INPUT_SEEDS=1000
+          faultline explore "$INPUT_EXPLORE" ${INPUT_SEEDS:+--seeds "$INPUT_SEEDS"} --for "${INPUT_BUDGET:-30m}" "${options[@]}"
         else
-          faultline run $PLANS --repeat "$REPEAT" --budget "${BUDGET:-30m}" "${options[@]}"
+          faultline run $INPUT_PLANS --repeat "$INPUT_REPEAT" --budget "${INPUT_BUDGET:-30m}" "${options[@]}"
         fi

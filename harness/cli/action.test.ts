@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { canDebug } from '../diagnose/debug/testing/project.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -116,3 +117,25 @@ test(
     );
   },
 );
+
+const NOT_A_SHARD = { explore: '', shard: '', seed: '', seeds: '2' };
+
+test.runIf(canDebug)(
+  'the input exec runs a quoted command without the inputs in its environment, and fails the job if it fails',
+  { tags: ['deep'] },
+  async () => {
+    const passing = await runJob('shards', 0, { ...NOT_A_SHARD, exec: `sh -c 'test -z "$INPUT_SEEDS"'\n` });
+    expect(passing.exitCode, passing.stdout + passing.stderr).toBe(0);
+    const failing = await runJob('shards', 0, {
+      ...NOT_A_SHARD,
+      exec: `sh -c 'exit 3'`,
+      'keep-going': 'false',
+    });
+    expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringMatching(/::error.*code 3/)]);
+  },
+);
+
+test.each(['true && false', 'true\nfalse'])('the input exec refuses the two commands %j', async (exec) => {
+  const { exitCode, stdout } = await runJob('shards', 0, { ...NOT_A_SHARD, exec });
+  expect([exitCode, stdout]).toEqual([254, expect.stringContaining('exec takes one command')]);
+});
