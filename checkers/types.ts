@@ -5,7 +5,7 @@ import type { Anomaly } from './anomalies.ts';
 
 export type { Verdict };
 
-export interface CheckResult {
+export interface CheckResult<Details extends Json = Json> {
   /** The checker's name, as in a plan's `checks`. */
   readonly checker: string;
   readonly verdict: Verdict;
@@ -15,8 +15,8 @@ export interface CheckResult {
   readonly warnings?: readonly string[];
   /** One entry for each kind of violation, earliest first. A checker that knows only one kind omits it. */
   readonly anomalies?: readonly Anomaly[];
-  /** Checker-specific JSON, documented by each checker. */
-  readonly details: Json;
+  /** Checker-specific JSON, which `details.ts` reads by the checker's name. */
+  readonly details: Details;
 }
 
 /**

@@ -53,7 +53,7 @@ export class ConvergenceChecker implements Checker {
     if (isClientOp(op) && op.f === 'add') this.#recordAdd(op);
   }
 
-  finish(): CheckResult {
+  finish(): CheckResult<ConvergenceDetails | null> {
     const { verdict, summary, details } = this.#setChecker.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
@@ -70,7 +70,7 @@ export class ConvergenceChecker implements Checker {
       latency: found.stableLatency,
       duplicated: found.duplicated.count,
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult<ConvergenceDetails> => ({
       checker: 'everywhere',
       verdict,
       summary,

@@ -3,7 +3,7 @@
  * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { ConvergenceChecker, type ConvergenceDetails } from '../objects/convergence.ts';
+import { ConvergenceChecker } from '../objects/convergence.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
@@ -55,7 +55,7 @@ export class GoalsChecker implements Checker {
     const types = Object.fromEntries(
       Object.entries(traffic?.types ?? {}).map(([type, count]) => [type, perOperation(count)]),
     );
-    const reached = this.#convergence?.finish().details as ConvergenceDetails | null | undefined;
+    const reached = this.#convergence?.finish().details;
     const found = {
       messagesPerOp: traffic ? perOperation(traffic.messages) : null,
       types,

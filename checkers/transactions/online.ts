@@ -2,11 +2,12 @@
  * Checks transaction isolation during a run, to end the run early. A violation in a prefix persists, so the whole
  * prefix is rechecked each time it grows by a quarter. All checks together cost a small multiple of the last one.
  */
+import { violationDetailsOf } from '../details.ts';
 import type { Op } from '../../history/op.ts';
 import type { FoundViolation } from '../linearizable/online.ts';
 import { explanationOf, titleOf } from './explain.ts';
 import type { RequestedLevel } from './levels.ts';
-import { DEFAULT_LEVEL, TransactionsChecker, type TransactionsDetails } from './transactions.ts';
+import { DEFAULT_LEVEL, TransactionsChecker } from './transactions.ts';
 
 /** The number of committed transactions before the first check. */
 const COMMITS_BEFORE_FIRST_CHECK = 50;
@@ -29,10 +30,9 @@ export class OnlineTransactions {
     if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committedCount < this.#nextCheckAt)
       return undefined;
     this.#nextCheckAt = this.#committedCount * CHECK_INTERVAL_GROWTH;
-    const { verdict, details } = this.#checker.finish();
-    if (verdict !== 'invalid') return undefined;
-    // The cast is safe: the `transactions` checker documents this type for its details.
-    const { broken, level } = details as unknown as TransactionsDetails;
+    const details = violationDetailsOf([this.#checker.finish()], 'transactions');
+    if (details === undefined) return undefined;
+    const { broken, level } = details;
     const anomaly = broken[0]!;
     return {
       checker: 'transactions',

@@ -1,5 +1,5 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
-import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
+import { detailsOf } from '../../checkers/details.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { deriveFindingKind, type Finding } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
@@ -54,10 +54,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
-  const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
-    | NonVacuityDetails
-    | null
-    | undefined;
+  const load = detailsOf(checks, 'non-vacuity');
   const rank = ({ checker }: Finding): number => {
     if (checker === 'nodes' || checker === 'lockstep') return -2;
     // The diagnosis says why the other checks had no operations.

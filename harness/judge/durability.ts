@@ -1,6 +1,6 @@
 /** Adds the `durability` check if a history of list transactions has a `final-reads` entry. */
+import { detailsOf } from '../../checkers/details.ts';
 import { DurabilityChecker } from '../../checkers/transactions/durability.ts';
-import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { JudgeResult } from './judge.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
@@ -12,9 +12,7 @@ export async function addDurabilityCheck(
   translatedReadOptions?: TranslatedReadOptions,
 ): Promise<JudgeResult> {
   const [first] = judgeResult.checks;
-  const details =
-    first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
-  if (details?.finalReads == null) return judgeResult;
+  if (first === undefined || detailsOf([first], 'transactions')?.finalReads == null) return judgeResult;
   const checker = new DurabilityChecker();
   await readTranslatedOps(file, (op) => checker.push(op), translatedReadOptions);
   const checks = judgeResult.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);

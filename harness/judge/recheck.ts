@@ -2,8 +2,9 @@
  * Finds an option that would change the verdict. An option is tried only if the result suggests that it may help, and
  * is reported only after a recheck confirms the change.
  */
+import { detailsOf } from '../../checkers/details.ts';
 import { formatValue } from '../../history/notation.ts';
-import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
+import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import type { Json } from '../../history/op.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
@@ -35,8 +36,7 @@ export async function suggestRecheck(
 ): Promise<RecheckSuggestion | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  const details = found.details as unknown as LinearizableDetails | null;
+  const details = detailsOf(checks, 'linearizable');
   const counterexample = details?.keys[0]?.counterexample;
   const choices =
     verdict === 'valid'

@@ -2,9 +2,9 @@
  * Decides whether a run shows the finding that is being shrunk or replayed. A plan that loses acknowledged writes must not
  * become one that reads unwritten values, which indicates a different bug.
  */
+import { detailsOf } from '../../../checkers/details.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
 import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
-import { listAt, getOwnProperty } from '../../../history/json.ts';
 import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
@@ -38,10 +38,9 @@ export function matchingFinding(
 
 /** Returns the kinds of the exits of nodes that no fault excuses. */
 export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
-  const ended = listAt(checks.find(({ checker }) => checker === 'nodes')?.details, 'ended');
-  return ended
-    .filter((end) => getOwnProperty(end, 'because') === null)
-    .map((end) => kindOfCrash(reasonLine(String(getOwnProperty(end, 'reason')))));
+  return (detailsOf(checks, 'nodes')?.ended ?? [])
+    .filter(({ because }) => because === null)
+    .map(({ reason }) => kindOfCrash(reasonLine(reason)));
 }
 
 export function violationText({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {

@@ -1,5 +1,6 @@
 /** The result of checking one history, as plain data that can be sent between threads, and its JSON form. */
-import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { detailsOf } from '../../../checkers/details.ts';
+import type { KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
 import { storedFindings } from '../findings.ts';
@@ -21,9 +22,7 @@ export interface Report {
 }
 
 export function getPerKeyResults({ checks }: Pick<JudgeResult, 'checks'>): readonly KeyDetails[] {
-  const found = checks.find(({ checker }) => checker === 'linearizable')?.details;
-  // The `linearizable` checker always returns `LinearizableDetails`.
-  return (found as unknown as LinearizableDetails | null | undefined)?.keys ?? [];
+  return detailsOf(checks, 'linearizable')?.keys ?? [];
 }
 
 export function reportAsJson({

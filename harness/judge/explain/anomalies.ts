@@ -2,6 +2,7 @@
  * Names the kinds of violation in a history that is not linearizable. The checker finds the first violation of each key,
  * and its explanation gives it a name. Later reads of such a key are searched for values that no order can explain.
  */
+import { violationDetailsOf } from '../../../checkers/details.ts';
 import { firstOfEachKind, type Anomaly } from '../../../checkers/anomalies.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
@@ -22,10 +23,9 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   checks: readonly T[],
   read: HistoryReader,
 ): Promise<T[]> {
-  const check = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  const details = check?.details as LinearizableDetails | null | undefined;
+  const details = violationDetailsOf(checks, 'linearizable');
   // The keys of a history that was checked in segments do not fit in memory.
-  if (details == null || details.segmented) return [...checks];
+  if (details === undefined || details.segmented) return [...checks];
   const keys = details.keys.filter(({ verdict }) => verdict === 'invalid');
   const objects = new Map(keys.map((key) => [objectKeyOf(key, details), [] as Op[]]));
   const context: Op[] = [];
@@ -39,7 +39,7 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
     ),
     ...[...objects.values()].flatMap((ops) => findImpossibleReads(details, ops)),
   ]);
-  return checks.map((one) => (one === check ? { ...one, anomalies } : one));
+  return checks.map((one) => (one.checker === 'linearizable' ? { ...one, anomalies } : one));
 }
 
 function firstAnomaly(linearizableDetails: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {

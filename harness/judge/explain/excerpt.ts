@@ -3,10 +3,8 @@
  * violated key around the violation, earlier operations that could have written a value in the counterexample,
  * and what the harness recorded.
  */
-import type {
-  CounterexampleDetails,
-  LinearizableDetails,
-} from '../../../checkers/linearizable/linearizable.ts';
+import { detailsOf } from '../../../checkers/details.ts';
+import type { CounterexampleDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList } from '../../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
@@ -54,8 +52,7 @@ export class Excerpt {
 
   /** Returns undefined unless a segmented check found a counterexample. */
   static forChecks(checks: readonly CheckResult[], contextSize = NEARBY_OPERATIONS): Excerpt | undefined {
-    const found = checks.find(({ checker }) => checker === 'linearizable');
-    const details = found?.details as unknown as LinearizableDetails | null | undefined;
+    const details = detailsOf(checks, 'linearizable');
     const first = details?.segmented && details.keys[0];
     return first?.counterexample && new Excerpt(first.key, first.counterexample, contextSize);
   }

@@ -1,5 +1,6 @@
 /** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
-import { reasonLine, type NodesDetails } from '../../../checkers/run/crashes/nodes.ts';
+import { violationDetailsOf } from '../../../checkers/details.ts';
+import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import type { ProofPeriod } from './power-losses.ts';
@@ -15,8 +16,7 @@ const STOP_CAUSES: Readonly<Record<string, string>> = {
 export function explainFailedRestart(
   checks: readonly CheckResult[],
 ): (ViolationText & { readonly period: ProofPeriod }) | undefined {
-  const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
-  const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
+  const end = violationDetailsOf(checks, 'nodes')?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
   const { node, time, reason } = end;
   const { fault, faultTime, restartTime, isSecond } = end.failedRestart;

@@ -4,10 +4,10 @@
  * Each sentence follows from the recorded operations on the violated object. Claims are checked against all of those
  * operations, not just the few in the counterexample. `checks/` covers checkers other than linearizability.
  */
+import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
 import { explanationOf } from '../../../checkers/transactions/explain.ts';
-import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
@@ -62,9 +62,7 @@ export class Explainer {
 
   /** Returns undefined if there is no linearizability counterexample. */
   static forChecks(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
-    const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-    // The cast is safe: `details` has the type that the checker documents for its result.
-    return Explainer.forFirstKey(found?.details as unknown as LinearizableDetails | undefined, options);
+    return Explainer.forFirstKey(violationDetailsOf(checks, 'linearizable'), options);
   }
 
   /** Returns the explainer of the first key in `details`, if that key has a counterexample. */
@@ -185,7 +183,7 @@ async function explainCheck(
   translatedReadOptions: TranslatedReadOptions,
 ): Promise<TimedExplanation> {
   if (check.checker === 'transactions') {
-    const anomaly = (check.details as TransactionsDetails).broken[0]!;
+    const anomaly = detailsOf([check], 'transactions')!.broken[0]!;
     return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
   }
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));

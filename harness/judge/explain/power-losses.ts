@@ -1,6 +1,6 @@
 /** Sentences about the data that power losses undid before a violation, from the details of the `nodes` check. */
+import { detailsOf } from '../../../checkers/details.ts';
 import { describeLostWrites, hasLostData } from '../../../checkers/run/data-losses.ts';
-import type { NodesDetails } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime, plural } from '../../../platform/text/text.ts';
 
@@ -33,10 +33,7 @@ export function powerLossSentences(
   checks: readonly CheckResult[],
   { from, endTime, node }: ProofPeriod,
 ): readonly string[] {
-  const details = checks.find(({ checker }) => checker === 'nodes')?.details as
-    | NodesDetails
-    | null
-    | undefined;
+  const details = detailsOf(checks, 'nodes');
   const losses = (details?.losses ?? []).filter(
     (loss) => hasLostData(loss) && loss.time <= endTime && (node === undefined || loss.node === node),
   );

@@ -1,4 +1,5 @@
 /** Extracts proofs of isolation violations from a run's checks, one for each of the weakest violated levels. */
+import { detailsOf } from '../../../checkers/details.ts';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
@@ -31,8 +32,6 @@ export function repeatsProof(
 export function extractTransactionProofs(
   checks: readonly Pick<CheckResult, 'checker' | 'details'>[],
 ): readonly Proof[] {
-  const found = checks.find(({ checker }) => checker === 'transactions')?.details;
-  // The checker documents this type for its details, but a crashed checker has different ones.
-  const { broken = [], others = [] } = (found ?? {}) as Partial<TransactionsDetails>;
+  const { broken = [], others = [] } = detailsOf(checks, 'transactions') ?? {};
   return [...broken, ...others];
 }

@@ -1,5 +1,6 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
-import { AssertionsChecker, type AssertionsDetails } from '../../../checkers/run/assertions.ts';
+import { detailsOf } from '../../../checkers/details.ts';
+import { AssertionsChecker } from '../../../checkers/run/assertions.ts';
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,8 +10,8 @@ import type { SeedFinding } from './engine.ts';
 
 /** `lines` is the SDK's output. */
 export function assertionFindings(lines: Iterable<string>): readonly SeedFinding[] {
-  const { details } = new AssertionsChecker([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
-  return (details as AssertionsDetails).failed.map(({ message, location }) => ({
+  const check = new AssertionsChecker([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
+  return detailsOf([check], 'assertions')!.failed.map(({ message, location }) => ({
     checker: 'assertions',
     kind: anomalyKindFromOutput(`an assertion failed: ${message}`),
     summary: `an assertion failed: ${message}`,

@@ -1,6 +1,6 @@
 /** Collects from a run folder what a reproducer needs. */
+import { violationDetailsOf } from '../../../checkers/details.ts';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
-import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import { isList, getOwnProperty } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { readOps } from '../../../history/reader.ts';
@@ -18,10 +18,10 @@ export async function collectEvidence(
   { checks }: RunVerdict,
   budget: number,
 ): Promise<AnomalyEvidence | undefined> {
-  const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
+  const details = violationDetailsOf(checks, 'transactions');
   const file = findStatementsFile(history);
-  if (check === undefined || file === undefined) return undefined;
-  const { level, broken } = check.details as unknown as TransactionsDetails;
+  if (details === undefined || file === undefined) return undefined;
+  const { level, broken } = details;
   const proof = broken[0]!;
   const until = Math.max(...proof.transactions.map(({ begin, end }) => end ?? begin));
   const invocations = new Map<number, Op>();

@@ -2,12 +2,10 @@
  * Turns the recorded statements around a proof into a short script that shows the same anomaly. The proof's own
  * transactions are often not enough: the cause can be a third transaction, even one that failed.
  */
+import { violationDetailsOf } from '../../../checkers/details.ts';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
 import type { RequestedLevel } from '../../../checkers/transactions/levels.ts';
-import {
-  TransactionsChecker,
-  type TransactionsDetails,
-} from '../../../checkers/transactions/transactions.ts';
+import { TransactionsChecker } from '../../../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { createRandom } from '../../../nemesis/random.ts';
 import type { SentStatement } from '../../../systems/contract.ts';
@@ -222,9 +220,9 @@ function proveAnomaly(
   events
     .sort((a, b) => a.time - b.time)
     .forEach((event, index) => checker.push({ ...event, f: 'txn', index } as Op));
-  const { verdict, details } = checker.finish();
-  if (verdict !== 'invalid') return undefined;
-  const { broken, others } = details as unknown as TransactionsDetails;
+  const details = violationDetailsOf([checker.finish()], 'transactions');
+  if (details === undefined) return undefined;
+  const { broken, others } = details;
   return [broken[0]!, ...others].find((proof) => titleOf(proof) === anomaly);
 }
 

@@ -3,7 +3,8 @@
  * each order that linearizes all operations but one.
  */
 import type { Model } from 'porcupine-ts';
-import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { violationDetailsOf } from '../../../checkers/details.ts';
+import type { KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { workloadOf } from '../../../workloads/index.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -53,9 +54,7 @@ export function counterexampleOf(
 
 /** Returns the keys that are not linearizable, in the order in which they failed. */
 export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
-  const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  const keys = (found?.details as unknown as LinearizableDetails | undefined)?.keys ?? [];
+  const keys = violationDetailsOf(checks, 'linearizable')?.keys ?? [];
   return keys.filter(({ verdict }) => verdict === 'invalid');
 }
 

@@ -1,5 +1,5 @@
 /** Extracts the fault windows for the report, with the client results during each fault. */
-import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
+import { detailsOf } from '../../../checkers/details.ts';
 import { getOwnProperty } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
@@ -36,9 +36,7 @@ export function faultsOf(
   checks: RunVerdict['checks'],
   descriptions = new FaultDescriptions(),
 ): readonly FaultWindow[] {
-  const details = checks.find(({ checker }) => checker === 'availability')?.details;
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
+  const windows = detailsOf(checks, 'availability')?.windows ?? [];
   return windows
     .toSorted((a, b) => (a.started ?? a.from) - (b.started ?? b.from))
     .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {

@@ -1,5 +1,5 @@
 /** Selects the operations most relevant to a violation, whose messages are worth showing. */
-import type { ConvergenceDetails } from '../../../checkers/objects/convergence.ts';
+import { violationDetailsOf } from '../../../checkers/details.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
 
@@ -9,11 +9,7 @@ const MAX_RELEVANT_OPS = 6;
 export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
   const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
-  const convergence = checks.find(
-    ({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid',
-  );
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  const details = convergence?.details as unknown as ConvergenceDetails | null | undefined;
+  const details = violationDetailsOf(checks, 'everywhere');
   return (
     [
       ...(blocked === undefined ? [] : [blocked]),

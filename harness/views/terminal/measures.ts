@@ -1,5 +1,6 @@
 /** Formats two tables of measurements: results by operation, and results during each fault. */
 import chalk from 'chalk';
+import { detailsOf } from '../../../checkers/details.ts';
 import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
@@ -11,13 +12,11 @@ import { formatWithCommas, formatMilliseconds } from '../../../platform/text/tex
 const MAX_WINDOWS = 12;
 
 export function formatMeasurements(checks: readonly CheckResult[]): readonly string[] {
-  const details = (name: string): unknown => checks.find(({ checker }) => checker === name)?.details;
-  // A checker that crashed has different details, hence the optional chaining below.
-  const stats = details('stats') as StatsDetails | undefined;
-  const availability = details('availability') as AvailabilityDetails | undefined;
+  const stats = detailsOf(checks, 'stats');
+  const availability = detailsOf(checks, 'availability');
   return [
-    ...(stats?.functions ? formatOperationStats(stats) : []),
-    ...(availability?.windows && availability.windows.length > 0 ? formatFaultWindows(availability) : []),
+    ...(stats ? formatOperationStats(stats) : []),
+    ...(availability && availability.windows.length > 0 ? formatFaultWindows(availability) : []),
   ];
 }
 

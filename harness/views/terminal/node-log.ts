@@ -1,7 +1,8 @@
 /** Shows the log of the node that returned the failing operation, from around that time. */
 import chalk from 'chalk';
 import { join } from 'node:path';
-import type { LinearizableDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { violationDetailsOf } from '../../../checkers/details.ts';
+import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
@@ -34,7 +35,6 @@ export function nodeLogLines(run: RunVerdict, folder: string): readonly string[]
 
 /** Returns the operation that cannot be linearized. */
 function findBlockedOperation(checks: readonly CheckResult[]): OperationDetails | undefined {
-  const check = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  const [key] = (check?.details as LinearizableDetails | null | undefined)?.keys ?? [];
+  const [key] = violationDetailsOf(checks, 'linearizable')?.keys ?? [];
   return key?.counterexample?.operations.find(({ invoke }) => invoke === key.counterexample?.blocked);
 }

@@ -2,9 +2,7 @@
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
-import type { StatsDetails } from '../../../checkers/run/stats.ts';
+import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../judge/explain/index.ts';
 import { STACKS_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
@@ -184,7 +182,7 @@ function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly s
 
 /** Returns a warning if clients fell well short of the requested rate, and '' otherwise. */
 function lowRateWarning({ ops, rate, checks }: RunVerdict): string {
-  const stats = checks.find(({ checker }) => checker === 'stats')?.details as StatsDetails | null | undefined;
+  const stats = detailsOf(checks, 'stats');
   const { operations, seconds } = stats?.load ?? { operations: ops, seconds: stats?.seconds };
   if (!rate || !seconds) return '';
   const reached = operations / seconds;
@@ -214,11 +212,8 @@ export function formatCheckResults(
   if (verdict !== 'invalid') return lines;
   if (explanation !== undefined && !repeatsProof(explanation, checks))
     lines.push('', ...explanationLines(explanation, room));
-  const recovery = checks.find(({ checker, verdict }) => checker === 'recovery' && verdict === 'invalid');
-  // The `recovery` checker always returns `RecoveryDetails`.
-  if (recovery?.details != null) {
-    lines.push('', ...stuckSystemLines(recovery.details as unknown as RecoveryDetails));
-  }
+  const recovery = violationDetailsOf(checks, 'recovery');
+  if (recovery !== undefined) lines.push('', ...stuckSystemLines(recovery));
   const proof = proofLines(checks, room);
   return proof.length === 0 ? lines : [...lines, '', ...proof];
 }
@@ -233,13 +228,13 @@ function summariesOf({ checker, summary, anomalies }: CheckResult): readonly str
 
 /** Returns the operations that prove a violation, or no lines if no check has a counterexample. */
 export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
-  const invalid = (name: string): CheckResult | undefined =>
-    checks.find(({ checker, verdict }) => checker === name && verdict === 'invalid');
-  const transactions = invalid('transactions');
+  const transactions = checks.find(
+    ({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid',
+  );
   const lines = transactions === undefined ? [] : transactionLines(transactions, room).slice(1);
-  const failed = invalid('linearizable');
-  if (failed?.details == null) return lines;
-  const { keys, model } = failed.details as unknown as LinearizableDetails;
+  const failed = violationDetailsOf(checks, 'linearizable');
+  if (failed === undefined) return lines;
+  const { keys, model } = failed;
   if (keys[0] === undefined) return lines;
   return [...lines, ...(lines.length > 0 ? [''] : []), ...counterexampleLines(keys[0], model, room)];
 }

@@ -1,6 +1,5 @@
 /** Passes that remove operations, clients and keys. */
-import type { LinearizableDetails } from '../../../../checkers/linearizable/linearizable.ts';
-import type { ConvergenceDetails } from '../../../../checkers/objects/convergence.ts';
+import { detailsOf, violationDetailsOf } from '../../../../checkers/details.ts';
 import type { Plan, PlanOperation } from '../../../plan/index.ts';
 import { extractTransactionProofs } from '../../../judge/explain/proofs.ts';
 import { renumberClientsAndKeys, replaceOperations, replaceSchedule } from '../change.ts';
@@ -191,7 +190,9 @@ export const removeUnusedIds: Pass = {
 
 /** Returns the time of the violation in ms since the load started, or undefined if the check does not report it. */
 function violationTimeOf(failing: FailingRun): number | undefined {
-  const broken = linearizableDetailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
+  const broken = violationDetailsOf(failing.run.checks, 'linearizable')?.keys.find(
+    ({ verdict }) => verdict === 'invalid',
+  );
   const blocked = broken?.counterexample?.operations.find(
     ({ invoke }) => invoke === broken.counterexample?.blocked,
   );
@@ -200,9 +201,7 @@ function violationTimeOf(failing: FailingRun): number | undefined {
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
 function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOperation[] {
-  const convergence = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  const lost = (convergence as unknown as ConvergenceDetails | null | undefined)?.lost.first[0];
+  const lost = detailsOf(run.checks, 'everywhere')?.lost.first[0];
   if (lost !== undefined)
     return listedOperations(plan).filter(
       ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),
@@ -215,7 +214,9 @@ function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOpera
     );
     return listedOperations(plan).filter(({ value }) => values.includes(JSON.stringify(value)));
   }
-  const broken = linearizableDetailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
+  const broken = violationDetailsOf(run.checks, 'linearizable')?.keys.find(
+    ({ verdict }) => verdict === 'invalid',
+  );
   const invocations = broken?.counterexample?.operations ?? [];
   // Match operations by function, key and value. Values are usually unique; if not, keeping an extra operation is
   // harmless.
@@ -225,12 +226,6 @@ function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOpera
       (op) => op.f === f && JSON.stringify(op.value ?? null) === JSON.stringify(value ?? null),
     );
   return listedOperations(plan).filter(isProving);
-}
-
-function linearizableDetailsOf(checks: FailingRun['run']['checks']): LinearizableDetails | undefined {
-  const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
-  // The cast is safe: `details` has the type that the checker documents for its result.
-  return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;
 }
 
 function unique<T>(items: readonly T[]): T[] {

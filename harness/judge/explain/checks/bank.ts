@@ -1,19 +1,19 @@
 /** Explains a read of all accounts whose total is wrong. */
+import { worstObjectOf } from '../../../../checkers/details.ts';
 import { formatCount } from '../../../../checkers/listed.ts';
-import type { BankDetails } from '../../../../checkers/objects/bank.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, firstInvalidObject, type ViolationExplainer } from './topic.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const sumBalances = ({ result }: ObservedOperation): number =>
   Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
 
 export function bankExplainer(check: CheckResult): ViolationExplainer {
-  const { key, details } = firstInvalidObject<BankDetails>(check);
+  const { key, details } = worstObjectOf([check], 'bank')!;
   const wrongRead = details.errors.first[0]!;
   /** The last read that completed before the read with the wrong total, and the last read in the history. */
   let previous: ObservedOperation | undefined;

@@ -1,5 +1,5 @@
 /** Explains a violation found by the `watch` or `lease` check. */
-import type { BreachDetails } from '../../../../checkers/breaches.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
@@ -36,8 +36,9 @@ const OUTCOME_PHRASES = {
   unknown: 'ended with an unknown outcome',
 };
 
-export function ruleViolationExplainer({ details }: CheckResult): ViolationExplainer {
-  const { kind, what, ops } = (details as BreachDetails).breaches.first[0]!;
+export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
+  const { kind, what, ops } = (detailsOf([check], 'watch') ?? detailsOf([check], 'lease'))!.breaches
+    .first[0]!;
   return {
     retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
     explain: (citedOperations) => ({

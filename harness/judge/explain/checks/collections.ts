@@ -1,6 +1,6 @@
 /** Explains the violations that the checkers of sets and queues report. */
+import { worstObjectOf } from '../../../../checkers/details.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
-import type { TotalQueueDetails } from '../../../../checkers/objects/total-queue.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { formatOccurrenceCount } from '../../../../checkers/wording.ts';
 import { isList, getOwnProperty } from '../../../../history/json.ts';
@@ -9,7 +9,7 @@ import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts
 import { formatInvocationTime, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
-import { capitalize, firstInvalidObject, type CheckExplanation, type ViolationExplainer } from './topic.ts';
+import { capitalize, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
 const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
 
@@ -29,7 +29,7 @@ function firstSuspectElement(details: Json, summary: string): Json | undefined {
 
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setExplainer(check: CheckResult): ViolationExplainer {
-  const { key, details } = firstInvalidObject(check);
+  const { key, details } = (worstObjectOf([check], 'set') ?? worstObjectOf([check], 'set-full'))!;
   const suspect = firstSuspectElement(details, check.summary);
   const firstLost = getOwnProperty(getOwnProperty(details, 'lost'), 'first');
   const vanished = isList(firstLost) ? getOwnProperty(firstLost[0], 'element') : undefined;
@@ -93,7 +93,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
 }
 
 export function queueExplainer(check: CheckResult): ViolationExplainer {
-  const { key, details } = firstInvalidObject<TotalQueueDetails>(check);
+  const { key, details } = worstObjectOf([check], 'total-queue')!;
   return {
     retain: (operation) => ((operation.key ?? '') === key ? operation : undefined),
     explain(operations) {

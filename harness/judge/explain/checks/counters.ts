@@ -1,12 +1,11 @@
 /** Explains a counter's value that the additions cannot produce. */
+import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
 import { formatCount } from '../../../../checkers/listed.ts';
-import type { CounterDetails } from '../../../../checkers/objects/counter-bounds.ts';
-import type { FinalSumDetails } from '../../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, firstInvalidObject, type CheckExplanation, type ViolationExplainer } from './topic.ts';
+import { capitalize, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -70,7 +69,7 @@ function explainCounterReads(
 }
 
 export function counterExplainer(check: CheckResult): ViolationExplainer {
-  const { key, details } = firstInvalidObject<CounterDetails>(check);
+  const { key, details } = worstObjectOf([check], 'counter')!;
   const { invoked, completed, lower, upper } = details.errors.first[0]!;
   const additions = new AdditionSums(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
@@ -87,8 +86,8 @@ export function counterExplainer(check: CheckResult): ViolationExplainer {
   };
 }
 
-export function finalSumExplainer({ details }: CheckResult): ViolationExplainer {
-  const { wrong, nodes } = details as FinalSumDetails;
+export function finalSumExplainer(check: CheckResult): ViolationExplainer {
+  const { wrong, nodes } = detailsOf([check], 'final-sum')!;
   const citedIndices = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
   const additions = new AdditionSums(Infinity, Infinity);
   return {

@@ -1,5 +1,5 @@
 /** Explains a broken invariant of a program by the observations that contradict each other. */
-import type { InvariantsDetails } from '../../../../checkers/invariants/invariants.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
 import { CONSENSUS_RULES } from '../../../../checkers/invariants/status/consensus.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
@@ -11,11 +11,11 @@ const MAX_FIELDS_TEXT_LENGTH = 300;
 const REPLICA_GROUPS_HINT =
   'If these fields are not those of one consensus group, set `system.replicaGroups` or `system.invariants`.';
 
-export function invariantsExplainer({ details }: CheckResult): ViolationExplainer {
+export function invariantsExplainer(check: CheckResult): ViolationExplainer {
   return {
     retain: () => undefined,
     explain() {
-      const [first] = ((details as InvariantsDetails | null)?.invariants ?? [])
+      const [first] = (detailsOf([check], 'invariants')?.invariants ?? [])
         .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))
         .sort((a, b) => a.index - b.index);
       const observations = listAt(first?.evidence, 'observations') as readonly CitedObservation[];

@@ -1,7 +1,7 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
+import { detailsOf } from '../../../../checkers/details.ts';
 import { formatCount } from '../../../../checkers/listed.ts';
 import { joinWithAnd, formatNsAsSeconds } from '../../../../checkers/wording.ts';
-import type { DurabilityDetails } from '../../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation } from '../phrases.ts';
@@ -54,8 +54,8 @@ export function describeResponse(read: ObservedOperation): string {
   return `${describeOperation(read)}${nodeAndTime && `, answered${nodeAndTime}`}`;
 }
 
-export function lostAppends({ details }: CheckResult): ViolationExplainer {
-  const { first, count } = (details as DurabilityDetails).lost;
+export function lostAppends(check: CheckResult): ViolationExplainer {
+  const { first, count } = detailsOf([check], 'durability')!.lost;
   const citedIndices = new Set(first.flatMap(({ op, read }) => [op, read]));
   return {
     retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),

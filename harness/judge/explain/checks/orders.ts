@@ -1,6 +1,5 @@
 /** Explains results that no order of the operations allows: violations of sequential consistency, and wrong tokens. */
-import type { LinearizableDetails } from '../../../../checkers/linearizable/linearizable.ts';
-import type { SequentialDetails } from '../../../../checkers/sequential/sequential.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
@@ -18,8 +17,8 @@ const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
 const keySuffix = ({ key }: ObservedOperation): string =>
   key === undefined ? '' : ` to key ${displayValue(key)}`;
 
-export function sequentialExplainer({ details }: CheckResult): ViolationExplainer {
-  const { conflict, model } = details as SequentialDetails;
+export function sequentialExplainer(check: CheckResult): ViolationExplainer {
+  const { conflict, model } = detailsOf([check], 'sequential')!;
   const citedIndices = new Set(conflict?.map(({ invoke }) => invoke));
   return {
     // Keep every operation. That is affordable, because the `sequential` check supports only small histories.
@@ -71,8 +70,8 @@ function describeWriteOfRead(
   return otherWrites.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }
 
-export function drawsCheckExplainer({ details }: CheckResult): ViolationExplainer {
-  const proof = (details as LinearizableDetails | null)?.keys?.[0]?.counterexample;
+export function drawsCheckExplainer(check: CheckResult): ViolationExplainer {
+  const proof = detailsOf([check], 'draws')?.keys[0]?.counterexample;
   const citedIndices = new Set(proof?.operations.map(({ invoke }) => invoke));
   return {
     retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),

@@ -1,12 +1,10 @@
 /** Explains violations that one or two responses show on their own: clocks, ids and echoes. */
-import type { EchoDetails } from '../../../../checkers/objects/echo.ts';
-import type { TicksDetails } from '../../../../checkers/objects/ticks.ts';
-import type { UniqueIdsDetails } from '../../../../checkers/objects/unique-ids.ts';
+import { worstObjectOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
 import { differsOnlyInType, describeType, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, outcomeSentence, firstInvalidObject, type ViolationExplainer } from './topic.ts';
+import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
 
 /**
  * Returns a `ViolationExplainer` that passes the successful operations with the completion indices `ends` to `explain`, in order.
@@ -26,7 +24,7 @@ function explainerForOperations(
 }
 
 export function ticksCheckExplainer(check: CheckResult): ViolationExplainer {
-  const { before, told, after, then } = firstInvalidObject<TicksDetails>(check).details.backwards.first[0]!;
+  const { before, told, after, then } = worstObjectOf([check], 'ticks')!.details.backwards.first[0]!;
   return explainerForOperations('time went back', [before, after], (operations) => [
     ...operations.map(outcomeSentence),
     `Op ${operations[1]!.op} was invoked after op ${operations[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
@@ -34,7 +32,7 @@ export function ticksCheckExplainer(check: CheckResult): ViolationExplainer {
 }
 
 export function uniqueIdsExplainer(check: CheckResult): ViolationExplainer {
-  const { id, times, to } = firstInvalidObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
+  const { id, times, to } = worstObjectOf([check], 'unique-ids')!.details.duplicated.first[0]!;
   return explainerForOperations('duplicate id', [to[0]!.index, to[1]!.index], (operations) => {
     const [first, second] = operations as [ObservedOperation, ObservedOperation];
     return [
@@ -48,7 +46,7 @@ export function uniqueIdsExplainer(check: CheckResult): ViolationExplainer {
 }
 
 export function echoExplainer(check: CheckResult): ViolationExplainer {
-  const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
+  const { index, said, answered: got } = worstObjectOf([check], 'echo')!.details.wrong.first[0]!;
   return explainerForOperations('wrong echo', [index], ([operation]) => [
     `${capitalize(describeResponse(operation!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(differsOnlyInType(said, got)

@@ -1,8 +1,5 @@
 /** The interface between a checker's explanation and the pass over the history. */
 import type { ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
-import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
-import type { Json } from '../../../../history/op.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
@@ -20,14 +17,6 @@ export interface ViolationExplainer {
   retain(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
   /** Builds the explanation from `operations`, the retained operations in invocation order. */
   explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
-}
-
-/** Returns the first invalid object of a checker that judges each key separately. */
-export function firstInvalidObject<Details extends Json>({
-  details,
-}: CheckResult): { key: string; details: Details } {
-  const { key, details: found } = (details as ObjectsDetails<Details>).objects[0]!;
-  return { key, details: found! };
 }
 
 /** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */

@@ -2,6 +2,7 @@
  * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
  * between the nodes.
  */
+import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { ConvergenceDetails, LostElement } from '../../../../checkers/objects/convergence.ts';
 import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog, displayedStartTime, type Fault } from '../../../../checkers/run/faults.ts';
@@ -37,8 +38,7 @@ export class LostElementExplainer {
 
   /** Returns undefined if nothing was lost. */
   static forChecks(checks: readonly CheckResult[]): LostElementExplainer | undefined {
-    const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
-    const details = found?.details as ConvergenceDetails | null | undefined;
+    const details = violationDetailsOf(checks, 'everywhere');
     return details && details.lost.count > 0 ? new LostElementExplainer(details) : undefined;
   }
 

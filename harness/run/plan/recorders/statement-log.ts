@@ -1,4 +1,5 @@
 /** Records the statements of SQL clients, and adds them to the proofs of a verdict. */
+import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { TransactionsDetails } from '../../../../checkers/transactions/transactions.ts';
 import type { Op } from '../../../../history/op.ts';
 import type { Trace } from '../../../../systems/contract.ts';
@@ -43,11 +44,9 @@ export async function addStatementsToProofs(
   checks: RunVerdict['checks'],
   history: string,
 ): Promise<RunVerdict['checks']> {
-  const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
+  const details = violationDetailsOf(checks, 'transactions');
   const file = findStatementsFile(history);
-  if (check === undefined || file === undefined) return checks;
-  // The cast is safe: the `transactions` checker documents this type for its details.
-  const details = check.details as unknown as TransactionsDetails;
+  if (details === undefined || file === undefined) return checks;
   const begins = new Set(
     [...details.broken, ...details.others].flatMap(({ transactions }) =>
       transactions.map(({ begin }) => begin),
@@ -62,7 +61,7 @@ export async function addStatementsToProofs(
       ),
     }));
   const extended = { ...details, broken: annotated(details.broken), others: annotated(details.others) };
-  return checks.map((one) => (one === check ? { ...check, details: extended as never } : one));
+  return checks.map((one) => (one.checker === 'transactions' ? { ...one, details: extended as never } : one));
 }
 
 function statementLines(transactions: readonly (OpStatements | undefined)[]): readonly string[] {

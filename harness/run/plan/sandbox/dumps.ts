@@ -1,5 +1,5 @@
 /** Decides which dumps of a finished run are worth keeping, and unwinds them. */
-import type { NodesDetails } from '../../../../checkers/run/crashes/nodes.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import { pruneDumps, readDumps, unwindDumps, type Dump } from '../../../../tracer/index.ts';
 import { readSurroundings } from '../../../store/surroundings.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
@@ -9,10 +9,7 @@ export function dropIrrelevantDumps(
   folder: string,
   { verdict, checks }: Pick<RunVerdict, 'verdict' | 'checks'>,
 ): void {
-  const details = checks.find(({ checker }) => checker === 'nodes')?.details as
-    | NodesDetails
-    | null
-    | undefined;
+  const details = detailsOf(checks, 'nodes');
   pruneDumps(folder, ({ cause, node, signal }) => {
     if (verdict === 'valid' || cause !== 'crash') return verdict !== 'valid';
     const ends = details?.ended.filter((end) => end.node === node) ?? [];

@@ -2,7 +2,7 @@
  * Finds the marks (named states, recognized by output patterns) that a program reached, from the output in its run
  * folder.
  */
-import type { AssertionsDetails } from '../../../../checkers/run/assertions.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
 import { isProgram } from '../../../../systems/program.ts';
@@ -21,10 +21,7 @@ export async function readMarkCounts(
   const system = await loadPlanSystem(plan.system);
   const shows = isProgram(system) ? (system.program.shows ?? {}) : {};
   const patterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)] as const);
-  const asserted = checks.find(({ checker }) => checker === 'assertions')?.details as
-    | AssertionsDetails
-    | null
-    | undefined;
+  const asserted = detailsOf(checks, 'assertions');
   const marks: Record<string, number> = { ...asserted?.marks };
   if (patterns.length === 0) return marks;
   for (const line of readOutputLines(folder))

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import type { StatsDetails } from '../../../../checkers/run/stats.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import { firstDivergence } from '../../../run/plan/divergence.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
 import type { Run } from './run.ts';
@@ -129,11 +129,7 @@ function collectRunMetrics({ history, verdict }: Run): ReadonlyMap<string, numbe
     ['info', counts.info],
     ['seconds', history.lastTime / 1e9],
   ]);
-  // A checker that crashed has different details, hence the optional chaining below.
-  const stats = verdict?.checks.find(({ checker }) => checker === 'stats')?.details as unknown as
-    | StatsDetails
-    | null
-    | undefined;
+  const stats = detailsOf(verdict?.checks ?? [], 'stats');
   for (const [f, { ok, latency }] of Object.entries(stats?.functions ?? {})) {
     numbers.set(`${f} ok`, ok);
     if (latency === null) continue;

@@ -1,5 +1,5 @@
 /** Renders the summary of a run: verdict, explanation, statistics, reproduction commands and environment. */
-import type { StatsDetails } from '../../../../checkers/run/stats.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import { isMeasurement } from '../../report/measurement.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { makeCommandsRunnable } from '../../../../platform/text/own-name.ts';
@@ -105,12 +105,8 @@ function explanationLines({ explanation }: CheckFindings, width: number): readon
 }
 
 function statsLines({ checks }: CheckFindings): readonly Line[] {
-  // A checker that crashed has different details, hence the optional chaining below.
-  const stats = checks.find(({ checker }) => checker === 'stats')?.details as unknown as
-    | StatsDetails
-    | null
-    | undefined;
-  if (stats?.functions === undefined) return [];
+  const stats = detailsOf(checks, 'stats');
+  if (stats === undefined) return [];
   const rows = [...Object.entries(stats.functions), ['all', stats.total] as const];
   const columnWidth = Math.max(10, ...rows.map(([f]) => Math.min(20, f.length)));
   const head = ['ok', 'fail', 'unknown', 'p50', 'p99', 'max'];
