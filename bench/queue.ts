@@ -12,10 +12,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
-import { loadPlans } from '../harness/cli/shared/plans.ts';
+import { loadPlans } from '../harness/cli/options/plan-files.ts';
 import { mergedReport } from '../harness/campaign/report/merged-report.ts';
 import type { SeedOutcome } from '../harness/campaign/outcome.ts';
-import type { ExplorationReport } from '../harness/campaign/report/report.ts';
+import type { CampaignReport } from '../harness/campaign/report/report.ts';
 import { buildSpace } from '../harness/campaign/space/space.ts';
 import {
   createSeedThreadPool,
@@ -122,7 +122,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
     const shards = Array.from({ length: Number(values.shards) }, async (_, index) => {
       const shard = `${index + 1}/${values.shards}`;
       const { stdout } = await startCli(['explore', PLAN_PATH, ...options, '--shard', shard]);
-      return JSON.parse(String(stdout)) as ExplorationReport;
+      return JSON.parse(String(stdout)) as CampaignReport;
     });
     return mergedReport(await Promise.all(shards)).seedsPerSecond;
   } finally {

@@ -2,7 +2,7 @@
 import { execa, type ResultPromise } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { listenForInterruption } from '../../harness/cli/interruption.ts';
-import type { ExplorationReport } from '../../harness/campaign/report/report.ts';
+import type { CampaignReport } from '../../harness/campaign/report/report.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 export const PLAN_PATH = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
@@ -29,8 +29,8 @@ export function startCli(args: readonly string[], cores?: string): ResultPromise
 export async function compareCampaignTimes(
   slow: Campaign,
   fast: Campaign,
-): Promise<readonly ExplorationReport[]> {
-  const runs: { campaign: Campaign; seconds: number; report: ExplorationReport }[] = [];
+): Promise<readonly CampaignReport[]> {
+  const runs: { campaign: Campaign; seconds: number; report: CampaignReport }[] = [];
   for (const campaign of [fast, slow, slow, fast]) {
     const { seconds, report } = await timeCampaign(campaign);
     const memory = (report.peakMemory / 2 ** 20).toFixed(0);
@@ -46,14 +46,14 @@ export async function compareCampaignTimes(
   return runs.map(({ report }) => report);
 }
 
-async function timeCampaign(campaign: Campaign): Promise<{ seconds: number; report: ExplorationReport }> {
+async function timeCampaign(campaign: Campaign): Promise<{ seconds: number; report: CampaignReport }> {
   const begin = performance.now();
   const processes = campaign.start();
   try {
     // Treat a worker that exits before `explore` as a failure.
     const { stdout } = await Promise.race(processes);
     const seconds = (performance.now() - begin) / 1000;
-    return { seconds, report: JSON.parse(String(stdout)) as ExplorationReport };
+    return { seconds, report: JSON.parse(String(stdout)) as CampaignReport };
   } finally {
     for (const one of processes) one.kill();
     await Promise.allSettled(processes);

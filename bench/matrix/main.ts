@@ -10,7 +10,7 @@ import { stderr } from '../../harness/cli/output.ts';
 import { printable } from '../../platform/text/printable.ts';
 import { statusLine } from '../../platform/text/status-line.ts';
 import { formatWithCommas, formatMilliseconds } from '../../platform/text/text.ts';
-import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
+import { CampaignFolder } from '../../harness/campaign/folder/campaign-folder.ts';
 import { createSeedThreadPool, THREAD_MEMORY_BYTES } from '../../harness/campaign/workers/threads.ts';
 import { shippedPlans } from '../../harness/plan/catalogue/bug-plans.ts';
 import { loadCatalogue } from '../../harness/plan/index.ts';
@@ -60,7 +60,7 @@ async function main(argv: readonly string[]): Promise<number> {
   });
   try {
     const { jobs, seed, seeds, tries, duration, out } = args;
-    const folder = new ExplorationFolder(out, 'plans', seed, start);
+    const folder = new CampaignFolder(out, 'plans', seed, start);
     const { signal } = interrupt;
     const options = {
       catalogue,

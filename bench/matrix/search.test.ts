@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
+import { CampaignFolder } from '../../harness/campaign/folder/campaign-folder.ts';
 import { createSeedThreadPool } from '../../harness/campaign/workers/threads.ts';
 import { loadCatalogue, loadPlan } from '../../harness/plan/index.ts';
 import { simulate } from '../../harness/run/plan/run-in-memory.ts';
@@ -51,7 +51,7 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
       tries: 1,
       duration: 60_000,
       resultsFolder,
-      folder: new ExplorationFolder(resultsFolder, 'plans', 5, new Date(0)),
+      folder: new CampaignFolder(resultsFolder, 'plans', 5, new Date(0)),
       signal: new AbortController().signal,
       onSeeds: () => undefined,
       ...options,

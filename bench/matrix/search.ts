@@ -5,7 +5,7 @@
 import { relative } from 'node:path';
 import { isSimulator } from '../../harness/hosts/registry.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../harness/plan/index.ts';
-import { ExplorationFolder } from '../../harness/campaign/report/exploration-folder.ts';
+import { CampaignFolder } from '../../harness/campaign/folder/campaign-folder.ts';
 import { explore } from '../../harness/campaign/explore.ts';
 import { hasVerdict } from '../../harness/campaign/report/failures.ts';
 import type { JudgedSeed } from '../../harness/campaign/outcome.ts';
@@ -32,7 +32,7 @@ export interface SearchOptions {
   readonly duration: number;
   readonly resultsFolder: string;
   /** Folder for the plans that found a bug. */
-  readonly folder: ExplorationFolder;
+  readonly folder: CampaignFolder;
   readonly signal: AbortSignal;
   /** Called with the number of finished seeds. */
   readonly onSeeds: (seeds: number) => void;

@@ -3,10 +3,10 @@ import { fulfilsExpectation, isExpected } from '../../judge/findings/expectation
 import { verdictOfSeeds, whyInconclusive } from '../../judge/findings/gate.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
-import type { ExplorationReport } from './report.ts';
+import type { CampaignReport } from './report.ts';
 
 export type VerdictFields = Pick<
-  ExplorationReport,
+  CampaignReport,
   'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded'
 >;
 
@@ -52,7 +52,7 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
 }
 
 /** Returns what the campaign did not test, although its seeds were conclusive. */
-export function coverageWarnings({ tally }: Pick<ExplorationReport, 'tally'>): readonly string[] {
+export function coverageWarnings({ tally }: Pick<CampaignReport, 'tally'>): readonly string[] {
   const { seeds, crashed, hung, faultless = 0, offTarget = 0 } = tally;
   const judgedCount = seeds - crashed - hung;
   if (judgedCount === 0) return [];

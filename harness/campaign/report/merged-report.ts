@@ -3,13 +3,13 @@ import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
-import { computeThroughput, type ExplorationReport } from './report.ts';
+import { computeThroughput, type CampaignReport } from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
 
 /** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
-export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
+export function mergedReport(reports: readonly CampaignReport[]): CampaignReport {
   const tally = reports.map((report) => report.tally).reduce(addTallies);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
@@ -51,7 +51,7 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
 
 /** Returns, for each mark that no shard reached, the most successful options that any shard found. */
 function mergeMarkSearches(
-  reports: readonly ExplorationReport[],
+  reports: readonly CampaignReport[],
   marks: readonly MarkCoverage[],
 ): readonly MarkSearchResult[] | undefined {
   const bestFirst = reports.flatMap(({ reach }) => reach ?? []).sort((a, b) => b.seeds - a.seeds);

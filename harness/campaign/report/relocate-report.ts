@@ -1,12 +1,9 @@
 /** Rewrites the paths in an exploration report. */
 import type { FailureGroup } from './failures.ts';
-import type { ExplorationReport } from './report.ts';
+import type { CampaignReport } from './report.ts';
 
 /** `place` maps the path of a failing seed's plan, or of a recorded run's folder, to its new path. */
-export function relocateReport(
-  report: ExplorationReport,
-  place: (path: string) => string,
-): ExplorationReport {
+export function relocateReport(report: CampaignReport, place: (path: string) => string): CampaignReport {
   const moved = (group: FailureGroup): FailureGroup => ({
     ...group,
     failures: group.failures.map((failure) => ({

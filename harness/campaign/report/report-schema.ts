@@ -1,7 +1,7 @@
 /** Schema for reading an exploration report from a file. */
 import { z } from 'zod';
 import { codeReportSchema } from '../../store/coverage/code-report.ts';
-import type { ExplorationReport } from './report.ts';
+import type { CampaignReport } from './report.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 
 const wholeNumber = z.number().int().min(0);
@@ -23,7 +23,7 @@ const groupSchema = z.object({
     .readonly(),
 });
 
-export const explorationReportSchema = z.object({
+export const campaignReportSchema = z.object({
   // Restrict the plan's name, because `merge` creates a folder of that name.
   plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
   file: z.string(),
@@ -93,4 +93,4 @@ export const explorationReportSchema = z.object({
     .readonly(),
   traits: traitReportSchema.optional(),
   missingShards: z.array(z.string()).readonly().optional(),
-}) satisfies z.ZodType<ExplorationReport>;
+}) satisfies z.ZodType<CampaignReport>;

@@ -22,7 +22,7 @@ export interface RecordedFailure {
   readonly confirmed: boolean;
 }
 
-export interface ExplorationReport {
+export interface CampaignReport {
   readonly plan: string;
   readonly file: string;
   readonly expect: Plan['expect'];
@@ -68,7 +68,7 @@ export interface ExplorationReport {
 }
 
 export interface CampaignMetadata extends Pick<
-  ExplorationReport,
+  CampaignReport,
   | 'file'
   | 'host'
   | 'first'
@@ -96,7 +96,7 @@ export function buildExplorationReport(
     traits,
   }: ExplorationResult,
   { plan, elapsed, ...rest }: CampaignMetadata,
-): ExplorationReport {
+): CampaignReport {
   return {
     plan: plan.name,
     expect: plan.expect,
@@ -120,7 +120,7 @@ export function buildExplorationReport(
 export function computeThroughput(
   { seeds, virtual }: Tally,
   elapsed: number,
-): Pick<ExplorationReport, 'seedsPerSecond' | 'virtualPerWall'> {
+): Pick<CampaignReport, 'seedsPerSecond' | 'virtualPerWall'> {
   const wall = Math.max(1, elapsed);
   return { seedsPerSecond: (seeds * 1000) / wall, virtualPerWall: virtual / wall };
 }

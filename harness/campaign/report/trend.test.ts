@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ExplorationReport } from './report.ts';
+import type { CampaignReport } from './report.ts';
 import { addToTrend, readTrend, type Trend } from './trend.ts';
 
 let folder: string;
@@ -25,7 +25,7 @@ function appendCampaign(
     marks: [{ mark: 'leader', hits: 0, seeds: 0 }],
     met: Object.entries(met).map(([name, seeds]) => ({ name, seeds })),
   };
-  return addToTrend(trendFile, report as unknown as ExplorationReport, new Date(0), shard);
+  return addToTrend(trendFile, report as unknown as CampaignReport, new Date(0), shard);
 }
 
 test('each campaign adds a line to the trend file, and is compared with the previous one', () => {

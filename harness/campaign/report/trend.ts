@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { isSimulator } from '../../hosts/registry.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
-import type { ExplorationReport } from './report.ts';
+import type { CampaignReport } from './report.ts';
 
 const lineSchema = z.object({
   date: z.string(),
@@ -35,7 +35,7 @@ class NoTrend extends Error {
 }
 
 /** Appends a line. Throws `NoTrend`, leaving the file unchanged, if it is not a trend file. */
-export function addToTrend(file: string, report: ExplorationReport, now: Date, shard?: string): Trend {
+export function addToTrend(file: string, report: CampaignReport, now: Date, shard?: string): Trend {
   const { plan, tally, marks } = report;
   const host = isSimulator(report.host) ? undefined : report.host;
   const text = readUtf8OrEmpty(file);
@@ -73,7 +73,7 @@ export function readTrend(file: string): readonly TrendLine[] {
   return parseTrendLines(readUtf8OrEmpty(file), file);
 }
 
-function seedsByName({ marks, met }: ExplorationReport): ReadonlyMap<string, number> {
+function seedsByName({ marks, met }: CampaignReport): ReadonlyMap<string, number> {
   return new Map([
     ...marks.map(({ mark, seeds }) => [`mark ${mark}`, seeds] as const),
     ...met.map(({ name, seeds }) => [name, seeds] as const),

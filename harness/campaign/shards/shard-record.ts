@@ -7,7 +7,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { explorationReportSchema } from '../report/report-schema.ts';
+import { campaignReportSchema } from '../report/report-schema.ts';
 import { stringifyPlan, type Plan } from '../../plan/index.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
 import { makeFolder } from '../../store/make-folder.ts';
@@ -45,7 +45,7 @@ const recordSchema = z.object({
   started: z.iso.datetime(),
   interrupted: z.boolean(),
   runs: z.array(runSchema).optional(),
-  exploration: explorationReportSchema.optional(),
+  exploration: campaignReportSchema.optional(),
 });
 
 /** Everything that must match for shards to belong to the same campaign. */

@@ -1,7 +1,8 @@
 /** The option `--reporter`. */
 import { InvalidArgumentError, Option } from 'commander';
+import type { Reporter } from '../../views/ci/reporters.ts';
 
-export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
+export type { Reporter };
 
 export function reporterOption(description: string): Option {
   return new Option('--reporter <name>', `${description}; can be repeated`)

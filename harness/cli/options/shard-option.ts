@@ -2,7 +2,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { readShard, shardName, type Shard } from '../../campaign/shards/shard.ts';
 import { printError } from '../output.ts';
-import type { LoadedPlan } from '../shared/plans.ts';
+import type { LoadedPlan } from './plan-files.ts';
 
 export function addShardOption(command: Command): Command {
   return command.option(

@@ -14,7 +14,7 @@ import {
 import { statusLine } from '../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { humanOutput, stderr, type Output } from '../output.ts';
-import type { SeedOptions } from './seed-options.ts';
+import type { SeedOptions } from '../options/seed-options.ts';
 
 export interface Campaign<Run extends SeedRun> extends Readonly<RunCounts> {
   readonly verdict: Verdict;

@@ -8,9 +8,9 @@ import { lastLines } from '../../run/command/output-file.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput } from '../output.ts';
-import { report, whyUnwritable } from './reporters.ts';
+import { report, whyUnwritable } from '../../views/ci/reporters.ts';
 import type { Campaign } from './seed-campaign.ts';
-import type { SeedOptions } from './seed-options.ts';
+import type { SeedOptions } from '../options/seed-options.ts';
 import { existsSync } from 'node:fs';
 
 /** What was tested, and where its runs can be found. */

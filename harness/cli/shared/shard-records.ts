@@ -8,12 +8,12 @@ import {
   type ShardRecord,
 } from '../../campaign/shards/shard-record.ts';
 import { relocateReport } from '../../campaign/report/relocate-report.ts';
-import type { ExplorationReport } from '../../campaign/report/report.ts';
+import type { CampaignReport } from '../../campaign/report/report.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../views/ci/outcome.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
-import type { LoadedPlan } from './plans.ts';
+import type { LoadedPlan } from '../options/plan-files.ts';
 
 type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly startedAt: Date };
 
@@ -63,7 +63,7 @@ export function recordRuns(
 export function recordExploration(
   shard: Shard,
   plan: LoadedPlan & { readonly knownSignatures: KnownSignatures },
-  report: ExplorationReport,
+  report: CampaignReport,
   options: ExplorationOptions,
   { startedAt, interrupted }: ShardCompletion,
 ): string {

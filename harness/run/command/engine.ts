@@ -29,7 +29,7 @@ export interface Engine<Run extends SeedRun> {
   close(): Promise<void>;
 }
 
-/** The settings that affect a run besides its seed. `cli/shared/seed-options.ts` defines an option for each. */
+/** The settings that affect a run besides its seed. `cli/options/seed-options.ts` defines an option for each. */
 export interface RunSettings {
   /** The limit of virtual time, in ms. */
   readonly timeout: number;

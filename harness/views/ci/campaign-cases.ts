@@ -15,10 +15,10 @@ import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
-import type { ExplorationReport } from '../../campaign/report/report.ts';
+import type { CampaignReport } from '../../campaign/report/report.ts';
 
 /** `folder` contains the campaign's report. */
-export function campaignCases(report: ExplorationReport, folder: string | undefined): readonly TestCase[] {
+export function campaignCases(report: CampaignReport, folder: string | undefined): readonly TestCase[] {
   const { plan: suite, file, failures, known = [] } = report;
   const caseOf = (group: FailureGroup, isKnown: boolean): TestCase =>
     testCaseForFinding(group, {
@@ -42,7 +42,7 @@ export function campaignCases(report: ExplorationReport, folder: string | undefi
 }
 
 /** This case fails if the campaign does not pass for a reason other than its findings. */
-function campaignStatusTestCase(report: ExplorationReport, folder: string | undefined): TestCase {
+function campaignStatusTestCase(report: CampaignReport, folder: string | undefined): TestCase {
   const { plan, file, first, tally, elapsed, failures, unknowns, interrupted } = report;
   const { status, reason } = campaignResult(report);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
@@ -74,7 +74,7 @@ function campaignStatusTestCase(report: ExplorationReport, folder: string | unde
   };
 }
 
-function summarizeFailureGroup(group: FailureGroup, { tally, recorded }: ExplorationReport): FailureSummary {
+function summarizeFailureGroup(group: FailureGroup, { tally, recorded }: CampaignReport): FailureSummary {
   const [first] = group.failures;
   const folder = recorded.find(({ seed }) => seed === first?.seed)?.folder;
   const read = folder === undefined ? undefined : readVerdict(new RunFolder(folder).verdict);

@@ -1,6 +1,6 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../campaign/report/report.ts';
+import type { CampaignReport } from '../../campaign/report/report.ts';
 import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
 import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../judge/findings/finding.ts';
@@ -27,7 +27,7 @@ const REASON_LENGTH = 900;
 
 /** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
 export function explorationLines(
-  report: ExplorationReport,
+  report: CampaignReport,
   folder: string | undefined,
   { verbose = false }: VerboseOptions,
 ): readonly string[] {
@@ -63,7 +63,7 @@ export function explorationLines(
 }
 
 /** Says why the campaign does not pass, unless its findings do, and what it did not test. */
-function resultLines(report: ExplorationReport): readonly string[] {
+function resultLines(report: CampaignReport): readonly string[] {
   const { status, reason } = campaignResult(report);
   const advice =
     report.tally.hung === 0 && report.tally.unknown < report.tally.seeds ? ' (explore.maxUnknown)' : '';
@@ -75,17 +75,17 @@ function resultLines(report: ExplorationReport): readonly string[] {
   ];
 }
 
-function mutatorLines({ mutators }: ExplorationReport): readonly string[] {
+function mutatorLines({ mutators }: CampaignReport): readonly string[] {
   const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${formatWithCommas(seeds)}`);
   return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
 }
 
-function coverageLine({ marks }: ExplorationReport): string {
+function coverageLine({ marks }: CampaignReport): string {
   const reached = marks.filter(({ seeds }) => seeds > 0).length;
   return chalk.dim(`${reached} of ${plural(marks.length, 'mark')} reached; --verbose prints the coverage`);
 }
 
-function resultHeadline({ tally, expect, interrupted }: ExplorationReport): string {
+function resultHeadline({ tally, expect, interrupted }: CampaignReport): string {
   const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
   const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
   const parts = [
@@ -109,13 +109,13 @@ function speedText({
   virtualPerWall,
   jobs,
   peakMemory,
-}: ExplorationReport): string {
+}: CampaignReport): string {
   return chalk.dim(
     `${isSimulator(host) ? 'simulated' : 'ran'} ${formatMilliseconds(tally.virtual)} and ${plural(tally.ops, 'operation')} in ${formatMilliseconds(elapsed)} on ${plural(jobs, 'thread')}: ${seedsPerSecond.toFixed(1)} seeds/s, ${formatWithCommas(Math.round(virtualPerWall))}× real time, ${(peakMemory / 2 ** 20).toFixed(0)} MiB`,
   );
 }
 
-function unknownVerdictLines({ unknowns }: ExplorationReport): readonly string[] {
+function unknownVerdictLines({ unknowns }: CampaignReport): readonly string[] {
   const shownReasons = unknowns.slice(0, MAX_REASONS);
   const rest = unknowns.slice(MAX_REASONS).reduce((sum, group) => sum + group.count, 0);
   return [
@@ -130,7 +130,7 @@ function unknownVerdictLines({ unknowns }: ExplorationReport): readonly string[]
   ];
 }
 
-function knownFindingLines({ known = [] }: ExplorationReport): readonly string[] {
+function knownFindingLines({ known = [] }: CampaignReport): readonly string[] {
   return known
     .slice(0, MAX_GROUPS)
     .map((group) =>
@@ -140,7 +140,7 @@ function knownFindingLines({ known = [] }: ExplorationReport): readonly string[]
     );
 }
 
-function formatMarkCoverage({ marks, tally }: ExplorationReport): readonly string[] {
+function formatMarkCoverage({ marks, tally }: CampaignReport): readonly string[] {
   const unreachedMarks = marks.filter(({ seeds }) => seeds === 0);
   const reached = marks.filter(({ seeds }) => seeds > 0);
   const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
@@ -178,7 +178,7 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
   ];
 }
 
-function repeatHintLines({ file, host, steered }: ExplorationReport): readonly string[] {
+function repeatHintLines({ file, host, steered }: CampaignReport): readonly string[] {
   if (findHost(host)?.isDeterministic !== true)
     return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
   const singleSeedCommand = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;

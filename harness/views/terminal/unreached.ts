@@ -1,12 +1,12 @@
 /** Lists the situations that an exploration never covered, with the options that would produce them. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../campaign/report/report.ts';
+import type { CampaignReport } from '../../campaign/report/report.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 
 /** `report.json` has the full list. */
 const MAX_LISTED_ITEMS = 8;
 
-export function unreachedCoverageLines({ met, reach, marks }: ExplorationReport): readonly string[] {
+export function unreachedCoverageLines({ met, reach, marks }: CampaignReport): readonly string[] {
   const unreachedItems = met.filter(({ seeds }) => seeds === 0);
   const width = Math.max(
     0,
@@ -31,7 +31,7 @@ export function unreachedCoverageLines({ met, reach, marks }: ExplorationReport)
 }
 
 /** Formats the result of `--reach`. */
-export function formatMarkSearchResults(reach: NonNullable<ExplorationReport['reach']>): readonly string[] {
+export function formatMarkSearchResults(reach: NonNullable<CampaignReport['reach']>): readonly string[] {
   const width = Math.max(0, ...reach.map(({ mark }) => printableLine(mark).length));
   return reach.map(({ mark, by, seeds, tried }) => {
     const name = printableLine(mark).padEnd(width);

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { ExplorationReport } from '../../report/report.ts';
+import type { CampaignReport } from '../../report/report.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
@@ -48,9 +48,9 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
       reject: false,
       env: { NO_COLOR: '1', FAULTLINE_QUEUE: server.url },
     });
-  const reportIn = (run: Result): ExplorationReport => {
+  const reportIn = (run: Result): CampaignReport => {
     expect(run.stdout, String(run.stderr)).toMatch(/^\{/);
-    return JSON.parse(String(run.stdout)) as ExplorationReport;
+    return JSON.parse(String(run.stdout)) as CampaignReport;
   };
   const EXPLORE = ['explore', 'small.yaml', '--seeds', '9', '--keep-going', '--json'];
 
@@ -65,9 +65,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     );
     expect({ ...report.tally, virtual: 0 }).toEqual({ ...localReport.tally, virtual: 0 });
     expect(report.marks).toEqual(localReport.marks);
-    const [{ seed, folder: recorded, confirmed }] = report.recorded as [
-      ExplorationReport['recorded'][number],
-    ];
+    const [{ seed, folder: recorded, confirmed }] = report.recorded as [CampaignReport['recorded'][number]];
     expect(confirmed).toBe(true);
     const saved = report.failures
       .flatMap((group) => group.failures)

@@ -15,7 +15,7 @@ import { addRunFolderTracking } from '../../failure.ts';
 import { stdout } from '../../output.ts';
 import { plainPrinter } from '../../../views/terminal/plain.ts';
 import type { ExactReplayOptions } from './replay-exact.ts';
-import { exitCodeForVerdict } from '../../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../../verdict-exit.ts';
 
 export async function replayInLockstep(
   { path }: RunFolder,

@@ -28,7 +28,7 @@ import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { nearbyRunsForPlan, replayNearby, nearbyRunsForSeed } from './replay-nearby.ts';
 import { replayTimes } from './replay-times.ts';
-import { exitCodeForVerdict } from '../../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 
 export interface ReplayCliOptions extends VerboseOptions, OpenOptions {

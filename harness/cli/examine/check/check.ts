@@ -6,7 +6,7 @@ import type { CheckRequest } from '../../../judge/prepare.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { printError, stderr, stdout } from '../../output.ts';
-import { exitCodeForVerdict } from '../../shared/verdict-exit.ts';
+import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { chooseLargerHeapMb } from '../../../judge/check/heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from '../../../judge/check/local.ts';
 import type { PartialReport } from '../../../judge/check/protocol.ts';

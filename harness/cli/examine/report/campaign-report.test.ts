@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import {
   expectOnlyText,
   expectToFit,
@@ -53,7 +53,7 @@ let root: string;
 const SINGLE_JOB_ARGS = ['--keep-going', '--no-steer', '--jobs', '1'];
 /** The campaign's folder, relative to `root`, as the output of `explore` names it. */
 let campaignFolder: string;
-let report: ExplorationReport;
+let report: CampaignReport;
 
 const campaignFolderOf = (output: string): string => /full report: .* report (\S+) --open/.exec(output)![1]!;
 const htmlToText = (html: string): string =>
@@ -79,12 +79,12 @@ beforeAll(async () => {
   campaignFolder = campaignFolderOf(
     (await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '90', ...SINGLE_JOB_ARGS)).stdout,
   );
-  report = JSON.parse(readFileSync(join(root, campaignFolder, 'report.json'), 'utf8')) as ExplorationReport;
+  report = JSON.parse(readFileSync(join(root, campaignFolder, 'report.json'), 'utf8')) as CampaignReport;
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
 test("a campaign's page shows each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
-  const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
+  const [{ count, failures }] = report.failures as [CampaignReport['failures'][number]];
   const section = htmlToText(
     /<section id="finding-1">.*?<\/section>/s.exec(await generateReportHtml(campaignFolder))![0],
   );

@@ -18,9 +18,9 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../../options/overrides.ts';
 import { printError, stderr, stdout } from '../../output.ts';
-import { loadOnBestHost, withLockstepMessages } from '../../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepMessages } from '../../options/load-on-host.ts';
 import { comparisonLines } from '../../../views/terminal/comparison-lines.ts';
-import { fileOfPlan } from '../../shared/plans.ts';
+import { fileOfPlan } from '../../options/plan-files.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 
 export interface RepeatOptions extends OverrideOptions {

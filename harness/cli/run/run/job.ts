@@ -13,7 +13,7 @@ import { builtModule } from '../../../../platform/node/built.ts';
 import { runVerdictSchema, type RunVerdict } from '../../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import type { OverrideOptions } from '../../options/overrides.ts';
-import type { ScheduledRun } from './turns.ts';
+import type { ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 
 const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../../main'));

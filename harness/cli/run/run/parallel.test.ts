@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { planFrom, SMALL_PLAN } from '../../../campaign/workers/fixtures/plans.ts';
 import { runInParallel } from './parallel.ts';
-import { scheduleRuns } from './turns.ts';
+import { scheduleRuns } from '../../../campaign/runs/turns.ts';
 
 const scheduledRuns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL_PLAN) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;

@@ -1,5 +1,5 @@
 /** Executes runs with limited concurrency. Runs start in order, and outcomes are returned in the same order. */
-import type { ScheduledRun } from './turns.ts';
+import type { ScheduledRun } from '../../../campaign/runs/turns.ts';
 
 export interface ParallelRunOptions<Outcome> {
   readonly jobs: number;

@@ -5,7 +5,7 @@ import { dirname, relative } from 'node:path';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stdout } from '../../output.ts';
 import { overridesOf } from '../../options/overrides.ts';
-import { filesOfPlans } from '../../shared/plans.ts';
+import { filesOfPlans } from '../../options/plan-files.ts';
 import type { RunCliOptions } from './run.ts';
 import { watchedFiles } from './watched-files.ts';
 

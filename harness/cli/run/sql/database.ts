@@ -13,7 +13,7 @@ import { listenForInterruption } from '../../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../../options/overrides.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 import { stderr } from '../../output.ts';
-import { loadPlans } from '../../shared/plans.ts';
+import { loadPlans } from '../../options/plan-files.ts';
 
 export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
   readonly json?: boolean;

@@ -1,6 +1,6 @@
 /** `faultline exec -- COMMAND`: runs any command deterministically, in virtual time. */
 import { Command } from 'commander';
-import { addSeedOptions } from '../../shared/seed-options.ts';
+import { addSeedOptions } from '../../options/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import type { ExecOptions } from './exec.ts';
 

@@ -1,4 +1,4 @@
-import type { SeedDefaults } from '../../shared/seed-options.ts';
+import type { SeedDefaults } from '../../options/seed-options.ts';
 
 /** The default options of `faultline exec`. */
 export const EXEC_DEFAULTS: SeedDefaults = { jobs: 1, timeout: 3_600_000, limit: 10_000, holds: true };

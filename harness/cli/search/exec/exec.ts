@@ -21,7 +21,7 @@ import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { SHRINK_BUDGET_MS, shrunkHoldLines } from '../../shared/hold-shrinking.ts';
 import { runCampaign } from '../../shared/seed-campaign.ts';
-import { type SeedOptions } from '../../shared/seed-options.ts';
+import { type SeedOptions } from '../../options/seed-options.ts';
 import {
   finishCampaign,
   listedFindings,

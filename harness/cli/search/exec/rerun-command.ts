@@ -1,4 +1,4 @@
-import { formatRerunCommand } from '../../shared/seed-options.ts';
+import { formatRerunCommand } from '../../options/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 
 /** Returns the command line that runs one seed of `argv` again. */

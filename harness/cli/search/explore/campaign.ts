@@ -1,7 +1,7 @@
 /** Loads and checks everything that `faultline explore` needs before the first seed runs. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Journal } from '../../../campaign/report/journal.ts';
+import { Journal } from '../../../campaign/folder/journal.ts';
 import { readKnownSignatures, type KnownSignatures } from '../../../judge/findings/known.ts';
 import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
@@ -9,14 +9,14 @@ import { findBuiltInSwarmPlan } from '../../../plan/catalogue/find-plans.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { selectTrialRunner, type Trial } from '../../../run/plan/trial/index.ts';
 import { overridesOf } from '../../options/overrides.ts';
-import { withContinueOnViolation } from '../../shared/known-findings.ts';
-import { whyUnwritable } from '../../shared/reporters.ts';
+import { withContinueOnViolation } from '../../options/known-option.ts';
+import { whyUnwritable } from '../../../views/ci/reporters.ts';
 import { checkSharedSeed } from '../../options/shard-option.ts';
 import { printError } from '../../output.ts';
-import { loadOnBestHost, withLockstepPreferred, type HostedPlan } from '../../shared/load-on-host.ts';
-import { fileOfPlan } from '../../shared/plans.ts';
+import { loadOnBestHost, withLockstepPreferred, type HostedPlan } from '../../options/load-on-host.ts';
+import { fileOfPlan } from '../../options/plan-files.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
-import { whyNoTrend } from './trend.ts';
+import { whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
 
 export interface Campaign extends HostedPlan {
   readonly space: SearchSpace;

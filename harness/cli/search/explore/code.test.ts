@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { buildFixtures, isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
@@ -64,7 +64,7 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
       '--no-coverage',
       '--json',
     );
-    const { tally, code } = JSON.parse(stdout) as ExplorationReport;
+    const { tally, code } = JSON.parse(stdout) as CampaignReport;
     expect([tally.seeds, code]).toEqual([1, undefined]);
   });
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { MAX_SEEDS_IN_FLIGHT } from '../../../campaign/seeds-in-flight.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { faultlineIn, type CommandResult } from '../../testing/in-process.ts';
 
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
@@ -21,9 +21,9 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const startCli = (...args: string[]) =>
   execa(process.execPath, [cliPath, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
 const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
-const reportOf = (run: Pick<CommandResult, 'stdout' | 'stderr'>): ExplorationReport => {
+const reportOf = (run: Pick<CommandResult, 'stdout' | 'stderr'>): CampaignReport => {
   expect(run.stdout, run.stderr).toMatch(/^\{/);
-  return JSON.parse(run.stdout) as ExplorationReport;
+  return JSON.parse(run.stdout) as CampaignReport;
 };
 
 const PLAN = `

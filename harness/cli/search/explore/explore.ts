@@ -4,14 +4,14 @@ import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { saveCodeCoverage } from '../../../store/coverage/code-files.ts';
 import { shardName } from '../../../campaign/shards/shard.ts';
-import { ExplorationFolder } from '../../../campaign/report/exploration-folder.ts';
+import { CampaignFolder } from '../../../campaign/folder/campaign-folder.ts';
 import { explore, type ExplorationResult, type ExploreOptions } from '../../../campaign/explore.ts';
 import { hasVerdict } from '../../../campaign/report/failures.ts';
 import { addKnownFindings } from '../../../judge/findings/known.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
 import { relocateReport } from '../../../campaign/report/relocate-report.ts';
 import { recordFailures } from '../../../campaign/record.ts';
-import { buildExplorationReport, type ExplorationReport } from '../../../campaign/report/report.ts';
+import { buildExplorationReport, type CampaignReport } from '../../../campaign/report/report.ts';
 import { searchForMarks } from '../../../campaign/search/reach.ts';
 import { UnexplorableError } from '../../../campaign/space/space.ts';
 import { systemEntryOf } from '../../../plan/catalogue/system-entry.ts';
@@ -21,17 +21,17 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../../pl
 import { loadCampaign, type Campaign } from './campaign.ts';
 import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { exploreExitCode } from './explore-exit.ts';
+import { campaignExitCode } from '../campaign-exit.ts';
 import { explorationLines } from '../../../views/terminal/explore-lines.ts';
-import { createExploreProgress } from './explore-progress.ts';
+import { createExploreProgress } from '../../../views/terminal/campaign/explore-progress.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { createFailureKindListener } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { recordExploration } from '../../shared/shard-records.ts';
-import { report as writeReports } from '../../shared/reporters.ts';
+import { report as writeReports } from '../../../views/ci/reporters.ts';
 import { discoverFaultMoments, type MomentSurveyResult } from './survey.ts';
-import { recordTrend } from './trend.ts';
+import { recordTrend } from '../../../views/terminal/campaign/trend-lines.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { elidedSummary, plural } from '../../../../platform/text/text.ts';
@@ -67,8 +67,8 @@ export async function exploreFile(
   const startedAt = new Date();
   const folder =
     journal === undefined
-      ? new ExplorationFolder(options.out, plan.name, plan.seed, startedAt)
-      : ExplorationFolder.open(journal.folder);
+      ? new CampaignFolder(options.out, plan.name, plan.seed, startedAt)
+      : CampaignFolder.open(journal.folder);
   for (const line of campaignHeader(campaign, options)) write(line);
   let executor: Executor | undefined;
   let isOver = false;
@@ -215,7 +215,7 @@ export async function exploreFile(
     }
     isOver = !interrupt.signal.aborted;
     if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
-    return shard === undefined ? exploreExitCode(report) : shardExitCode(report, isEmptyShard);
+    return shard === undefined ? campaignExitCode(report) : shardExitCode(report, isEmptyShard);
   } catch (error) {
     if (error instanceof UnexplorableError) {
       progress.clear();
@@ -296,10 +296,10 @@ async function exploreWithExecutor(
  * Returns the exit code of one shard. An empty shard passes. A shard that misses an expected violation is unknown,
  * because another shard may have found it.
  */
-function shardExitCode(report: ExplorationReport, isEmpty: boolean): ExitCode {
+function shardExitCode(report: CampaignReport, isEmpty: boolean): ExitCode {
   if (report.interrupted) return EXIT.interrupted;
   if (isEmpty) return EXIT.met;
-  const exit = exploreExitCode(report);
+  const exit = campaignExitCode(report);
   return exit === EXIT.violated && report.tally.invalid === 0 ? EXIT.unknown : exit;
 }
 

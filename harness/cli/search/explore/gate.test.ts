@@ -6,11 +6,11 @@ import { catalogue, planFrom, SMALL_PLAN } from '../../../campaign/workers/fixtu
 import { mergedReport } from '../../../campaign/report/merged-report.ts';
 import type { SeedOutcome } from '../../../campaign/outcome.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
-import { explorationReportSchema } from '../../../campaign/report/report-schema.ts';
+import { campaignReportSchema } from '../../../campaign/report/report-schema.ts';
 import { buildExplorationReport } from '../../../campaign/report/report.ts';
 import { buildSpace, type SearchSpace } from '../../../campaign/space/space.ts';
 import { isFailingStatus } from '../../../views/ci/test-case.ts';
-import { exploreExitCode } from './explore-exit.ts';
+import { campaignExitCode } from '../campaign-exit.ts';
 
 const WRONG_RESULT_SIGNATURES = ['set: lost element', 'set: phantom element', 'linearizable: stale read'];
 const FAILURE_SIGNATURES = [
@@ -126,12 +126,12 @@ test(
             ...run,
             plan: { ...plan, explore: { maxUnknown: percent / 100 } },
           });
-          reports.push(explorationReportSchema.parse(JSON.parse(JSON.stringify(report))));
+          reports.push(campaignReportSchema.parse(JSON.parse(JSON.stringify(report))));
         }
         const merged = mergedReport(reports);
         const passes = shouldPass(seeds, known, percent);
         outcomes.add(passes);
-        expect(exploreExitCode(merged) === 0).toBe(passes);
+        expect(campaignExitCode(merged) === 0).toBe(passes);
         expect(campaignCases(merged, undefined).some(({ status }) => isFailingStatus(status))).toBe(!passes);
       }),
       { numRuns: 400 },

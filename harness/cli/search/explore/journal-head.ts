@@ -1,6 +1,6 @@
 /** Identifies a campaign in its journal, so that `--resume` continues only the same one. */
 import { shardName, type Shard } from '../../../campaign/shards/shard.ts';
-import { Journal, type JournalHeader } from '../../../campaign/report/journal.ts';
+import { Journal, type JournalHeader } from '../../../campaign/folder/journal.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import { type Plan } from '../../../plan/index.ts';
 import { digestOf, digestOfPlan, programVersion } from '../../../campaign/workers/queue/identity.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { checkSandboxSupport } from '../../../../platform/sandbox/support.ts';
 import type { ShrinkReport } from '../../../diagnose/shrink/report.ts';
 
@@ -22,7 +22,7 @@ const faultline = (...args: string[]) => execaNode(CLI_PATH, args, { cwd: folder
 const runsOf = (plan: string): string[] =>
   readdirSync(join(folder, 'results', plan)).filter((name) => !name.startsWith('explored-'));
 
-async function explore(...args: string[]): Promise<ExplorationReport & { exitCode: number | undefined }> {
+async function explore(...args: string[]): Promise<CampaignReport & { exitCode: number | undefined }> {
   const commandResult = await faultline(
     'explore',
     PLAN,
@@ -35,7 +35,7 @@ async function explore(...args: string[]): Promise<ExplorationReport & { exitCod
     ...args,
   );
   expect(commandResult.stdout, commandResult.stderr).not.toBe('');
-  return { ...(JSON.parse(commandResult.stdout) as ExplorationReport), exitCode: commandResult.exitCode };
+  return { ...(JSON.parse(commandResult.stdout) as CampaignReport), exitCode: commandResult.exitCode };
 }
 
 describe.skipIf(!isSupported)('a server that does not sync', () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { planFrom, SMALL_PLAN } from '../../../campaign/workers/fixtures/plans.ts';
-import { Journal } from '../../../campaign/report/journal.ts';
+import { Journal } from '../../../campaign/folder/journal.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { campaignMismatch, journalHeaderOf } from './journal-head.ts';
 import { workerInstructions } from './queue-executor.ts';

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { MAX_SEEDS_IN_FLIGHT } from '../../../campaign/seeds-in-flight.ts';
-import type { ExplorationFolder } from '../../../campaign/report/exploration-folder.ts';
-import { Journal } from '../../../campaign/report/journal.ts';
+import type { CampaignFolder } from '../../../campaign/folder/campaign-folder.ts';
+import { Journal } from '../../../campaign/folder/journal.ts';
 import { isSystemPath, systemDisplayPath } from '../../../hosts/system-path.ts';
 import { formatProblems, loadPlan, type Plan } from '../../../plan/index.ts';
 import { QueueClient } from '../../../campaign/workers/queue/queue-client.ts';
@@ -35,7 +35,7 @@ import { journalHeaderOf, type SeedSelectionOptions } from './journal-head.ts';
 export interface QueueExecutorOptions extends SeedSelectionOptions {
   readonly out: string;
   readonly queue: string;
-  readonly folder: ExplorationFolder;
+  readonly folder: CampaignFolder;
   readonly write: (line: string) => void;
   readonly shouldShrink: boolean;
   /** The user's request to stop. */

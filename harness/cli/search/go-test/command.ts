@@ -1,7 +1,7 @@
 /** `faultline go-test PACKAGE`: runs a Go package's tests with many seeds, in virtual time. */
 import { Command } from 'commander';
 import { availableParallelism } from 'node:os';
-import { addSeedOptions, type SeedDefaults } from '../../shared/seed-options.ts';
+import { addSeedOptions, type SeedDefaults } from '../../options/seed-options.ts';
 import type { GoTestOptions } from './go-test.ts';
 
 const DEFAULT_SEEDS = 100;

@@ -18,7 +18,7 @@ import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { SHRINK_BUDGET_MS, withShrinkStatus } from '../../shared/hold-shrinking.ts';
 import { runCampaign } from '../../shared/seed-campaign.ts';
-import { formatRerunCommand, type SeedDefaults, type SeedOptions } from '../../shared/seed-options.ts';
+import { formatRerunCommand, type SeedDefaults, type SeedOptions } from '../../options/seed-options.ts';
 import {
   finishCampaign,
   findingText,

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mergedReport } from '../../../campaign/report/merged-report.ts';
 import type { MarkSearchResult } from '../../../campaign/search/reach.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { readTrend } from '../../../campaign/report/trend.ts';
 import type { ReportedRun } from '../../../views/ci/outcome.ts';
 import { faultlineIn, type CommandResult } from '../../testing/in-process.ts';
@@ -71,7 +71,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 interface MergeOutput {
   readonly missing: readonly number[];
   readonly exit: number;
-  readonly exploration?: ExplorationReport;
+  readonly exploration?: CampaignReport;
   readonly runs?: readonly ReportedRun[];
 }
 const mergeOutputOf = (run: CommandResult): MergeOutput => {
@@ -93,11 +93,11 @@ describe('an exploration', () => {
     );
     const { exploration, missing } = mergeOutputOf(merged);
     const standaloneRun = await faultline(...EXPLORE_ARGS, '--no-shrink', '--json');
-    const unshardedReport = JSON.parse(standaloneRun.stdout) as ExplorationReport;
+    const unshardedReport = JSON.parse(standaloneRun.stdout) as CampaignReport;
     expect(missing).toEqual([]);
     expect(exploration!.tally).toEqual(unshardedReport.tally);
     expect(exploration!.marks).toEqual(unshardedReport.marks);
-    const seeds = ({ failures }: ExplorationReport): readonly number[] =>
+    const seeds = ({ failures }: CampaignReport): readonly number[] =>
       failures.flatMap((group) => group.failures.map(({ seed }) => seed)).sort();
     expect(seeds(exploration!)).toEqual(seeds(unshardedReport));
     expect(unshardedReport.tally.invalid).toBeGreaterThan(0);
@@ -125,7 +125,7 @@ describe('an exploration', () => {
 
   test('merging shards keeps the best advice on reaching a coverage mark, and gives it only if no shard reached the mark', async () => {
     const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
-    const shard = (reached: number, markSearchResults: readonly MarkSearchResult[]): ExplorationReport => ({
+    const shard = (reached: number, markSearchResults: readonly MarkSearchResult[]): CampaignReport => ({
       ...report,
       marks: [
         { mark: 'rare', hits: reached, seeds: reached },
@@ -140,7 +140,7 @@ describe('an exploration', () => {
 
   test("a merge keeps a failure's example seed first in its list, even if another shard has a lower seed", async () => {
     const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
-    const failingAt = (...seeds: number[]): ExplorationReport => {
+    const failingAt = (...seeds: number[]): CampaignReport => {
       const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };
       const failures = seeds.map((seed) => ({ seed }));
       return { ...report, failures: [{ ...group, count: seeds.length, failures }] };

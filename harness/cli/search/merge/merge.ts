@@ -4,11 +4,11 @@ import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { mergeShards, type MergedCampaign } from '../../../campaign/shards/merge.ts';
 import { findShards, type FoundRecord } from '../../../campaign/shards/shard-record.ts';
-import { ExplorationFolder } from '../../../campaign/report/exploration-folder.ts';
+import { CampaignFolder } from '../../../campaign/folder/campaign-folder.ts';
 import { saveMergedCodeCoverage } from '../../../store/coverage/code-files.ts';
 import { mergedReport } from '../../../campaign/report/merged-report.ts';
 import { relocateReport } from '../../../campaign/report/relocate-report.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
 import { testCaseForRun, runStatusOf, type ReportedRun } from '../../../views/ci/outcome.ts';
 import type { RunStatus, TestCase } from '../../../views/ci/test-case.ts';
@@ -19,13 +19,13 @@ import { safeCommands, followUpCommands } from '../../../store/follow-up-command
 import { shrunkRunsOf } from '../../../store/shrunk-runs.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
-import { exploreExitCode } from '../explore/explore-exit.ts';
+import { campaignExitCode } from '../campaign-exit.ts';
 import { explorationLines } from '../../../views/terminal/explore-lines.ts';
 import { humanOutput, printError, stdout } from '../../output.ts';
 import type { Reporter } from '../../options/reporter-option.ts';
-import { report, whyUnwritable } from '../../shared/reporters.ts';
+import { report, whyUnwritable } from '../../../views/ci/reporters.ts';
 import { outcomeLines, summaryLines } from '../../run/run/summary.ts';
-import { recordTrend, whyNoTrend } from '../explore/trend.ts';
+import { recordTrend, whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 
 export interface MergeCliOptions extends VerboseOptions {
@@ -39,7 +39,7 @@ export interface MergeCliOptions extends VerboseOptions {
 /** The merged result of a campaign. */
 interface CampaignResult {
   readonly runs: readonly ReportedRun[];
-  readonly exploration: ExplorationReport | undefined;
+  readonly exploration: CampaignReport | undefined;
   readonly cases: readonly TestCase[];
   readonly exit: ExitCode;
 }
@@ -221,7 +221,7 @@ function mergedExploration(
       : [relocateReport(exploration, (path) => copyShardFile(out, path, found))];
   });
   const { plan, first } = reports[0]!;
-  const folder = new ExplorationFolder(out, plan, first, new Date());
+  const folder = new CampaignFolder(out, plan, first, new Date());
   const shards = reports.flatMap(({ code }) => code ?? []);
   const code = saveMergedCodeCoverage(shards, () => relative(process.cwd(), folder.ensureCreated()));
   const exploration = { ...mergedReport(reports), code };
@@ -236,7 +236,7 @@ function mergedExploration(
     }),
   ];
   const exit = downgradeExitIfIncomplete(
-    exploreExitCode({ ...exploration, interrupted: false }),
+    campaignExitCode({ ...exploration, interrupted: false }),
     mergedCampaign,
   );
   return {

@@ -17,7 +17,7 @@ import { systemEntryOf } from '../../../plan/catalogue/system-entry.ts';
 import { hasChoices } from '../../../campaign/space/swarm.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import type { ResolveResult } from '../../../plan/resolve.ts';
-import { filesOfPlans } from '../../shared/plans.ts';
+import { filesOfPlans } from '../../options/plan-files.ts';
 import { checkFailpoints } from './failpoints.ts';
 
 export interface ValidateCliOptions extends OverrideOptions {

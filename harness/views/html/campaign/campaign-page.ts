@@ -1,7 +1,7 @@
 /** Renders the page of a campaign. */
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
 import { pageHtml, type Section, type Tone } from '../document.ts';
@@ -88,7 +88,7 @@ export function listLinkedRunFolders(campaign: StoredCampaign): readonly string[
   return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];
 }
 
-function totalsContent({ tally }: ExplorationReport, findings: readonly CampaignFinding[]): Content {
+function totalsContent({ tally }: CampaignReport, findings: readonly CampaignFinding[]): Content {
   const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
   const isNew = findings.some(({ status }) => status.tone === 'invalid');
   const all: readonly (readonly [string, number, Tone?])[] = [
@@ -106,7 +106,7 @@ function totalsContent({ tally }: ExplorationReport, findings: readonly Campaign
   )}</dl>`;
 }
 
-function warningsContent(report: ExplorationReport): Content {
+function warningsContent(report: CampaignReport): Content {
   const { interrupted, missingShards = [], recorded } = report;
   const { reason } = campaignResult(report);
   const isWhole = !interrupted && missingShards.length === 0;

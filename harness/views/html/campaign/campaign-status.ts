@@ -1,9 +1,9 @@
 /** The label and colour of a campaign's result, which follow the exit code of `explore` and `merge`. */
 import { campaignResult } from '../../../campaign/report/campaign-result.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import type { Status } from '../document.ts';
 
-export function campaignStatus(report: ExplorationReport): Status {
+export function campaignStatus(report: CampaignReport): Status {
   const { expect, tally, interrupted, missingShards = [] } = report;
   const { status } = campaignResult(report);
   if (status.startsWith('failed')) return { text: 'error', tone: 'invalid' };

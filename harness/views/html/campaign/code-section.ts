@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import { COVERAGE_FILE_NAMES } from '../../../store/coverage/code-files.ts';
 import type { CodeReport } from '../../../store/coverage/code-report.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { chartFrame, code, link, longTable, narrowColumn, note, ratioBar } from '../components.ts';
 import type { Section } from '../document.ts';
 import type { Links } from '../links.ts';
@@ -17,7 +17,7 @@ const MAX_PACKAGES = 300;
 const MAX_NAME_LENGTH = 80;
 
 /** The blocks of different shards overlap, so a merged campaign shows the shard that reached the most. */
-export function codeGrowthChart({ traits, code }: ExplorationReport): GrowthChart | undefined {
+export function codeGrowthChart({ traits, code }: CampaignReport): GrowthChart | undefined {
   const [curve = []] = (traits?.blocks ?? []).toSorted((a, b) => (b.at(-1)?.[1] ?? 0) - (a.at(-1)?.[1] ?? 0));
   if (code === undefined || curve.length < 2) return undefined;
   const values = [0, ...curve.map(([, blocks]) => blocks)];

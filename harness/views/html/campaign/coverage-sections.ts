@@ -1,5 +1,5 @@
 /** The sections of a campaign's page on coverage: how it grew, and what no seed reached. */
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { splitTrait } from '../../../campaign/report/traits/traits-of.ts';
 import {
   chartFrame,
@@ -27,7 +27,7 @@ const CHART_LINES = {
 };
 
 /** Returns undefined for a report of an earlier release, and for a single seed. */
-export function coverageGrowthChart({ traits, tally }: ExplorationReport): GrowthChart | undefined {
+export function coverageGrowthChart({ traits, tally }: CampaignReport): GrowthChart | undefined {
   if (traits === undefined || tally.seeds < 2) return undefined;
   const events = Object.entries(traits.firstSeen).map(([trait, seeds]) => ({
     kind: splitTrait(trait)[0],
@@ -42,7 +42,7 @@ export function coverageGrowthChart({ traits, tally }: ExplorationReport): Growt
   return lines.length === 0 ? undefined : { id: 'growth', seeds, lines };
 }
 
-export function coverageSection(report: ExplorationReport, growth: GrowthChart | undefined): Section {
+export function coverageSection(report: CampaignReport, growth: GrowthChart | undefined): Section {
   const { marks, met, tally } = report;
   const reachedMarks = marks
     .filter(({ seeds }) => seeds > 0)
@@ -76,7 +76,7 @@ function saturationText({ seeds, lines }: GrowthChart): string {
     : `The last ${formatWithCommas(total - last)} of ${formatWithCommas(total)} seeds added nothing new to these counts.`;
 }
 
-export function neverReachedSection({ marks, met, reach }: ExplorationReport): Section | undefined {
+export function neverReachedSection({ marks, met, reach }: CampaignReport): Section | undefined {
   const howToReach = (mark: string): Content => {
     const found = reach?.find((search) => search.mark === mark);
     if (found?.by === undefined) return 'no option that was tried';

@@ -1,5 +1,5 @@
 /** The sections of a campaign's page that relate its findings to each other. */
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
@@ -10,7 +10,7 @@ const MAX_ROWS = 20;
 
 /** `others` are the findings without a section of their own. */
 export function overviewSection(
-  { tally, traits }: ExplorationReport,
+  { tally, traits }: CampaignReport,
   groups: readonly CauseGroup[],
   others: readonly CampaignFinding[],
 ): Section {

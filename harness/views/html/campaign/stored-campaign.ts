@@ -1,8 +1,8 @@
 /** Reads the folder of a campaign, which may have been moved or downloaded since `explore` or `merge` wrote it. */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { explorationReportSchema } from '../../../campaign/report/report-schema.ts';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import { campaignReportSchema } from '../../../campaign/report/report-schema.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { NoRunError } from '../../report/run-report.ts';
 import { listFolders } from '../../../store/folder-files.ts';
 import { isInside, unsafeFileReason } from '../../../store/run-files.ts';
@@ -15,7 +15,7 @@ const MAX_DEPTH = 4;
 export interface StoredCampaign {
   /** The absolute path of the folder. */
   readonly path: string;
-  readonly report: ExplorationReport;
+  readonly report: CampaignReport;
 }
 
 /** Returns the campaign folder that `path` names, directly or by its report or page. */
@@ -65,7 +65,7 @@ export function readCampaign(path: string): StoredCampaign {
   } catch {
     throw new NoRunError(`${file} is not JSON`);
   }
-  const read = explorationReportSchema.safeParse(json);
+  const read = campaignReportSchema.safeParse(json);
   if (read.success) return { path, report: read.data };
   const { path: field, message } = read.error.issues[0]!;
   throw new NoRunError(

@@ -2,8 +2,8 @@
  * Orders the runs of a command: every plan once, then every plan with the next seed, and so on. A time budget therefore
  * cuts repetitions before it cuts plans.
  */
-import { isSimulator } from '../../../hosts/registry.ts';
-import type { Plan } from '../../../plan/index.ts';
+import { isSimulator } from '../../hosts/registry.ts';
+import type { Plan } from '../../plan/index.ts';
 
 export interface ScheduledRun {
   readonly file: string;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { EMPTY_TALLY } from '../../../campaign/report/tally.ts';
-import { exploreExitCode } from './explore-exit.ts';
+import { EMPTY_TALLY } from '../../campaign/report/tally.ts';
+import { campaignExitCode } from './campaign-exit.ts';
 
 const LOST_ELEMENT_FINDING = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };
 const CRASH_FINDING = { ...LOST_ELEMENT_FINDING, checker: 'nodes', kind: 'crash: panic' };
@@ -40,8 +40,8 @@ test.each([
       failures: tally.invalid > 0 ? [LOST_ELEMENT_FINDING] : [],
       recorded: [],
     };
-    expect(exploreExitCode({ ...report, interrupted: false })).toBe(exit);
-    expect(exploreExitCode({ ...report, interrupted: true })).toBe(130);
+    expect(campaignExitCode({ ...report, interrupted: false })).toBe(exit);
+    expect(campaignExitCode({ ...report, interrupted: true })).toBe(130);
   },
 );
 
@@ -53,10 +53,10 @@ const baseResult = {
 
 test('a campaign does not pass on an expected finding that does not reproduce', () => {
   expect(
-    exploreExitCode({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(true) }),
+    campaignExitCode({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(true) }),
   ).toBe(0);
   expect(
-    exploreExitCode({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(false) }),
+    campaignExitCode({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(false) }),
   ).toBe(255);
 });
 
@@ -69,6 +69,6 @@ test.each([
 ])(
   'a campaign that expects the signatures %j and finds %j exits with %i',
   (expectedFindings, failures, exit) => {
-    expect(exploreExitCode({ ...baseResult, expectedFindings, failures, recorded: [] })).toBe(exit);
+    expect(campaignExitCode({ ...baseResult, expectedFindings, failures, recorded: [] })).toBe(exit);
   },
 );

@@ -3,11 +3,11 @@ import { Option, type Command } from 'commander';
 import { formatDuration } from '../../plan/fields/units.ts';
 import type { RunSettings } from '../../run/command/engine.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
-import { cpusOption } from '../options/cpus-option.ts';
-import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';
-import { maxUnknownOption } from '../options/max-unknown-option.ts';
-import { parseCountArgument, parseDurationArgument, parseSeedArgument } from '../options/parsers.ts';
-import { reporterOption, type Reporter } from '../options/reporter-option.ts';
+import { cpusOption } from './cpus-option.ts';
+import { holdsFromOption, holdsInOption } from './holds-options.ts';
+import { maxUnknownOption } from './max-unknown-option.ts';
+import { parseCountArgument, parseDurationArgument, parseSeedArgument } from './parsers.ts';
+import { reporterOption, type Reporter } from './reporter-option.ts';
 
 export interface SeedOptions extends RunSettings {
   readonly seed?: number;

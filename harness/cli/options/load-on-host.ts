@@ -4,7 +4,7 @@ import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
-import { loadPlans, type LoadedPlan } from './plans.ts';
+import { loadPlans, type LoadedPlan } from './plan-files.ts';
 
 export interface HostedPlan extends LoadedPlan {
   readonly catalogue: Catalogue;

@@ -9,7 +9,7 @@ import { buildSpace } from '../../../campaign/space/space.ts';
 import { EMPTY_TALLY } from '../../../campaign/report/tally.ts';
 import { TraitCounts } from '../../../campaign/report/traits/trait-counts.ts';
 import { createExploreProgress } from './explore-progress.ts';
-import { createStreamOutput } from '../../output.ts';
+import { createStreamOutput } from '../../../cli/output.ts';
 
 const coverage = new Coverage({ leader: 'was elected', never: 'is not reached' });
 coverage.add({ leader: 3 });

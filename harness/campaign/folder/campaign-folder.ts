@@ -8,7 +8,7 @@ import { makeFolder } from '../../store/make-folder.ts';
 import { replaceFile } from '../../store/run-files.ts';
 import { stringifyPlan, type Plan } from '../../plan/index.ts';
 
-export class ExplorationFolder {
+export class CampaignFolder {
   readonly #parent: string;
   readonly #name: string;
   #createdPath: string | undefined;
@@ -23,8 +23,8 @@ export class ExplorationFolder {
   }
 
   /** Opens an existing folder, to resume an exploration. */
-  static open(path: string): ExplorationFolder {
-    const folder = new ExplorationFolder('', '', 0, new Date());
+  static open(path: string): CampaignFolder {
+    const folder = new CampaignFolder('', '', 0, new Date());
     folder.#createdPath = path;
     return folder;
   }

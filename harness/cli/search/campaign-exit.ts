@@ -3,8 +3,8 @@ import {
   campaignResult,
   type CampaignResult,
   type VerdictFields,
-} from '../../../campaign/report/campaign-result.ts';
-import { EXIT, type ExitCode } from '../../exit-codes.ts';
+} from '../../campaign/report/campaign-result.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
 
 const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode } = {
   met: EXIT.met,
@@ -14,6 +14,6 @@ const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode 
   'failed in user code': EXIT.usage,
 };
 
-export function exploreExitCode(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
+export function campaignExitCode(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
   return report.interrupted ? EXIT.interrupted : EXIT_BY_STATUS[campaignResult(report).status];
 }

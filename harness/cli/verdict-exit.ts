@@ -1,11 +1,11 @@
 /** Maps a verdict to an exit code. */
-import type { CheckResult } from '../../../checkers/types.ts';
-import { firstCheckCrash } from '../../judge/failed-check.ts';
-import type { RunVerdict } from '../../store/verdict.ts';
-import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
-import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { classifyError } from '../failure.ts';
-import { stderr } from '../output.ts';
+import type { CheckResult } from '../../checkers/types.ts';
+import { firstCheckCrash } from '../judge/failed-check.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+import { hasOnlyKnownFindings } from '../judge/findings/expectation.ts';
+import { EXIT, type ExitCode } from './exit-codes.ts';
+import { classifyError } from './failure.ts';
+import { stderr } from './output.ts';
 
 interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
   readonly verdict: 'valid' | 'invalid' | 'unknown';

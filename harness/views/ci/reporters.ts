@@ -1,13 +1,13 @@
 /** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { annotationCommands, stepSummary } from '../../views/ci/github.ts';
-import { junitXml } from '../../views/ci/junit.ts';
-import type { TestCase } from '../../views/ci/test-case.ts';
+import { annotationCommands, stepSummary } from './github.ts';
+import { junitXml } from './junit.ts';
+import type { TestCase } from './test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
-import type { Reporter } from '../options/reporter-option.ts';
-import type { Output } from '../output.ts';
+
+export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
 /**
  * Checks before the first run that the report files are writable, creating their directories. Returns an error message
@@ -31,7 +31,7 @@ export function report(
   reporters: readonly Reporter[],
   cases: readonly TestCase[],
   started: Date,
-  output: Output,
+  output: { printWorkflowCommands(lines: readonly string[]): void },
 ): void {
   for (const reporter of reporters) {
     if (reporter.kind === 'junit') {

@@ -1,6 +1,6 @@
 /** Implements the `--trend FILE` option of `explore` and `merge`. */
 import chalk from 'chalk';
-import type { ExplorationReport } from '../../../campaign/report/report.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { addToTrend, readTrend, type Trend } from '../../../campaign/report/trend.ts';
 import { tryWriting } from '../../../store/try-writing.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
@@ -24,7 +24,7 @@ export function whyNoTrend(file: string | undefined): string | undefined {
 /** Appends the campaign's record if it completed, and returns lines that describe the changes in coverage. */
 export function recordTrend(
   file: string | undefined,
-  report: ExplorationReport,
+  report: CampaignReport,
   {
     startedAt,
     isComplete,
