@@ -33,7 +33,12 @@ export function sandboxCommand(argv: readonly string[]): readonly string[] {
 
 /** Returns whether this process is in a sandbox. Check before changing mounts or routes, to protect the machine's. */
 export function isInSandbox(): boolean {
-  return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT_SCRIPT}\0`);
+  return isInitProcess(1);
+}
+
+/** Returns whether a process is the init process of a sandbox, with or without namespaces. */
+export function isInitProcess(pid: number): boolean {
+  return readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith(`sh\0-c\0${INIT_SCRIPT}\0`);
 }
 
 /** Like `sandboxCommand`, but without namespaces: only `argv` itself is killed when the parent ends. */

@@ -17,6 +17,7 @@ import type { MountPoint } from '../../platform/sandbox/container/container-file
 import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { FlippedBit } from '../../platform/disk/flip.ts';
+import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
 import type { ToolOptions } from './settings/tools.ts';
 
@@ -53,6 +54,15 @@ export const [CHANNEL_FD, REQUEST_FD] = [4, 5];
 export interface FolderAlias {
   readonly path: string;
   readonly shownAs: string;
+}
+
+/** What the tracer's process is started with. */
+export interface TracerStart {
+  readonly cpu: number;
+  readonly alias?: FolderAlias | undefined;
+  readonly isolation: Isolation;
+  /** Where the tracer may create a folder of its own if it cannot mount. The folder is removed even if the harness is killed. */
+  readonly scratch: string;
 }
 
 export interface TracerRequest {

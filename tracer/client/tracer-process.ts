@@ -1,12 +1,14 @@
 /** The harness's end of a tracer's process, which runs in a sandbox of its own. */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Duplex, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../platform/node/built.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
-import { sandboxCommand, PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
+import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
+import { isolatedCommand, machineIsolation } from '../../platform/sandbox/isolation.ts';
 import { claimProcessor, type ProcessorClaim } from './processor.ts';
 import {
   REQUEST_FD,
@@ -14,6 +16,7 @@ import {
   type TracerOptions,
   type TracerReply,
   type TracerRequest,
+  type TracerStart,
 } from './protocol.ts';
 
 /** If set to 1, each run gets the file `CALLS_FILE`. */
@@ -22,6 +25,10 @@ const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
 export const HEAP_FLAGS = ['--heap-growing-percent=50', '--max-semi-space-size=8'];
 /** The tracer has one processor, so waking other threads for each small garbage collection only costs time. */
 const TRACER_FLAGS = ['--single-threaded-gc', ...HEAP_FLAGS];
+/** Runs a command, and then removes the folder `$0`. */
+const REMOVE_SCRATCH_SCRIPT = `"$@"; code=$?
+rm -rf "$0" 2>/dev/null || { chmod -R u+rwx "$0"; rm -rf "$0"; }
+exit $code`;
 
 /** What all runs of one tracer have in common. */
 export interface TracerSetup {
@@ -54,14 +61,14 @@ export class TracerProcess {
     this.#mainScript = fileURLToPath(builtModule(import.meta.url, '../main/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
-    const tracer = [
-      process.execPath,
-      ...TRACER_FLAGS,
-      this.#mainScript,
-      String(cpu),
-      ...(alias ? [alias.path, alias.shownAs] : []),
+    const isolation = machineIsolation();
+    const scratch = `/tmp/.faultline-${randomBytes(6).toString('hex')}`;
+    const start: TracerStart = { cpu, alias, isolation, scratch };
+    const tracer = [process.execPath, ...TRACER_FLAGS, this.#mainScript, JSON.stringify(start)];
+    const [program = '', ...args] = [
+      ...(isolation.mounts ? [] : ['sh', '-c', REMOVE_SCRATCH_SCRIPT, scratch]),
+      ...isolatedCommand(['sh', '-c', script, 'faultline', ...tracer], isolation),
     ];
-    const [program = '', ...args] = sandboxCommand(['sh', '-c', script, 'faultline', ...tracer]);
     const child = spawn(program, args, {
       cwd,
       // A separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.

@@ -77,6 +77,7 @@ export const sys = {
   setitimer: createSyscallBinding('setitimer', 'npp'),
   setsockopt: createSyscallBinding('setsockopt', 'nnnpn'),
   shutdown: createSyscallBinding('shutdown', 'nn'),
+  socket: createSyscallBinding('socket', 'nnn'),
   tee: createSyscallBinding('tee', 'nnnn'),
   tgkill: createSyscallBinding('tgkill', 'nnn'),
   umount: createSyscallBinding('umount2', 'sn'),

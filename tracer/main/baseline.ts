@@ -1,5 +1,6 @@
 /** The state of the sandbox before its first run. Restoring it keeps a run from depending on the runs before it. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { processTable } from '../../platform/os/process-table.ts';
 import { sys } from '../kernel/libc.ts';
 
 const F_GETFD = 1;
@@ -13,18 +14,16 @@ export class Baseline {
   readonly #mounts = mountTable();
   readonly #mountIds = new Set(parseMounts(this.#mounts).map(({ id }) => id));
   readonly #descriptors = new Set(openDescriptors());
-  readonly #processes = new Set(processIds());
 
   /**
    * Closes every descriptor and removes every mount of the run, so nothing that outlives a run may keep a descriptor.
-   * Returns false if something else has changed, or if a process other than `keptPid` remains.
+   * Returns false if something else has changed, or if a child other than `keptPid` remains.
    */
   restore(keptPid: number | undefined): boolean {
     while (sys.wait4(-1, null, WAIT_ANY_NOHANG, null) > 0);
     for (const fd of openDescriptors()) if (!this.#descriptors.has(fd)) sys.close(fd);
-    return (
-      processIds().every((pid) => pid === keptPid || this.#processes.has(pid)) && this.#unmountNewMounts()
-    );
+    // The tracer adopts orphans, so every remaining process is its child or descends from one.
+    return childIds().every((pid) => pid === keptPid) && this.#unmountNewMounts();
   }
 
   #unmountNewMounts(): boolean {
@@ -58,6 +57,8 @@ function openDescriptors(): readonly number[] {
     .filter((fd) => sys.fcntl(fd, F_GETFD, 0) >= 0);
 }
 
-function processIds(): readonly number[] {
-  return readdirSync('/proc').map(Number).filter(Number.isInteger);
+function childIds(): readonly number[] {
+  const list = `/proc/self/task/${process.pid}/children`;
+  if (existsSync(list)) return readFileSync(list, 'latin1').split(' ').filter(Boolean).map(Number);
+  return [...processTable()].filter(([, { parent }]) => parent === process.pid).map(([pid]) => pid);
 }

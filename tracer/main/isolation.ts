@@ -5,17 +5,16 @@ import {
   openSync,
   readdirSync,
   readlinkSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setupScript } from '../../platform/sandbox/setup-script.ts';
 import { stableEnvironment } from '../client/environment.ts';
-import { TRACER_FOLDER } from '../client/protocol.ts';
-import { TCP_TUNING } from '../client/tuning.ts';
+import { TRACER_FOLDER, type TracerStart } from '../client/protocol.ts';
 import { throwIfError, sys } from '../kernel/libc.ts';
 import { encodeLongs, readLong } from '../kernel/memory.ts';
-import { runUntraced } from './setup-command.ts';
+import { startLoopback } from './loopback.ts';
 
 const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';
@@ -32,40 +31,61 @@ export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 
 /** Call once, inside a sandbox. Returns false if process ids cannot be reset, so that only one run is repeatable. */
-export function isolateTracer(cpu: number): boolean {
+export function isolateTracer({ cpu, isolation, scratch }: TracerStart): boolean {
   // On one processor, a switch between the tracer and a thread costs least.
   const mask = Buffer.alloc(128);
   mask[cpu >> 3] = 1 << (cpu & 7);
   sys.setaffinity(0, mask.length, mask);
-  throwIfError('personality', sys.personality(ADDR_NO_RANDOMIZE));
+  // Docker refuses this call (`Isolation.fixedAddresses`).
+  sys.personality(ADDR_NO_RANDOMIZE);
+  if (!isolation.mounts) mkdirSync(scratch, { mode: 0o711 });
   // Adopt orphaned processes, which the sandbox's init process would otherwise reap at unpredictable times.
   throwIfError('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
   setLimit(RLIMIT_NUMBERS.stack, 8 * 1024 * 1024);
   setLimit(RLIMIT_NUMBERS.core, 0);
   setLimit(RLIMIT_NUMBERS.files, 65_536);
-  return existsSync(LAST_PID);
+  return !isolation.pids || existsSync(LAST_PID);
 }
 
 /** Call before the first program of each run starts. Returns a private folder. */
-export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
-  throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
-  sys.sethostname('localhost', 'localhost'.length);
+export function isolateRun(
+  { isolation, scratch }: TracerStart,
+  visiblePaths: readonly string[],
+  firstPid: number,
+): string {
+  if (isolation.network) {
+    throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
+    sys.sethostname('localhost', 'localhost'.length);
+    startLoopback();
+  }
+  const folder = isolation.mounts ? mountPrivateFolders(visiblePaths) : emptyScratchFolder(scratch);
+  if (isolation.pids && existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
+  return folder;
+}
+
+function mountPrivateFolders(visiblePaths: readonly string[]): string {
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmptyTmpfs(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
   mountPrivateTmp(visiblePaths);
-  const folder = TRACER_FOLDER;
-  mkdirSync(folder, { mode: 0o755, recursive: true });
-  mountEmptyTmpfs(folder);
-  const { isOk, output } = runUntraced(['sh'], setupScript(TCP_TUNING), folder);
-  if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
-  if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
+  mkdirSync(TRACER_FOLDER, { mode: 0o755, recursive: true });
+  mountEmptyTmpfs(TRACER_FOLDER);
+  return TRACER_FOLDER;
+}
+
+function emptyScratchFolder(scratch: string): string {
+  const folder = join(scratch, 'run');
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { mode: 0o755 });
   return folder;
 }
 
 /** Returns `env` with a `HOME` that is the same for every user: a link in the run's private folder. */
-export function linkFixedHomeFolder(env: Readonly<Record<string, string>>): Record<string, string> {
-  const link = join(TRACER_FOLDER, 'home');
+export function linkFixedHomeFolder(
+  env: Readonly<Record<string, string>>,
+  folder: string,
+): Record<string, string> {
+  const link = join(folder, 'home');
   symlinkSync(env['HOME'] || '/', link);
   return stableEnvironment({ ...env, HOME: link });
 }

@@ -12,6 +12,7 @@ import {
   type TracerEnd,
   type TracerOptions,
   type TracerRequest,
+  type TracerStart,
   type TracerSummary,
 } from '../client/protocol.ts';
 import { stableEnvironment } from '../client/environment.ts';
@@ -55,7 +56,7 @@ export class Run {
   readonly #stdio: readonly number[];
 
   /** With `driver`, the run uses that process instead of starting `options.argv`. */
-  constructor({ options, startedAt, logsCalls }: TracerRequest, driver?: IdleDriver) {
+  constructor(start: TracerStart, { options, startedAt, logsCalls }: TracerRequest, driver?: IdleDriver) {
     const { argv, seed, cpus, folder, visiblePaths, isDriver, spinLimit } = options;
     this.#options = options;
     this.#logsCalls = logsCalls;
@@ -75,15 +76,17 @@ export class Run {
       queue,
       log: new StepLog(join(folder, STEPS_FILE)),
       folder: isolateRun(
+        start,
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
         driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
       ),
       externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
       ),
+      isolation: start.isolation,
       stops: this.#stopWaiter,
     });
-    this.#env = linkFixedHomeFolder(this.#env);
+    this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);
     this.#inputs = new InputLog(startedAt);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
@@ -114,7 +117,7 @@ export class Run {
     this.#inputs.close(folder);
     coverage?.close(folder);
     this.#memoryFolders.writeBack();
-    if (!isDriver) saveSdkOutput(folder);
+    if (!isDriver) saveSdkOutput(world.folder, folder);
     const summary: TracerSummary = {
       end,
       steps: log.steps,

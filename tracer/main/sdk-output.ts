@@ -11,20 +11,20 @@ export const SDK_OUTPUT_PATH = join(TRACER_FOLDER, ASSERTIONS_FILE);
 export const SDK_VARIABLES = { ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT_PATH };
 
 /** Call before a program creates `SDK_OUTPUT_PATH`. A program that has the file open keeps writing to it. */
-export function setSdkOutputAside(): void {
-  const stat = lstatSync(SDK_OUTPUT_PATH, { throwIfNoEntry: false });
-  if (stat?.isFile() === true)
-    renameSync(SDK_OUTPUT_PATH, `${SDK_OUTPUT_PATH}.${String(stat.ino).padStart(16, '0')}`);
+export function setSdkOutputAside(privateFolder: string): void {
+  const path = join(privateFolder, ASSERTIONS_FILE);
+  const stat = lstatSync(path, { throwIfNoEntry: false });
+  if (stat?.isFile() === true) renameSync(path, `${path}.${String(stat.ino).padStart(16, '0')}`);
 }
 
 /** Joins the files in the run's folder. Call after all programs have ended. */
-export function saveSdkOutput(folder: string): void {
-  setSdkOutputAside();
-  const names = readdirSync(TRACER_FOLDER).filter((name) => name.startsWith(`${ASSERTIONS_FILE}.`));
+export function saveSdkOutput(privateFolder: string, folder: string): void {
+  setSdkOutputAside(privateFolder);
+  const names = readdirSync(privateFolder).filter((name) => name.startsWith(`${ASSERTIONS_FILE}.`));
   // A killed program may have cut off its last line.
   for (const name of names.sort())
     appendFileSync(
       join(folder, ASSERTIONS_FILE),
-      `${readFileSync(join(TRACER_FOLDER, name), 'utf8').trimEnd()}\n`,
+      `${readFileSync(join(privateFolder, name), 'utf8').trimEnd()}\n`,
     );
 }

@@ -1,12 +1,12 @@
 /**
  * The tracer's process. Serves one `TracerRequest` at a time, until the harness closes its end. Must run in a sandbox.
  *
- *   node tracer-main.js PROCESSOR [FOLDER ALIAS]
+ *   node tracer-main.js START (a `TracerStart` as JSON)
  */
 import { setImmediate } from 'node:timers/promises';
 import { restoreCertificates } from '../../platform/sandbox/certificates.ts';
-import { isInSandbox } from '../../platform/sandbox/enter.ts';
-import { REQUEST_FD, type TracerReply, type TracerRequest } from '../client/protocol.ts';
+import { isInitProcess } from '../../platform/sandbox/enter.ts';
+import { REQUEST_FD, type TracerReply, type TracerRequest, type TracerStart } from '../client/protocol.ts';
 import { mountAlias } from './alias.ts';
 import { Baseline } from './baseline.ts';
 import type { IdleDriver } from './idle-driver.ts';
@@ -18,11 +18,11 @@ import { Descriptor } from '../world/descriptors.ts';
 
 const WAIT_ALL = 0x40000000;
 
-if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
+if (!isInitProcess(process.ppid)) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
 restoreCertificates();
-const canReset = isolateTracer(Number(process.argv[2]));
-const [path, shownAs] = process.argv.slice(3);
-if (path !== undefined && shownAs !== undefined) mountAlias({ path, shownAs });
+const start = JSON.parse(process.argv[2]!) as TracerStart;
+const canReset = isolateTracer(start);
+if (start.alias !== undefined && start.isolation.mounts) mountAlias(start.alias);
 installWatchdog();
 const harnessChannel = new Descriptor(REQUEST_FD);
 const baseline = new Baseline();
@@ -30,7 +30,7 @@ let idleDriver: IdleDriver | undefined;
 
 for (let request; (request = receive()) !== undefined; await setImmediate()) {
   const { action } = request;
-  const run = new Run(request, idleDriver);
+  const run = new Run(start, request, idleDriver);
   const summary = action === 'trace' ? run.trace() : undefined;
   idleDriver = action === 'trace' ? run.keepDriver() : run.startDriver();
   run.close(idleDriver !== undefined);

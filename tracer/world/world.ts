@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { createBranching, type Branch, type Branching } from '../../nemesis/branching.ts';
 import { createRandom, subSeed, type Random } from '../../nemesis/random.ts';
+import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import { BinaryCache } from '../binaries/binary.ts';
 import type { HoldOptions } from '../client/holds/hold.ts';
 import type { StepLog } from '../client/step-log.ts';
@@ -41,6 +42,7 @@ export interface WorldOptions {
   readonly cpus: number | undefined;
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
+  readonly isolation: Isolation;
   readonly stops: ThreadStopWaiter;
   readonly queue: ThreadQueue;
   readonly log: StepLog;
@@ -51,6 +53,8 @@ export interface WorldOptions {
 }
 
 export class World {
+  /** What the machine allows. The tracer emulates the rest. */
+  readonly isolation: Isolation;
   readonly clock: Clock;
   readonly timers = new Timers();
   readonly futexes = new Futexes();
@@ -83,7 +87,9 @@ export class World {
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, branches, cpus, startedAt, stops, queue, log, folder, externalInodes }: WorldOptions) {
+  constructor(options: WorldOptions) {
+    const { seed, branches, cpus, startedAt, stops, queue, log, folder, externalInodes } = options;
+    this.isolation = options.isolation;
     this.log = log;
     this.folder = folder;
     this.externalInodes = externalInodes;
@@ -91,7 +97,7 @@ export class World {
     this.branching = createBranching(branches, () => this.clock.now / MILLISECOND);
     this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
-    this.processors.mount();
+    if (this.isolation.mounts) this.processors.mount();
     this.fileStatus = new FileStatus(this.clock, startedAt);
     this.network = new Network(this.clock, this.timers, this.streams.links);
     const bytesOf = (process: number): Random =>

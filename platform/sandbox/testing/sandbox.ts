@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { childrenOf } from '../../os/testing/proc.ts';
 
 const isRoot = process.getuid?.() === 0;
-const UNSHARE_FLAGS = [
+export const UNSHARE_FLAGS = [
   ...(isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']),
   '--net',
   '--mount',

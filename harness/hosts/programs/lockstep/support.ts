@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
 import { sandboxRuntimeAvailability } from '../containers/place.ts';
+import { machineIsolation } from '../../../../platform/sandbox/isolation.ts';
 import { sandboxAvailability } from '../../../../platform/sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
 
@@ -24,7 +25,8 @@ const TRIAL_TIMEOUT_MS = 60_000;
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
-  return needs === undefined ? sandboxAvailability() : sandboxRuntimeAvailability(needs);
+  if (needs !== undefined) return sandboxRuntimeAvailability(needs);
+  return machineIsolation().pids ? { available: true } : sandboxAvailability();
 }
 
 export async function diagnose(): Promise<Diagnosis> {
