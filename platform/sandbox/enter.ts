@@ -12,9 +12,10 @@ export const PARENT_PIPE_FD = 3;
 
 /**
  * The init process. A separate shell, so that it still reacts when the command hangs. The background jobs that it
- * starts have no terminal and need none.
+ * starts have no terminal and need none. The kernel's core files would put the environment into a node's data folder.
  */
-const INIT_SCRIPT = `"$@" ${PARENT_PIPE_FD}<&- & main=$!
+const INIT_SCRIPT = `ulimit -S -c 0
+"$@" ${PARENT_PIPE_FD}<&- & main=$!
 (read -r _ <&${PARENT_PIPE_FD}; kill -9 $main) >/dev/null 2>&1 & watch=$!
 wait $main; code=$?
 kill -9 $watch

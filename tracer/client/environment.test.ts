@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import { expect, test } from 'vitest';
 import { variablesMatching, tracedEnvironment } from './environment.ts';
 
@@ -5,7 +6,7 @@ const listVariableLengths = (env: object): string[] =>
   Object.entries(env).map(([name, value]) => `${name} ${String(value).length}`);
 const CI_ENV = {
   PATH: '/bin',
-  USER: 'runner',
+  USER: userInfo().username,
   JAVA_HOME: '/opt/hosted/java',
   TOKEN: 'secret',
   JOB: 'short',
@@ -30,7 +31,7 @@ test('a traced plan gets a fixed locale, and its recorded environment has no val
 test("a replay gets environment variables of the recorded names and lengths, even if the machine's differ", () => {
   const { env, record } = tracedEnvironment(CI_ENV);
   const replayed = tracedEnvironment(LAPTOP_ENV, { recordedEnvironment: record }).env;
-  expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
+  expect(replayed).toMatchObject({ USER: CI_ENV.USER, TZ: 'UTC', JAVA_HOME: '////////opt/java' });
   expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
   expect(listVariableLengths(replayed)).toEqual(listVariableLengths(env));
 });
@@ -55,4 +56,16 @@ test('the replay of a command gets the recorded locale', () => {
 
 test('a traced program inherits only the environment variables that the plan names or that every run needs', () => {
   expect(Object.keys(variablesMatching(LAPTOP_ENV, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
+});
+
+test.each([
+  ['TZ', 'America/Argentina/Buenos_Aires', 'Open/Sesame'],
+  ['LANGUAGE', 'de_DE.UTF-8:en', 'hunter2'],
+  ['LC_TICKET', 'C', 'hunter2'],
+  ['TERM', 'xterm-256color', 'xterm-hunter2'],
+  ['LOGNAME', userInfo().username, 'hunter2'],
+])('the value of %s is recorded if it is %s, but not if it is %s', (name, usual, other) => {
+  const recorded = (value: string): unknown =>
+    tracedEnvironment({ [name]: value }, { isCommand: true }).record.values[name];
+  expect([recorded(usual), recorded(other)]).toEqual([usual, undefined]);
 });

@@ -2,6 +2,8 @@
  * The environment variables of traced programs. They are an input of a run even if no program reads them, because their
  * size moves the stack and the heap, and runtimes put their names into hash tables.
  */
+import { userInfo } from 'node:os';
+
 type Variables = Readonly<Record<string, string>>;
 
 /** What a run folder keeps of the environment. */
@@ -20,8 +22,20 @@ export interface EnvironmentOptions {
   readonly isCommand?: boolean;
 }
 
-/** Variables that hold no secret, and whose recorded values suit any machine. */
+/** Variables whose recorded values suit any machine. */
 export const RESTORED_VARIABLES = /^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$/;
+/** The usual values of these variables, which are no secret. Any other value is recorded only by its length. */
+const PUBLIC_VALUES: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  [/^(LANG|LC_)/, /^((C|POSIX|[a-z]{2,3}(_[A-Z]{2})?)(\.(UTF-8|utf8|ISO-8859-\d+))?(@euro)?(:|$))*$|^UTF-8$/],
+  [
+    /^TZ$/,
+    /^:?(\/etc\/localtime|[A-Z]{3,4}([+-]?\d\d?([A-Z]{3,4})?)?|(A[a-z]+[ac]|Europe|Indian|Pacific|Etc|US)(\/[A-Z][A-Za-z_-]+){1,2}([+-]\d\d?)?)$/,
+  ],
+  [
+    /^TERM$/,
+    /^(dumb|unknown|linux|vt\d{3}|xterm|screen|tmux|rxvt|alacritty|foot)([-.](\d*color|xterm|kitty|ghostty|unicode))*$/,
+  ],
+];
 
 /** Variables that differ between two terminals or two CI jobs on one machine. */
 const VOLATILE_VARIABLES =
@@ -94,9 +108,30 @@ export function tracedEnvironment(
   const keptVariables = Object.entries(env).filter(([name]) => name !== 'HOME');
   const record = {
     lengths: Object.fromEntries(keptVariables.map(([name, value]) => [name, Buffer.byteLength(value)])),
-    values: Object.fromEntries(keptVariables.filter(([name]) => RESTORED_VARIABLES.test(name))),
+    values: Object.fromEntries(
+      keptVariables.filter(
+        ([name, value]) => recordedEnvironment?.values[name] === value || isPublic(name, value),
+      ),
+    ),
   };
   return { env, record };
+}
+
+function isPublic(name: string, value: string): boolean {
+  if (name === 'USER' || name === 'LOGNAME') return value === accountName();
+  return (
+    RESTORED_VARIABLES.test(name) &&
+    PUBLIC_VALUES.some(([names, values]) => names.test(name) && values.test(value))
+  );
+}
+
+function accountName(): string | undefined {
+  try {
+    return userInfo().username;
+  } catch {
+    // The user has no entry in /etc/passwd, as is common in containers.
+    return undefined;
+  }
 }
 
 /** Returns a name of the same length that no program reads. It usually sorts like `name`, too. */

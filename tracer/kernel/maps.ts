@@ -2,7 +2,7 @@
 import { constants, closeSync, openSync, readFileSync, readlinkSync } from 'node:fs';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { libcFunction } from './libc.ts';
-import { encodeLongs } from './memory.ts';
+import { encodeLongs, readLong } from './memory.ts';
 
 const MAPPING_LINE = /^([\da-f]{1,12})-([\da-f]+) (\S{4}) ([\da-f]+) \S+ \d+ *(.*)$/gm;
 const [OPENAT2, RESOLVE_IN_ROOT, O_CLOEXEC] = [syscallNumber('openat2'), 0x10, 0x80000];
@@ -46,4 +46,11 @@ export function openInRoot(tid: number, path: string): number {
   const fd = openat2(OPENAT2, root, path, openHow, openHow.length);
   closeSync(root);
   return fd;
+}
+
+export function auxiliaryVector(pid: number): ReadonlyMap<number, number> {
+  const bytes = readFileSync(`/proc/${pid}/auxv`);
+  const entries = new Map<number, number>();
+  for (let at = 0; at < bytes.length; at += 16) entries.set(readLong(bytes, at), readLong(bytes, at + 8));
+  return entries;
 }

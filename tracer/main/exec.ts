@@ -10,7 +10,8 @@ import { NODE_VARIABLE } from '../client/protocol.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { vdsoJumps, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
 import { trapCpuid } from './instructions.ts';
-import { encodeInts, readLong } from '../kernel/memory.ts';
+import { auxiliaryVector } from '../kernel/maps.ts';
+import { encodeInts } from '../kernel/memory.ts';
 import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -101,11 +102,4 @@ function joinGroup({ process }: Thread, { threads }: World): void {
   const node = environment.find((entry) => entry.startsWith(`${NODE_VARIABLE}=`));
   if (node !== undefined) process.group = threads.group(node.slice(NODE_VARIABLE.length + 1));
   else if (process.group.isDriver) process.group = threads.group(CLIENTS);
-}
-
-function auxiliaryVector(pid: number): ReadonlyMap<number, number> {
-  const bytes = readFileSync(`/proc/${pid}/auxv`);
-  const entries = new Map<number, number>();
-  for (let at = 0; at < bytes.length; at += 16) entries.set(readLong(bytes, at), readLong(bytes, at + 8));
-  return entries;
 }

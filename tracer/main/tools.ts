@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts';
 
 /** Returns the tools, which must observe the run. */
 export function attachTools(world: World, { tools = {}, folder, isDriver }: TracerOptions): Observer[] {
-  if (tools.dumps === true) world.dumps = new Dumps(world, folder, isDriver);
+  if (tools.dumps === true) world.dumps = new Dumps(world, folder, isDriver, tools.cores === true);
   if (tools.debugSocket !== undefined) world.tool = new Debuggee(world, tools.debugSocket);
   else if (tools.timeline !== undefined) world.tool = new Timeline(world, folder, tools.timeline, isDriver);
   return [world.dumps ?? [], world.tool ?? []].flat();

@@ -1,6 +1,6 @@
 /** The stacks and core files of failures, through the built command. */
 import { execa } from 'execa';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { findExecutable } from '../../../platform/os/executables.ts';
@@ -10,9 +10,14 @@ import { canDebug, canRun, gdbPrintedValues, Project } from './testing/project.t
 
 const BUILD_FAILURES = 'cc -g -O0 -pthread -o failures failures.c';
 
-/** Runs the command that the output gives for the core file. */
-async function runOnCoreFile({ folder }: Project, output: string, command: string): Promise<string> {
-  const gdb = /core file: (gdb .*)/.exec(output)![1]!;
+/** Makes a core file as the output says, and runs the command that is then given for it. */
+async function runOnCoreFile(project: Project, output: string, command: string): Promise<string> {
+  const { folder } = project;
+  const { all, exitCode } = await project.faultline(
+    .../core file: +.*? (debug .*)/.exec(output)![1]!.split(' '),
+  );
+  expect(exitCode, all).toBe(0);
+  const gdb = /core file: (gdb .*)/.exec(all)![1]!;
   return (
     await execa('sh', ['-c', `${gdb} -nx -batch -ex '${command}'`], {
       cwd: folder,
@@ -33,6 +38,8 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       /was deadlocked[^]*thread 1, waiting in futex[^]*main \(failures[^]*thread 2[^]*lock_backwards/,
       'stall: deadlock in futex',
     ],
+    ['overflow', /<signal handler called>\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],
+    ['unhandled-overflow', /thread 1\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],
     ['stall', /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/, 'stall: timeout'],
     ['spin', /was spinning.*\n {2}thread 1\n {4}count_forever/, undefined],
   ])(
@@ -45,9 +52,8 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     },
   );
 
-  test('the core file of a program in the private /tmp opens after the run, and has no secret', async () => {
+  test('debug --core makes a private core file of a program in the private /tmp, and refuses unsafe places', async () => {
     const project = await Project.create(BUILD_FAILURES);
-    project.env = { API_TOKEN: 'correct-horse-battery' };
     const { all, seed } = await project.exec(
       '--',
       'sh',
@@ -55,12 +61,16 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       'cp failures /tmp/copy-of-failures && /tmp/copy-of-failures crash; exit 1',
     );
     expect(gdbPrintedValues(await runOnCoreFile(project, all, 'print value'))).toEqual(['42']);
-    expect(gdbPrintedValues(await runOnCoreFile(project, all, 'print copied_secret'))[0]).toMatch(
-      /'\*' <repeats 21 times>/,
-    );
-    expect(
-      readFileSync(join(project.folder, seed, 'cores/copy-of-failures-1.core')).includes('correct-horse'),
-    ).toBe(false);
+    expect(statSync(join(project.folder, 'copy-of-failures.core')).mode & 0o077).toBe(0);
+    expect(existsSync(join(project.folder, seed, 'dumps'))).toBe(false);
+    for (const [file, problem] of [
+      ['failures.c', 'failures.c exists'],
+      ['results/core', 'outside the results'],
+    ] as const)
+      expect(await project.faultline('debug', seed, '--core', file)).toMatchObject({
+        exitCode: 254,
+        all: expect.stringContaining(problem) as string,
+      });
   });
 
   test("a core dump leaves the run's hash unchanged, and is unwound by elfutils or reported with the missing package", async () => {
@@ -86,11 +96,11 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     }
   });
 
-  test('a campaign with many crashes keeps only ten core files', async () => {
+  test('a campaign with many crashes keeps no files for unwinding', async () => {
     const project = await Project.create(BUILD_FAILURES);
     const { seed } = await project.exec(
       '--seeds',
-      '15',
+      '3',
       '--jobs',
       '1',
       '--no-holds',
@@ -99,7 +109,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       'crash',
     );
     const parent = join(project.folder, dirname(seed));
-    expect(readdirSync(parent).filter((name) => existsSync(join(parent, name, 'cores')))).toHaveLength(10);
+    expect(readdirSync(parent).filter((name) => existsSync(join(parent, name, 'dumps')))).toEqual([]);
   });
 
   test('a node that crashes shows its stack, and debug stops at the signal', async () => {

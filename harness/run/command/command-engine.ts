@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import { realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { OUTPUT_FILE, compareRuns, dropCores, type Comparison } from '../../../tracer/index.ts';
+import { OUTPUT_FILE, compareRuns, dropStackImages, type Comparison } from '../../../tracer/index.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
-import { CoreQuota } from './core-quota.ts';
 import type { Engine, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
+import { ShownSeeds } from './shown-seeds.ts';
 import type { HoldDropReason } from './sound-run.ts';
 import {
   createTracedRuns,
@@ -44,7 +44,7 @@ export function commandEngine(
   { parent, onOutput }: Pick<TracedRunOptions, 'parent' | 'onOutput'>,
 ): CommandEngine {
   const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
-  const cores = new CoreQuota();
+  const shownSeeds = new ShownSeeds();
   return {
     runs,
     tests: [basename(argv[0]!)],
@@ -67,7 +67,7 @@ export function commandEngine(
         };
         rmSync(keptFolder, { recursive: true, force: true });
         if (run.status === 'passed') return run;
-        if (!cores.shouldKeepCoreFiles(run)) dropCores(folder);
+        if (!shownSeeds.admit(run)) dropStackImages(folder);
         saveCommand(folder, { argv, seed, settings });
         runs.surroundings.save(folder, join(realpathSync(parent), basename(keptFolder)));
         renameSync(folder, keptFolder);

@@ -48,7 +48,7 @@ export interface RunOptions extends ReplaySettings {
   readonly copy?: ClusterCopy | undefined;
   /** Examine a run under the tracer. By default, it only takes dumps. */
   readonly tools?: ToolOptions | undefined;
-  /** Whether the stacks are read from the run's core files, which takes a process for each. Defaults to true. */
+  /** Whether the stacks are read from the run's dumps, which takes a process for each. Defaults to true. */
   readonly unwindsStacks?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];

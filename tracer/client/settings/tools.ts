@@ -1,7 +1,9 @@
 /** The tools that examine a run under the tracer. None of them changes the run. */
 export interface ToolOptions {
-  /** Writes a core file when a program crashes, deadlocks, spins or stalls. */
+  /** Takes a dump when a program crashes, deadlocks, spins or stalls. */
   readonly dumps?: boolean | undefined;
+  /** Makes each dump a whole core file, which holds secrets. */
+  readonly cores?: boolean | undefined;
   /** The socket on which a debugger controls the run (`tracer/client/debug-protocol.ts`). */
   readonly debugSocket?: string | undefined;
   /** Writes `TIMELINE_FILE`. Cannot be combined with `debugSocket`. */

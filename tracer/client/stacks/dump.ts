@@ -1,10 +1,11 @@
-/** A *dump* is the state of one process at a crash, deadlock, spin or stall: a core file, and the stacks of its threads. */
+/** A *dump* is the state of one process at a crash, deadlock, spin or stall: the stacks of its threads, and on request a core file. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Holds the dumps of a run as a list. The tracer writes it without the frames. */
 export const STACKS_FILE = 'stacks.json';
-export const CORES_FOLDER = 'cores';
+/** Holds what is needed to unwind the dumps. */
+export const DUMPS_FOLDER = 'dumps';
 
 export interface Frame {
   readonly function?: string | undefined;
@@ -23,7 +24,7 @@ export interface DumpedThread {
   readonly call?: string | undefined;
   /** True for the thread that crashed or spins, and for all threads in a deadlock or stall. */
   readonly isInvolved: boolean;
-  /** Innermost first. Absent until the core file has been unwound. */
+  /** Innermost first. Absent until the dump has been unwound. */
   readonly frames?: readonly Frame[] | undefined;
 }
 
@@ -48,7 +49,9 @@ export interface Dump {
   /** Virtual time, in ms. */
   readonly time: number;
   readonly step: number;
-  /** Relative to the run's folder, like `copies`. Absent if the core file was not kept. */
+  /** A core file without the program's data, until it is unwound. Relative to the run's folder, like the next three. */
+  readonly stackImage?: string | undefined;
+  /** Present in a replay with `cores`, and in the runs of earlier versions. */
   readonly core?: string | undefined;
   /** A folder with the executable and the libraries, if they exist only inside the run. */
   readonly copies?: string | undefined;
@@ -83,16 +86,17 @@ export function pruneDumps(folder: string, isKept: (dump: Dump) => boolean): voi
   const dumps = readDumps(folder);
   const keptDumps = dumps.filter(isKept);
   if (keptDumps.length === dumps.length) return;
-  const filesOf = ({ core, copies }: Dump): string[] => [core ?? [], copies ?? []].flat();
+  const filesOf = ({ stackImage, core, copies }: Dump): string[] =>
+    [stackImage ?? core ?? [], copies ?? []].flat();
   const needed = new Set(keptDumps.flatMap(filesOf));
-  for (const file of keptDumps.length === 0 ? [CORES_FOLDER, STACKS_FILE] : dumps.flatMap(filesOf))
+  for (const file of keptDumps.length === 0 ? [DUMPS_FOLDER, STACKS_FILE] : dumps.flatMap(filesOf))
     if (!needed.has(file)) rmSync(join(folder, file), { recursive: true, force: true });
   if (keptDumps.length > 0) writeDumps(folder, keptDumps);
 }
 
-/** Removes the core files of a run, and keeps the list of its dumps. */
-export function dropCores(folder: string): void {
-  const dumps = readDumps(folder).map(({ core: _, copies: __, ...dump }) => dump);
-  rmSync(join(folder, CORES_FOLDER), { recursive: true, force: true });
+/** Removes what only unwinding needs, and keeps the list of the dumps. */
+export function dropStackImages(folder: string): void {
+  const dumps = readDumps(folder).map(({ stackImage: _, copies: __, symbols: ___, ...dump }) => dump);
+  rmSync(join(folder, DUMPS_FOLDER), { recursive: true, force: true });
   if (dumps.length > 0) writeDumps(folder, dumps);
 }

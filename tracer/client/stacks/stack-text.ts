@@ -11,23 +11,40 @@ const DISPLAY_LIMITS = { dumps: 3, stacks: 6, frames: 16 } as const;
 const STARTUP_FRAME =
   /^(_start|_*libc_start_\w+|start_thread|_*(GI___)?clone3?|runtime\.(goexit|mstart\d?|rt0_go))$/;
 
-/** Returns the stacks of the threads involved, and the command that opens each core file. */
+/** Returns the stacks of the threads involved, and the command that opens or makes a core file. */
 export function stackLines(dumps: readonly Dump[], folder: string): readonly string[] {
   const displayPath = relative(process.cwd(), folder) || '.';
   const omittedCount = dumps.length - DISPLAY_LIMITS.dumps;
   return [
     ...dumps.slice(0, DISPLAY_LIMITS.dumps).flatMap((dump) => dumpLines(dump, displayPath)),
     ...(omittedCount > 0 ? [`and ${omittedCount} more in ${displayPath}/${STACKS_FILE}`] : []),
+    ...(dumps.length > 0 && dumps.every(({ core }) => core === undefined)
+      ? [
+          `core file:     faultline debug ${shellWord(displayPath)} --core ${shellWord(`${basename(dumps[0]!.executable)}.core`)}`,
+        ]
+      : []),
     ...new Set(dumps.flatMap(({ problem }) => problem ?? [])),
   ].map(printableLine);
 }
 
-function dumpLines(dump: Dump, folder: string): readonly string[] {
-  const { node, executable, pid, event, time, core } = dump;
+/** Returns the lines for a core file that was made on request. Its paths are relative to the working directory. */
+export function coreLines(dump: Dump): readonly string[] {
+  return [headingOf(dump), gdbLine(dump, '')];
+}
+
+function headingOf({ node, executable, pid, event, time }: Dump): string {
   const processText =
     node === undefined
       ? `${basename(executable)} (process ${pid})`
       : `${node} (${basename(executable)}, process ${pid})`;
+  return `${processText} ${event} at ${formatRunTime(time)}:`;
+}
+
+function gdbLine(dump: Dump, folder: string): string {
+  return `  core file: ${['gdb', ...gdbArguments(dump, folder)].map(shellWord).join(' ')}`;
+}
+
+function dumpLines(dump: Dump, folder: string): readonly string[] {
   const stacks = new Map<string, DumpedThread[]>();
   for (const thread of dump.threads.filter(({ isInvolved }) => isInvolved)) {
     const key = JSON.stringify([thread.call, thread.frames]);
@@ -35,18 +52,20 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
   }
   const omittedCount = stacks.size - DISPLAY_LIMITS.stacks;
   return [
-    `${processText} ${event} at ${formatRunTime(time)}:`,
+    headingOf(dump),
     ...[...stacks.values()].slice(0, DISPLAY_LIMITS.stacks).flatMap(threadLines),
     ...(omittedCount > 0 ? [`  and ${plural(omittedCount, 'more stack')} in ${STACKS_FILE}`] : []),
-    ...(core === undefined
-      ? []
-      : [`  core file: ${['gdb', ...gdbArguments(dump, folder)].map(shellWord).join(' ')}`]),
+    ...(dump.core === undefined ? [] : [gdbLine(dump, folder)]),
   ];
 }
 
 /** `threads` have the same stack. */
 function threadLines(threads: readonly DumpedThread[]): readonly string[] {
-  const { call, frames = [] } = threads[0]!;
+  const { call, frames: allFrames = [] } = threads[0]!;
+  // Rust marks where the frames of its panic handler end. They would fill the screen.
+  const frames = allFrames.slice(
+    allFrames.findIndex((frame) => frame.function?.includes('__rust_end_short_backtrace')) + 1,
+  );
   const threadText = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
   const programFrames = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
   const omittedCount = programFrames.length - DISPLAY_LIMITS.frames;

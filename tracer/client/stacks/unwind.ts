@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { findExecutable } from '../../../platform/os/executables.ts';
 import { writeGoSymbols } from '../../binaries/go-symbols/symbol-file.ts';
 import type { FolderAlias } from '../protocol.ts';
-import { CORES_FOLDER, readDumps, writeDumps, type Dump, type Frame, type MappedCode } from './dump.ts';
+import { dropStackImages, readDumps, writeDumps, type Dump, type Frame, type MappedCode } from './dump.ts';
 import { dumpedExecutablePath, UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
 
 const TIMEOUT_MS = 120_000;
@@ -19,7 +19,8 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
   for (const dump of readDumps(folder).map((storedDump) =>
     alias === undefined ? storedDump : withRealPaths(storedDump, alias),
   )) {
-    if (dump.core === undefined || dump.threads.some(({ frames }) => frames)) dumps.push(dump);
+    if ((dump.stackImage ?? dump.core) === undefined || dump.threads.some(({ frames }) => frames))
+      dumps.push(dump);
     else
       dumps.push(
         unwinder
@@ -28,7 +29,9 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
       );
   }
   if (dumps.length > 0) writeDumps(folder, dumps);
-  return dumps;
+  if (!dumps.some(({ stackImage }) => stackImage) || dumps.some(({ problem }) => problem)) return dumps;
+  dropStackImages(folder);
+  return readDumps(folder);
 }
 
 function withRealPaths(dump: Dump, { path, shownAs }: FolderAlias): Dump {
@@ -66,7 +69,7 @@ async function unwindDump(dump: Dump, folder: string, unwinder: Unwinder): Promi
 }
 
 function attachGoSymbols(dump: Dump, folder: string): Dump {
-  const symbols = `${CORES_FOLDER}/${basename(dump.executable)}-${crc32(dump.executable).toString(16)}.symbols`;
+  const symbols = `${dirname(dump.stackImage ?? dump.core!)}/${basename(dump.executable)}-${crc32(dump.executable).toString(16)}.symbols`;
   const hasSymbols =
     existsSync(join(folder, symbols)) ||
     writeGoSymbols(dumpedExecutablePath(dump, folder), join(folder, symbols));

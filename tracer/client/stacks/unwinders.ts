@@ -26,7 +26,7 @@ export function gdbArguments(dump: Dump, folder: string): readonly string[] {
     copies === undefined
       ? libraryPath && [`set solib-search-path ${libraryPath.join(':')}`]
       : [`set sysroot ${join(folder, copies)}`, `set solib-search-path ${join(folder, copies)}`];
-  const [executable, core] = [dumpedExecutablePath(dump, folder), join(folder, dump.core!)];
+  const [executable, core] = [dumpedExecutablePath(dump, folder), coreFileOf(dump, folder)];
   return [
     ...(settings ?? []).flatMap((setting) => ['-iex', setting]),
     ...(symbols === undefined
@@ -34,6 +34,8 @@ export function gdbArguments(dump: Dump, folder: string): readonly string[] {
       : ['-s', join(folder, symbols), '-e', executable, '-c', core]),
   ];
 }
+
+const coreFileOf = ({ stackImage, core }: Dump, folder: string): string => join(folder, stackImage ?? core!);
 
 export function dumpedExecutablePath({ copies, executable }: Dump, folder: string): string {
   return copies === undefined ? executable : join(folder, copies, basename(executable));
@@ -61,7 +63,7 @@ export const UNWINDERS: readonly Unwinder[] = [
     program: 'eu-stack',
     argumentsFor: (dump, folder) => [
       ...['--source', '--inlines', '-n', String(MAX_FRAMES)],
-      ...['--executable', dumpedExecutablePath(dump, folder), '--core', join(folder, dump.core!)],
+      ...['--executable', dumpedExecutablePath(dump, folder), '--core', coreFileOf(dump, folder)],
     ],
     parse: (output) => framesByThread(output, /^TID (\d+):$/m, ELFUTILS_FRAME),
   },

@@ -1,6 +1,6 @@
 /**
  * Writes the core file of a stopped process, in the format of Linux. The kernel's own would go wherever the machine's
- * `core_pattern` says, and would end the process.
+ * `core_pattern` says, and would end the process. A *stack image* is such a file with only what `StackImage` selects.
  */
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Mapping } from '../../kernel/maps.ts';
@@ -9,8 +9,8 @@ import { floatRegisters, generalRegisters, signalInfo } from '../../kernel/regis
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { Thread } from '../../world/thread.ts';
 import { goroutineRegisters } from './goroutine.ts';
-import { createMasker } from './secrets.ts';
 import { PAGE_BYTES, segmentsOf, type Segment } from './segments.ts';
+import { StackImage } from './stack-image.ts';
 
 const NOTE_TYPES = {
   status: 1,
@@ -28,8 +28,6 @@ const HEADER_START = Buffer.from('7f454c4602010100000000000000000004003e00010000
 const PRSTATUS_LAYOUT = { signal: 12, tid: 32, registers: 112, hasFloats: 328, size: 336 } as const;
 const PRPSINFO_LAYOUT = { pid: 24, name: 40, command: 56, size: 136 } as const;
 const CHUNK_BYTES = 4 * 2 ** 20;
-/** Chunks are masked with this much of the next one, so that a secret on the boundary is found. */
-const CHUNK_OVERLAP = 16 * PAGE_BYTES;
 
 /** What the first thread of a core file is stopped for. */
 export interface CoreCause {
@@ -37,12 +35,13 @@ export interface CoreCause {
   readonly isGoPanic?: boolean | undefined;
 }
 
-/** gdb selects the first of `threads`. */
+/** gdb selects the first of `threads`. Writes a stack image unless `isWhole`. */
 export function writeCore(
   file: string,
   threads: readonly Thread[],
   mappings: readonly Mapping[],
   { signal = 0, isGoPanic = false }: CoreCause,
+  isWhole: boolean,
 ): void {
   const { process, memory } = threads[0]!;
   const stopped = threads.flatMap(({ tid }, index) => {
@@ -50,40 +49,33 @@ export function writeCore(
     if (registers === undefined) return [];
     return { tid, registers: isGoPanic && index === 0 ? goroutineRegisters(registers, memory) : registers };
   });
+  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.rsp * 8));
+  const image = isWhole ? undefined : new StackImage(memory, mappings, stacks);
   const notes = Buffer.concat([
     processNote(process.pid, memory.tid),
     encodeNote(NOTE_TYPES.auxiliary, readFileSync(`/proc/${memory.tid}/auxv`)),
     filesNote(mappings),
-    ...stopped.flatMap(({ tid, registers }, index) => threadNotes(tid, registers, index === 0 ? signal : 0)),
+    ...stopped.flatMap(({ tid, registers }, index) => {
+      const threadSignal = index === 0 ? signal : 0;
+      return image === undefined
+        ? [statusNote(tid, registers, threadSignal), ...dataNotes(tid, threadSignal)]
+        : statusNote(tid, image.addressesIn(registers), threadSignal);
+    }),
   ]);
-  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.rsp * 8));
-  const segments = segmentsOf(memory.tid, mappings, stacks).slice(-MAX_SEGMENTS);
-  const fd = openSync(file, 'w', 0o644);
+  const segments = (image?.segments ?? segmentsOf(memory.tid, mappings, stacks)).slice(-MAX_SEGMENTS);
+  const fd = openSync(file, 'w', isWhole ? 0o600 : 0o644);
   try {
-    const mask = createMasker(memory.tid);
-    // Vector registers hold the strings that were last copied.
-    mask(notes, 0);
     writeFileSync(fd, coreHeaders(notes, segments));
-    for (const segment of segments) copySegment(memory, segment, fd, mask);
+    for (const segment of segments) copySegment(memory, segment, fd);
   } finally {
     closeSync(fd);
   }
 }
 
-function copySegment(
-  memory: Memory,
-  { start, size }: Segment,
-  fd: number,
-  mask: ReturnType<typeof createMasker>,
-): void {
-  let masked: Buffer = Buffer.alloc(0);
-  for (let at = 0; at < size; at += CHUNK_BYTES) {
-    const bytes = memory.readStruct(start + at, Math.min(CHUNK_BYTES + CHUNK_OVERLAP, size - at));
-    masked.copy(bytes);
-    mask(bytes, start + at);
-    writeFileSync(fd, bytes.subarray(0, CHUNK_BYTES));
-    masked = bytes.subarray(CHUNK_BYTES);
-  }
+function copySegment(memory: Memory, { start, size, bytes }: Segment, fd: number): void {
+  if (bytes !== undefined) return writeFileSync(fd, bytes);
+  for (let at = 0; at < size; at += CHUNK_BYTES)
+    writeFileSync(fd, memory.readStruct(start + at, Math.min(CHUNK_BYTES, size - at)));
 }
 
 /** Returns everything before the memory. */
@@ -107,16 +99,19 @@ function encodeNote(type: number, body: Buffer): Buffer {
   return Buffer.concat([head, body], head.length + Math.ceil(body.length / 4) * 4);
 }
 
-function threadNotes(tid: number, registers: Buffer, signal: number): Buffer[] {
+function statusNote(tid: number, registers: Buffer, signal: number): Buffer {
   const status = Buffer.alloc(PRSTATUS_LAYOUT.size);
   status.writeInt32LE(signal);
   status.writeInt16LE(signal, PRSTATUS_LAYOUT.signal);
   status.writeInt32LE(tid, PRSTATUS_LAYOUT.tid);
   registers.copy(status, PRSTATUS_LAYOUT.registers);
   status.writeInt32LE(1, PRSTATUS_LAYOUT.hasFloats);
+  return encodeNote(NOTE_TYPES.status, status);
+}
+
+function dataNotes(tid: number, signal: number): Buffer[] {
   const info = signal === 0 ? undefined : signalInfo(tid);
   return [
-    encodeNote(NOTE_TYPES.status, status),
     encodeNote(NOTE_TYPES.floats, floatRegisters(tid)!),
     ...(info === undefined ? [] : [encodeNote(NOTE_TYPES.signal, info)]),
   ];

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { isLauncher } from '../../client/launchers.ts';
 import type { TracerEnd } from '../../client/protocol.ts';
-import { CORES_FOLDER, writeDumps, type Dump } from '../../client/stacks/dump.ts';
+import { DUMPS_FOLDER, writeDumps, type Dump } from '../../client/stacks/dump.ts';
 import { syscallName, syscallNumber } from '../../client/syscall-names.ts';
 import { executableOf, isCode, mappingsOf } from '../../kernel/maps.ts';
 import type { Observer } from '../../schedule/observer.ts';
@@ -32,6 +32,7 @@ export class Dumps implements Observer {
   readonly #world: World;
   readonly #folder: string;
   readonly #tracesNodes: boolean;
+  readonly #writesCores: boolean;
   readonly #dumps: Dump[] = [];
   readonly #serverProcesses = new WeakSet<Process>();
   readonly #reportedProcesses = new WeakSet<Process>();
@@ -39,10 +40,11 @@ export class Dumps implements Observer {
   readonly #crashHandlerThreads = new WeakMap<Process, Thread>();
   #crashCount = 0;
 
-  constructor(world: World, folder: string, isForNodes: boolean) {
+  constructor(world: World, folder: string, isForNodes: boolean, writesCores: boolean) {
     this.#world = world;
     this.#folder = folder;
     this.#tracesNodes = isForNodes;
+    this.#writesCores = writesCores;
   }
 
   onCall(thread: Thread): void {
@@ -134,10 +136,13 @@ export class Dumps implements Observer {
     const [executable, mappings] = [executableOf(memory.tid), mappingsOf(memory.tid)];
     const code = mappings.filter(isCode).map(({ permissions: _, ...rest }) => rest);
     const node = this.#tracesNodes ? group.name : undefined;
-    const name = `${CORES_FOLDER}/${node ?? basename(executable)}`;
-    const [core, copies] = [`${name}-${this.#dumps.length + 1}.core`, `${name}-files`];
-    mkdirSync(join(this.#folder, CORES_FOLDER), { recursive: true });
-    writeCore(join(this.#folder, core), threads, mappings, reason);
+    const name = `${DUMPS_FOLDER}/${node ?? basename(executable)}`;
+    const [file, copies] = [
+      `${name}-${this.#dumps.length + 1}.${this.#writesCores ? 'core' : 'stacks'}`,
+      `${name}-files`,
+    ];
+    mkdirSync(join(this.#folder, DUMPS_FOLDER), { recursive: true });
+    writeCore(join(this.#folder, file), threads, mappings, reason, this.#writesCores);
     const paths = [executable, ...code.map(({ path }) => path)];
     return {
       cause: reason.cause,
@@ -148,7 +153,7 @@ export class Dumps implements Observer {
       executable,
       time: this.#world.clock.now / MILLISECOND,
       step: this.#world.log.steps + Number(culprit !== undefined),
-      core,
+      ...(this.#writesCores ? { core: file } : { stackImage: file }),
       copies: copyIfTransient(memory.tid, paths, join(this.#folder, copies)) ? copies : undefined,
       code,
       threads: threads.map((thread) => ({

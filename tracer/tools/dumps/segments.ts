@@ -20,6 +20,8 @@ export interface Segment {
   /** The size in memory. The bytes beyond `size` are zero. */
   readonly length: number;
   readonly permissions: string;
+  /** The contents, if they differ from the process's memory. */
+  readonly bytes?: Buffer;
 }
 
 /** `stacks` has the stack pointer of each thread. The result is in order of addresses. */

@@ -26,6 +26,12 @@ export function debugCommand(): Command {
     )
     .option('--program <name>', 'the executable to debug if the node runs several; defaults to the busiest')
     .option('--listen [socket]', "do not start gdb; wait for an editor's debugger on a Unix socket")
+    .addOption(
+      new Option(
+        '--core <file>',
+        'do not start gdb; write a core file of each process that crashed or hung',
+      ).conflicts(['at', 'step', 'op', 'listen']),
+    )
     .addHelpText(
       'after',
       `
@@ -39,6 +45,7 @@ Examples:
   faultline debug results/latest --node n2 --at 1.5s
   faultline debug results/latest --op 2660 -- -ex 'break setCommand' -ex continue
   faultline debug results/exec/server-4db15ecc/seed-17 --at end
+  faultline debug results/latest --core /tmp/server.core
   faultline debug results/latest --listen .debug.sock       # in gdb: target remote .debug.sock
 
 Exit codes: 0 the run ended with the recorded hash; 2 it diverged; 130 interrupted; 254 invalid arguments,

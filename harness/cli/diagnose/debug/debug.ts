@@ -15,10 +15,12 @@ import { stderr } from '../../output.ts';
 import { comparisonLines } from '../../../views/terminal/comparison-lines.ts';
 import { openRecording } from '../../shared/traced-recording.ts';
 import { resolveStopPoint, type StopPoint, type StopPointOptions } from './aim.ts';
+import { saveCores } from './core.ts';
 import { gdbSettings, runGdb, symbolCommands } from './gdb-process.ts';
 
 export interface DebugOptions extends StopPointOptions {
   readonly listen?: string | true;
+  readonly core?: string;
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -30,15 +32,19 @@ export async function debug(
   gdbArguments: readonly string[],
   options: DebugOptions,
 ): Promise<ExitCode> {
-  if (options.listen !== undefined && gdbArguments.length > 0)
-    throw new SetupError('--listen starts no gdb, so it takes no arguments for gdb');
-  if (options.listen === undefined && findExecutable('gdb', process.env['PATH'] ?? '') === undefined)
+  const startsGdb = (options.listen ?? options.core) === undefined;
+  if (!startsGdb && gdbArguments.length > 0)
+    throw new SetupError(
+      `${options.listen ? '--listen' : '--core'} starts no gdb, so it takes no arguments for gdb`,
+    );
+  if (startsGdb && findExecutable('gdb', process.env['PATH'] ?? '') === undefined)
     throw new SetupError('gdb is not installed; on Debian or Ubuntu: apt-get install gdb');
   const scratch = createScratch();
   let recording: Recording | undefined;
   try {
     recording = await openRecording(path, scratch.runs);
     if (recording === undefined) return EXIT.usage;
+    if (options.core !== undefined) return await saveCores(recording, { ...options, file: options.core });
     const stopPoint = resolveStopPoint(recording, options);
     const socket = typeof options.listen === 'string' ? options.listen : join(scratch.sockets, 'gdb');
     const session = new Session(recording, stopPoint.target, scratch.sockets);

@@ -1,0 +1,15 @@
+/** Tells which seeds of a campaign may be shown. The others need no copies of their binaries for unwinding. */
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { SeedRun } from './engine.ts';
+
+export class ShownSeeds {
+  readonly #lowestSeeds = new Map<string, number>();
+
+  /** Call for each seed that did not pass. Returns whether it is the lowest so far of its status or of a finding. */
+  admit({ seed, status, findings }: SeedRun): boolean {
+    const keys = [status, ...findings.map(signatureOf)];
+    const lowered = keys.filter((key) => seed < (this.#lowestSeeds.get(key) ?? Infinity));
+    for (const key of lowered) this.#lowestSeeds.set(key, seed);
+    return lowered.length > 0;
+  }
+}
