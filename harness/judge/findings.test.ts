@@ -139,3 +139,15 @@ test('a run passes only if all of its findings are known and its other checks ar
     meets(bothSignatures, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
   ).toBe(false);
 });
+
+test('a crash matches its signature with or without the function, but not with another function', () => {
+  const anomalies = [{ kind: 'crash: panic: nil map (in main.get)', summary: 'n1 exited' }];
+  const checks = [{ checker: 'nodes', verdict: 'invalid' as const, summary: 'n1 exited', anomalies }];
+  const passes = (suffix: string): boolean =>
+    meetsExpectation(
+      { verdict: 'invalid', checks },
+      { expect: 'valid' },
+      new Set([`nodes: crash: panic: nil map${suffix}`]),
+    );
+  expect([' (in main.get)', '', ' (in main.put)'].map(passes)).toEqual([true, true, false]);
+});

@@ -1,4 +1,5 @@
 /** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
+import { kindWithoutFunction } from '../../checkers/run/crashes/crashing-function.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
 import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
@@ -34,6 +35,9 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
           ...legacyCatchAllKinds(check),
+          ...(checker === 'nodes'
+            ? [kindWithoutFunction(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
+            : []),
           ...(isNamed ? [deriveFindingKind(restoreLegacyWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
           ...(['watch', 'lease', 'assertions'].includes(checker) ? [deriveFindingKind(anomaly.summary)] : []),

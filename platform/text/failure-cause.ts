@@ -3,7 +3,6 @@ import { elideMiddle } from './text.ts';
 
 /** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
 const ABORT_LINE = combinePatterns(
-  /^(panic|fatal error): /, // Go
   /^SIG[A-Z]+: /, // Go, on a signal
   /^Exception in thread "main"/, // Java
   /^# +(SIG[A-Z]+|Internal Error) \(/, // the JVM itself
@@ -13,8 +12,13 @@ const ABORT_LINE = combinePatterns(
   /crashed by signal|=== ASSERTION FAILED ===/, // Redis
 );
 
+/** Counts as an abort only before a stack, because a list of settings may contain `panic: false`. */
+const GO_ABORT_LINE = /^(panic|fatal error): /;
+const GO_STACK = /^goroutine \d+ |^runtime stack:/;
+
 /** Error lines that count only near the end of the output, because programs can survive them. Strongest first. */
 const ERROR_LINE_PATTERNS = [
+  GO_ABORT_LINE,
   /\bPANIC\b|"level":"panic"/,
   combinePatterns(
     /^(Uncaught |Caused by: |Exception in thread ".*" )?[\w.$]*(Error|Exception)( \[\w+\])?(:|$)/,
@@ -41,7 +45,7 @@ const MAX_CAUSE_LENGTH = 400;
 /** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
 export function failureCause(output: readonly string[]): string | undefined {
   const lines = output.filter((line) => line.trim() !== '');
-  const index = lastMatchingLineIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
+  const index = lastAbort(lines) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
   const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
   return elideMiddle(cause.map((line) => line.trim()).join(' '), MAX_CAUSE_LENGTH);
@@ -87,8 +91,11 @@ function recentError(lines: readonly string[]): number | undefined {
   return undefined;
 }
 
-function lastMatchingLineIndex(lines: readonly string[], pattern: RegExp): number | undefined {
-  const index = lines.findLastIndex((line) => pattern.test(line));
+function lastAbort(lines: readonly string[]): number | undefined {
+  const lastStack = lines.findLastIndex((line) => GO_STACK.test(line));
+  const index = lines.findLastIndex(
+    (line, at) => ABORT_LINE.test(line) || (at < lastStack && GO_ABORT_LINE.test(line)),
+  );
   return index === -1 ? undefined : index;
 }
 

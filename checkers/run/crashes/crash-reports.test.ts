@@ -17,7 +17,7 @@ test.each([
   ['a Go panic', 'panic: index out of range\n\ngoroutine 7 [running]:', 'panic: index out of range'],
   [
     'a Go deadlock',
-    'fatal error: all goroutines are asleep - deadlock!',
+    'fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [chan receive]:',
     'fatal error: all goroutines are asleep - deadlock!',
   ],
   [
@@ -27,7 +27,7 @@ test.each([
   ],
   [
     'a Java exception',
-    'Exception in thread "raft-3" java.lang.IllegalStateException: gap',
+    'Exception in thread "raft-3" java.lang.IllegalStateException: gap\n\tat Log.add(Log.java:4)',
     'uncaught java.lang.IllegalStateException: gap',
   ],
   [
@@ -85,19 +85,55 @@ test.each([
     'panic: boom\ngoroutine 7 [running]:\nruntime/debug.Stack()',
   ],
   ['a child process that a fault killed', 'LOG:  server process (PID 9) was terminated by signal 9: Killed'],
+  ['a setting named panic', 'settings:\npanic: false\nworkers: 4'],
+  ['a setting before a logged stack', 'panic: false\na\nb\nhttp: panic serving 1: x\ngoroutine 7 [running]:'],
+  ['a count of fatal errors', 'fatal error: 0\nwarnings: 2'],
+  ['a legend of signals', 'SIGSEGV: handler installed\nSegmentation fault handler is ready'],
+  ['a failed console.assert', 'Assertion failed: the cache is warm'],
+  ['a sentence about a Java thread', 'Exception in thread "io" was handled; retrying'],
+  ['a sentence about a Rust thread', "thread 'io' panicked at most once"],
+  ['a .NET heading without a stack', 'Unhandled exception. Count: 0'],
+  ['a trace of the allocator', 'malloc(): 4096 bytes'],
   ['a value that quotes a panic', 'put k1 "panic: not really"'],
 ])('the crash detector does not treat %s as a crash', (_, output) => {
   expect(causesIn(output)).toEqual([]);
 });
 
 test('crashes that differ only in numbers and paths share one report, and other crashes have their own', () => {
-  const reports = findCrashReports([
-    'panic: open /tmp/a/00af12.snap',
-    'panic: open /var/b/00c123.snap',
-    'panic: tocommit(7)',
-  ]);
+  const reports = findCrashReports(
+    ['panic: open /tmp/a/00af12.snap', 'panic: open /var/b/00c123.snap', 'panic: tocommit(7)'].flatMap(
+      (line) => [line, '', 'goroutine 1 [running]:'],
+    ),
+  );
   expect(reports.map(({ template, line }) => [template, line])).toEqual([
     ['panic: open #.snap', 1],
-    ['panic: tocommit(#)', 3],
+    ['panic: tocommit(#)', 7],
   ]);
+});
+
+test('a heading does not borrow the stack of a later panic', () => {
+  expect(causesIn('panic: false\npanic: boom\n\ngoroutine 1 [running]:')).toEqual(['panic: boom']);
+});
+
+const JAVA_HEADING = 'Exception in thread "c" java.';
+
+test.each([
+  [`Exception in thread a:\n${TRACEBACK.replace('KeyError: 7', 'EOFError: Ran out of input')}`, true],
+  [
+    `Exception in thread a:\n${TRACEBACK.replace('KeyError: 7', 'asyncio.IncompleteReadError: 0 bytes')}`,
+    true,
+  ],
+  [`${JAVA_HEADING}io.EOFException\n\tat java.io.DataInputStream.readInt(D.java:1)`, true],
+  [`${JAVA_HEADING}lang.Error: x\n\tat A.b(A.java:1)\nCaused by: java.io.EOFException`, true],
+  [`${JAVA_HEADING}io.EOFException\n\tat java.io.RandomAccessFile.readInt(R.java:1)`, false],
+  ["thread 'c' panicked at a.rs:1:2:\ncalled `unwrap()` on Error { kind: UnexpectedEof }", true],
+  [
+    "#<Thread:0x1 run> terminated with exception:\na.rb:3:in `readline': end of file reached (EOFError)",
+    true,
+  ],
+  ['Unhandled exception. System.IO.EndOfStreamException: no more\n   at A.B()', true],
+  ['panic: read frame: unexpected EOF\n\ngoroutine 1 [running]:', true],
+  ['panic: EOF marker is misplaced\n\ngoroutine 1 [running]:', false],
+])('a report counts as a closed connection only if a stream has ended (%j: %s)', (output, expected) => {
+  expect(findCrashReports(output.split('\n')).map(({ isDisconnect }) => isDisconnect)).toEqual([expected]);
 });

@@ -25,6 +25,7 @@ const fault = (name: string, mayHalt: string[] = []): Line[] => [
   { process: 'nemesis-0', type: 'invoke', f: `${name}.start` },
   { process: 'nemesis-0', type: 'ok', f: `${name}.start`, value: { targets: ['n1'], mayHalt } },
 ];
+const GO_STACK = ['', 'goroutine 7 [running]:'];
 const createOptionsWithLog = (...lines: string[]): NodesOptions => ({
   logs: () => [{ node: 'n1', file: 'output.log', lines }],
 });
@@ -38,7 +39,10 @@ test.each([
     "crash: db: a.c:#: f: Assertion `n' failed.",
   ],
   ['it exited with code 3; last output: bye', 'crash: exit code 3'],
-  ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
+  [
+    'TypeError: entry is undefined\n    at apply (node.js:4:1)',
+    'crash: TypeError: entry is undefined (in apply)',
+  ],
 ])(
   "a node's unexpected exit (%j) makes the run invalid, and is classified by its cause as %j",
   (reason, kind) => {
@@ -70,7 +74,11 @@ test('each kind of crash is reported once, whichever node it hits', () => {
 test('a crashed thread is a finding although its node keeps running', () => {
   const { verdict, summary } = check(
     [successfulGet],
-    createOptionsWithLog('ready', 'Exception in thread "raft" java.lang.Error: gap'),
+    createOptionsWithLog(
+      'ready',
+      'Exception in thread "raft" java.lang.Error: gap',
+      '\tat Log.add(Log.java:4)',
+    ),
   );
   expect([verdict, summary]).toEqual([
     'invalid',
@@ -80,10 +88,11 @@ test('a crashed thread is a finding although its node keeps running', () => {
 
 test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
   expect(
-    check([exit('it exited with code 2: panic: a')], createOptionsWithLog('panic: a')).kinds,
+    check([exit('it exited with code 2: panic: a')], createOptionsWithLog('panic: a', ...GO_STACK)).kinds,
   ).toHaveLength(1);
   expect(
-    check([successfulGet], { ...createOptionsWithLog('panic: a'), reportedPattern: /^panic/ }).verdict,
+    check([successfulGet], { ...createOptionsWithLog('panic: a', ...GO_STACK), reportedPattern: /^panic/ })
+      .verdict,
   ).toBe('valid');
 });
 
@@ -95,8 +104,67 @@ test.each<[string, readonly Line[], string]>([
     'Exception in thread "c" java.net.SocketException: Connection reset',
   ],
 ])('a node crash %s is only a warning', (_, lines, logged) => {
-  expect(check([successfulGet, ...lines], createOptionsWithLog(logged))).toMatchObject({
+  expect(
+    check(
+      [successfulGet, ...lines],
+      createOptionsWithLog(logged, ...GO_STACK, '\tat Peer.read(Peer.java:4)'),
+    ),
+  ).toMatchObject({
     verdict: 'valid',
     warnings: [expect.stringMatching(/^not counted/)],
   });
+});
+
+test.each([
+  ['panic: slot 7 is already in use', 'invalid'],
+  ['panic: no space left in the ring buffer', 'invalid'],
+  ['panic: compact: function not implemented', 'invalid'],
+  ['panic: virtual address already in use', 'invalid'],
+  ['panic: the worker could not be started in the foreground', 'invalid'],
+  ['panic: listen tcp :80: bind: address already in use', 'unknown'],
+  ['panic: write /data/wal: no space left on device', 'unknown'],
+  ['OSError: [Errno 98] Address already in use', 'unknown'],
+  ['Error: listen EADDRINUSE: address already in use :::80', 'unknown'],
+  ['java.io.IOException: No space left on device', 'unknown'],
+  ['Error: Os { code: 38, kind: Unsupported, message: "Function not implemented" }', 'unknown'],
+])('an exit is blamed on the machine only if a system call failed (%j is %s)', (cause, verdict) => {
+  expect(check([successfulGet, exit(`it exited with code 2: ${cause}`)]).verdict).toBe(verdict);
+});
+
+test.each([
+  [
+    'panic: boom',
+    'panic: boom\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/panic.go:7\ngo.uber.org/zap.(*Logger).Panic(0x1)\n\t/z.go:1\nexample.org/db/wal.(*Log).append.func2({0x1, 0x2})\n\t/wal.go:9',
+    'wal.(*Log).append',
+  ],
+  [
+    'KeyError: 7',
+    'Traceback (most recent call last):\n  File "a.py", line 1, in main\n    f()\n  File "a.py", line 9, in apply\n    log[7]\nKeyError: 7',
+    'apply',
+  ],
+  ['TypeError: x', 'TypeError: x\n    at Log.apply (/srv/a.js:4:1)', 'Log.apply'],
+  [
+    'Exception in thread "main" java.lang.Error',
+    'Exception in thread "main" java.lang.Error\n\tat java.base/java.util.List.get(List.java:1)\n\tat db.Log.lambda$add$0(Log.java:4)',
+    'db.Log.lambda$add',
+  ],
+  [
+    "thread 'main' panicked at a.rs:1:2: gap",
+    "thread 'main' panicked at a.rs:1:2:\ngap\nstack backtrace:\n   0: rust_begin_unwind\n   1: core::panicking::panic_fmt\n   2: db::log::append",
+    'db::log::append',
+  ],
+])('the kind of the crash %j names its function', (cause, output, name) => {
+  const { kinds } = check(
+    [successfulGet, exit(`it exited with code 2: ${cause}`)],
+    createOptionsWithLog(...output.split('\n')),
+  );
+  expect(kinds?.[0]?.split(' (in ')[1]).toBe(`${name})`);
+});
+
+test('one message from two functions is two kinds of crash', () => {
+  const output = ['main.get', 'main.put'].flatMap((name) => ['panic: nil map', ...GO_STACK, `${name}()`]);
+  expect(check([successfulGet], createOptionsWithLog(...output)).kinds).toEqual([
+    'crash: panic: nil map (in main.get)',
+    'crash: panic: nil map (in main.put)',
+  ]);
 });

@@ -1,14 +1,12 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
-import { findCrashReports } from './crash-reports.ts';
+import { isCrashHeading } from './crash-reports.ts';
+import { hasExternalCause } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 
 /** The prefix of the kind of every crash. */
 export const CRASH_PREFIX = 'crash: ';
 
-/** Errors that are more likely caused by the machine or by the plan than by the program. */
-export const EXTERNAL_CAUSE =
-  /killed by SIG(KILL|TERM|INT|HUP)|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|function not implemented|ENOSYS|not up after|in the foreground|is meant to exit/i;
 const EXIT_PATTERN = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
 const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
 
@@ -36,12 +34,12 @@ export interface ExitContext {
  */
 export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: ExitContext): boolean {
   const { node, how, reason } = exit;
-  if (EXTERNAL_CAUSE.test(reason)) return false;
+  if (hasExternalCause(reason)) return false;
   const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
     mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
   if (faults.some(isDiskSuspect)) return false;
   const [, , signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
-  if (FATAL_SIGNALS.includes(signal) || isCrashReport(cause)) return true;
+  if (FATAL_SIGNALS.includes(signal) || isCrashHeading(cause)) return true;
   return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node));
 }
 
@@ -55,15 +53,16 @@ function allowsExit(fault: Fault, node: string): boolean {
   );
 }
 
+/** Returns the program's output that a reason quotes as the cause of the exit. */
+export function quotedCauseOf(reason: string): string | undefined {
+  return EXIT_PATTERN.exec(reason)?.[3];
+}
+
 /** Returns the kind of a crash from the first line of its reason. Omits output that may be unrelated to the crash. */
 export function kindOfCrash(reason: string): string {
   const [, code, signal, cause] = EXIT_PATTERN.exec(reason) ?? [];
   if (code === undefined && signal === undefined) return CRASH_PREFIX + anomalyKindFromOutput(reason);
-  if (cause !== undefined && (signal === undefined || isCrashReport(cause)))
+  if (cause !== undefined && (signal === undefined || isCrashHeading(cause)))
     return CRASH_PREFIX + anomalyKindFromOutput(cause);
   return CRASH_PREFIX + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);
-}
-
-function isCrashReport(line: string): boolean {
-  return findCrashReports([line]).length > 0;
 }

@@ -1,6 +1,13 @@
-/** Finds the crashes that only a node's output shows: those of a thread or a child process, which the node survives. */
-import { findCrashReports, type CrashReport } from './crash-reports.ts';
+/** Reads from the nodes' output the crashes of threads and child processes, and the function in which a node crashed. */
+import { stripVTControlCharacters } from 'node:util';
+import { crashingFunction, raisingFunction } from './crashing-function.ts';
+import { quotedCauseOf, type Exit } from './exits.ts';
+import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
+
+const [MIN_PREFIX_LENGTH, COMPARED_LENGTH] = [20, 100];
+/** The most lines that Python prints for one frame. */
+const PYTHON_FRAME_LINES = 10;
 
 export interface LoggedCrash extends CrashReport {
   readonly node: string;
@@ -21,9 +28,7 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
       try {
         for (const line of lines) {
           if (isRemovalNotice(line)) incomplete.add(node);
-          const text = file === NODE_LOG ? extractOutputLine(line) : line;
-          // A record of a JavaScript node is data, not output.
-          yield file === NODE_LOG && text.startsWith('{"time":') ? '' : text;
+          yield outputLineOf(file, line);
         }
       } catch {
         incomplete.add(node);
@@ -40,4 +45,45 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
   for (const log of logs())
     if (log.file === NODE_LOG && (!withOutput.has(log.node) || incomplete.has(log.node))) search(log);
   return { crashes, nodesWithIncompleteOutput: [...incomplete] };
+}
+
+/** Returns the function of the stack in an exit's reason, or else of the stack next to its cause in the node's output. */
+export function functionOfExit(
+  { node, reason }: Exit,
+  logs: (() => Iterable<LogLines>) | undefined,
+): string | undefined {
+  const [error = '', ...stack] = reason.split('\n');
+  const cause = quotedCauseOf(error);
+  if (cause === undefined || logs === undefined) return crashingFunction(error, stack);
+  for (const log of logs()) {
+    const name = log.node === node ? functionNextTo(cause, log) : undefined;
+    if (name !== undefined) return name;
+  }
+  return undefined;
+}
+
+/** Uses the last occurrence of `cause`, because the program may have handled earlier ones. */
+function functionNextTo(cause: string, { file, lines }: LogLines): string | undefined {
+  let recent: string[] = [];
+  let found: { readonly preceding: readonly string[]; readonly following: string[] } | undefined;
+  try {
+    for (const raw of lines) {
+      const line = stripVTControlCharacters(outputLineOf(file, raw));
+      const start = line.trim().slice(0, COMPARED_LENGTH);
+      // A cause may be shortened, or joined with its next line.
+      const isCause = cause === start || (start.length >= MIN_PREFIX_LENGTH && cause.startsWith(start));
+      if (isCause && !/^\s/.test(line)) found = { preceding: recent, following: [] };
+      else if (found !== undefined && found.following.length < CONTEXT_LINES) found.following.push(line);
+      recent = [...recent.slice(-PYTHON_FRAME_LINES), line];
+    }
+  } catch {
+    return undefined;
+  }
+  return found && (raisingFunction(cause, found.preceding) ?? crashingFunction(cause, found.following));
+}
+
+function outputLineOf(file: string, line: string): string {
+  const text = file === NODE_LOG ? extractOutputLine(line) : line;
+  // A record of a JavaScript node is data, not output.
+  return file === NODE_LOG && text.startsWith('{"time":') ? '' : text;
 }

@@ -13,11 +13,13 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
-import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
+import { kindWithFunction } from './crashing-function.ts';
+import { reportsMachineError } from './excuses.ts';
+import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
-import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
+import { functionOfExit, loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
 import { RestartTracker, type FailedRestart } from './restarts.ts';
 
 export type NodeEnd = {
@@ -118,11 +120,15 @@ export class NodeCrashChecker implements Checker {
     const unexcused = ended.filter(({ because }) => because === null);
     const others = unexcused.length + crashes.length - 1;
     const moreSuffix = others > 0 ? `, and ${others} more` : '';
+    const crashAnomaly = (end: NodeEnd): Anomaly => {
+      const { kind, summary } = exitAnomaly(end);
+      return { kind: kindWithFunction(kind, functionOfExit(end, this.#options.logs)), summary };
+    };
     const anomalies = firstOfEachKind([
-      ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
-      ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
+      ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(crashAnomaly),
+      ...unexcused.filter((end) => end.isCrash).map(crashAnomaly),
       ...crashes.map((crash) => ({
-        kind: CRASH_PREFIX + crash.template,
+        kind: kindWithFunction(CRASH_PREFIX + crash.template, crash.function),
         summary: describeLoggedCrash(crash),
       })),
     ]);
@@ -166,7 +172,7 @@ export class NodeCrashChecker implements Checker {
 
   #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
     if (isDisconnect) return 'a peer closed the connection';
-    if (EXTERNAL_CAUSE.test(text)) return 'the machine may have caused it';
+    if (reportsMachineError(text)) return 'the machine may have caused it';
     return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))
       ? `the disk of ${node} failed`
       : undefined;

@@ -4,7 +4,7 @@
  */
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { EXTERNAL_CAUSE } from './exits.ts';
+import { hasExternalCause } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 
 export type FailedRestart = {
@@ -67,7 +67,7 @@ export class RestartTracker {
     this.#latestRestarts.delete(node);
     if (restart !== undefined) this.#restartsBeforeExit.set(node, restart);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
-    if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
+    if (restart === undefined || hasExternalCause(end.error ?? '')) return undefined;
     const { fault, time, isSecond } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting =

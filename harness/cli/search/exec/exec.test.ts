@@ -53,7 +53,13 @@ describe.runIf(available)('faultline exec', () => {
     'the command that shrink prints keeps the --fail-on-crash of the seed',
     { tags: ['deep'] },
     async () => {
-      const found = await exec('--fail-on-crash', '--json', '--', 'echo', 'panic: lost');
+      const found = await exec(
+        '--fail-on-crash',
+        '--json',
+        '--',
+        'printf',
+        'panic: lost\\n\\ngoroutine 1 [running]:\\n',
+      );
       const shrunk = await faultlineIn(
         folder,
         'shrink',

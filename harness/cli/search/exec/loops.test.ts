@@ -98,7 +98,11 @@ describe.runIf(canRun)('faultline exec with a command that exits with 0', { tags
 
   describe.each([
     ['a failed assertion', `echo '${assertion}' >"$ANTITHESIS_SDK_LOCAL_OUTPUT"`, []],
-    ['a crash under --fail-on-crash', 'echo "panic: incorrect"', ['--fail-on-crash']],
+    [
+      'a crash under --fail-on-crash',
+      'printf "panic: incorrect\\n\\ngoroutine 1 [running]:\\n"',
+      ['--fail-on-crash'],
+    ],
   ])('%s', (_, report, options) => {
     test.each([
       ['is not a finding if a slowed loop caused it', './correct timed-loop', 0],

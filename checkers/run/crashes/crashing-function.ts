@@ -1,0 +1,60 @@
+/** Names the function in which a program crashed, so that one message, such as a nil dereference, covers only one bug. */
+
+/** Each pattern captures the function of one frame. These runtimes print the innermost frame first. */
+const FRAME_PATTERNS = [
+  /^\s*(?:[\w.~-]+\/)*([\w%-]+\.[\w.*()[\]-]+?|panic)\([^()]*\)$/, // Go
+  /^\s+at (?:async |new )?(?:[\w.@-]*\/+)?([^\s(/]+)(?: \[as \w+\])? ?\(/, // Java, .NET, JavaScript
+  /^\s+#\d+ (?:0x[\da-f]+ in )?([A-Za-z_][^\s(]*)/, // sanitizers
+  /^\s+\d+: +(?:0x[\da-f]+ - )?([<A-Za-z_].*?)(?:::h[\da-f]{16})?$/, // Rust
+  /:\d+:in [`'](?:block (?:\(.*?\) )?in )?([^']+)'/, // Ruby
+  /^\s+File ".*", line \d+ in (\S+)$/, // Python's fatal errors
+];
+const PYTHON_FRAME = /^\s+File ".*", line \d+, in (\S+)$/;
+/** The frames of runtimes, and of the helpers through which a program aborts, are the same for many bugs. */
+const SHARED_FRAME =
+  /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
+/** The function in which these happen is a matter of chance. */
+const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
+/** How many lines may precede the first frame or separate two frames. */
+const MAX_GAP_LINES = 8;
+const MAX_NAME_LENGTH = 100;
+const FUNCTION_SUFFIX = / \(in \S+\)$/;
+
+/** Returns the innermost function of the program in the stack that follows an error. */
+export function crashingFunction(error: string, following: readonly string[]): string | undefined {
+  if (EXHAUSTION.test(error)) return undefined;
+  let gap = 0;
+  for (const line of following) {
+    const name = FRAME_PATTERNS.map((pattern) => pattern.exec(line.slice(0, 1000))?.[1]).find(Boolean);
+    if (name !== undefined && !SHARED_FRAME.test(name) && !line.includes('(node:')) return stableName(name);
+    gap = name === undefined ? gap + 1 : 0;
+    if (gap > MAX_GAP_LINES) break;
+  }
+  return undefined;
+}
+
+/** Returns the function that raised a Python exception, whose traceback precedes it. */
+export function raisingFunction(error: string, preceding: readonly string[]): string | undefined {
+  if (EXHAUSTION.test(error)) return undefined;
+  const traceback = preceding.slice(preceding.findLastIndex((line) => !/^\s/.test(line)) + 1);
+  const name = traceback.map((line) => PYTHON_FRAME.exec(line)?.[1]).findLast(Boolean);
+  return name && stableName(name);
+}
+
+/** Adds the function to the kind of a crash. */
+export function kindWithFunction(kind: string, name: string | undefined): string {
+  return name === undefined ? kind : `${kind} (in ${name})`;
+}
+
+/** Returns the kind that releases without functions gave to a crash. */
+export function kindWithoutFunction(kind: string): string {
+  return kind.replace(FUNCTION_SUFFIX, '');
+}
+
+/** Removes the numbers that compilers give to closures, which change with unrelated edits. */
+function stableName(name: string): string {
+  return name
+    .replaceAll(/(\.(func|gowrap|deferwrap)\d+(\.\d+)*)+$|\$\d+|::\{\{closure\}\}|\[\.\.\.\]/g, '')
+    .replaceAll(/[^!-~]+/g, '_')
+    .slice(0, MAX_NAME_LENGTH);
+}
