@@ -38,20 +38,44 @@ export function unwrapTag(json: Json | undefined, tag: string): Json | undefined
   return isObject(json) && Object.keys(json).length === 1 ? json[tag] : undefined;
 }
 
-/** Returns the value at a path such as `raft.peers[0].match`. A key may itself contain dots, as in `{ "raft.state": … }`. */
+/** A step of a path: a name, `*`, or a condition such as `[name=n1]`, whose value may contain dots. */
+const PATH_STEP = /\[[^\]=]+=[^\]]*\]|\[(\d+|\*)\]|[^.[]+|\[/g;
+const PATH_CONDITION = /^\[([^\]=]+)=([^\]]*)\]$/;
+
+/**
+ * Returns the value at a path such as `raft.peers[0].match`. A key may itself contain dots, as in `{ "raft.state": … }`.
+ * `peers[id=3].match` continues with the first member whose `id` is 3. `peers.*.match` returns a list with the value of
+ * each member that has one, and undefined if there are members but none has.
+ */
 export function valueAt(json: Json | undefined, path: string): Json | undefined {
-  const descend = (at: Json | undefined, names: readonly string[]): Json | undefined => {
-    if (names.length === 0) return at;
-    if (typeof at !== 'object' || at === null) return undefined;
-    for (let length = 1; length <= names.length; length++) {
-      const key = names.slice(0, length).join('.');
-      const member = Object.hasOwn(at, key) ? (at as { readonly [key: string]: Json })[key] : undefined;
-      const value = descend(member, names.slice(length));
-      if (value !== undefined) return value;
-    }
-    return undefined;
-  };
-  const dotted = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '');
   const direct = descend(json, [path]);
-  return direct === undefined ? descend(json, dotted.split('.')) : direct;
+  if (direct !== undefined || path === '') return direct;
+  const steps = [...path.replace(/^\$?\./, '').matchAll(PATH_STEP)].map(([step, index]) => index ?? step);
+  return descend(json, steps);
+}
+
+function descend(at: Json | undefined, steps: readonly string[]): Json | undefined {
+  const [step, ...rest] = steps;
+  if (step === undefined) return at;
+  if (typeof at !== 'object' || at === null) return undefined;
+  for (let length = 1; length <= steps.length; length++) {
+    const key = steps.slice(0, length).join('.');
+    const member = Object.hasOwn(at, key) ? (at as { readonly [key: string]: Json })[key] : undefined;
+    const value = descend(member, steps.slice(length));
+    if (value !== undefined) return value;
+  }
+  const members = Object.values(at) as readonly Json[];
+  if (step === '*') {
+    const found = members.map((member) => descend(member, rest)).filter((value) => value !== undefined);
+    if (found.length === 0 && members.length > 0) return undefined;
+    return rest.includes('*') ? found.flatMap((value) => value) : found;
+  }
+  const [, field, expected] = PATH_CONDITION.exec(step) ?? [];
+  if (field === undefined) return undefined;
+  const isExpected = (value: Json | undefined): boolean =>
+    value !== undefined && (typeof value === 'string' ? value : JSON.stringify(value)) === expected;
+  return descend(
+    members.find((member) => isExpected(valueAt(member, field))),
+    rest,
+  );
 }

@@ -114,6 +114,8 @@ export interface ProgramEnv extends ClientEnv {
    * invocations already include it.
    */
   readonly prefix?: string;
+  /** Shows the user a message at once, such as why `prepare` is still waiting. */
+  notify?(text: string): void;
   /** Returns a node's other addresses and host names, which servers may use in redirections. */
   resolved?(node: NodeId): readonly string[];
   /** The nodes of each kind. Empty if the run has no kinds. */

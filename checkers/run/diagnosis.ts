@@ -1,4 +1,5 @@
 /** Says what the statuses and logs of the nodes show, for a run in which operations never succeeded. */
+import { stripVTControlCharacters } from 'node:util';
 import type { Op } from '../../history/op.ts';
 import { parseNodeSample } from '../invariants/samples.ts';
 import { joinWithAnd } from '../wording.ts';
@@ -92,8 +93,9 @@ function quoteCommonLogLine(logs: Iterable<LogLines>): readonly string[] {
     if (file === NODE_LOG) continue;
     hasOutputFile = true;
     let count = 0;
-    for (const line of lines) {
+    for (const printed of lines) {
       if (++count > MAX_LINES) break;
+      const line = stripVTControlCharacters(printed);
       // An indented line continues a message.
       if (!/^\S/.test(line)) continue;
       const template = templateOf(line.slice(0, 500));

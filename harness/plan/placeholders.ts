@@ -1,10 +1,16 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
-import { findPlaceholders } from './system/template-vars.ts';
+import { FILTER_FORMS } from './system/steps/filters.ts';
+import { findInvalidPlaceholderFilter, findPlaceholders } from './system/template-vars.ts';
 import { didYouMean, inBackticks, type Diagnostic, type Path } from './fields/diagnostic.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 export function checkPlaceholders(path: Path, value: unknown, knownNames: readonly string[]): Diagnostic[] {
   if (typeof value === 'string') {
+    const filter = findInvalidPlaceholderFilter(value, knownNames);
+    if (filter !== undefined)
+      return [
+        { path, at: 'value', message: `invalid filter ${inBackticks(filter)}`, expected: FILTER_FORMS },
+      ];
     const unknown = [...new Set(findPlaceholders(value))].filter((word) => !knownNames.includes(word));
     return unknown.slice(0, 1).map((word) => ({
       path,

@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { describeFailure } from '../text/failure-cause.ts';
+import { CommandError } from '../text/failure-cause.ts';
 import { shellWord } from '../text/shell-words.ts';
 import { elideMiddle } from '../text/text.ts';
 import { killGroup, killGroupOnParentExit } from '../os/tether.ts';
@@ -50,7 +50,5 @@ export async function runCommand(argv: readonly string[], options: CommandOption
         ? `exited with code ${exitCode}`
         : `was killed by ${signal}`;
   const commandText = elideMiddle(displayArgv.map(shellWord).join(' '));
-  throw new Error(
-    describeFailure(`\`${commandText}\` ${exitDescription}`, `${stdout}\n${stderr}`.split('\n')),
-  );
+  throw new CommandError(`\`${commandText}\` ${exitDescription}`, `${stdout}\n${stderr}`);
 }

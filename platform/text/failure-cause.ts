@@ -1,4 +1,5 @@
 /** Finds the line of a failed program's output that most likely says why the program failed. */
+import { stripVTControlCharacters } from 'node:util';
 import { elideMiddle } from './text.ts';
 
 /** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
@@ -44,7 +45,7 @@ const MAX_CAUSE_LENGTH = 400;
 
 /** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
 export function failureCause(output: readonly string[]): string | undefined {
-  const lines = output.filter((line) => line.trim() !== '');
+  const lines = output.map(stripVTControlCharacters).filter((line) => line.trim() !== '');
   const index = lastAbort(lines) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
   const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
@@ -59,9 +60,19 @@ export function describeFailure(exitDescription: string, output: readonly string
   return tail === '' ? exitDescription : `${exitDescription}; last output: ${tail}`;
 }
 
+/** A command failed. `message` has the likely cause, and `fullMessage` all of the output. */
+export class CommandError extends Error {
+  readonly fullMessage: string;
+
+  constructor(exitDescription: string, output: string) {
+    super(describeFailure(exitDescription, output.split('\n')));
+    this.fullMessage = output.trim() === '' ? exitDescription : `${exitDescription}: ${output}`;
+  }
+}
+
 /** Returns the last few lines of `output`, joined into one. */
 export function outputTail(output: readonly string[]): string {
-  const lines = output.map((line) => line.trim()).filter((line) => line !== '');
+  const lines = output.map((line) => stripVTControlCharacters(line).trim()).filter((line) => line !== '');
   return lines
     .slice(-TAIL_LINES)
     .map((line) => elideMiddle(line, MAX_CAUSE_LENGTH))

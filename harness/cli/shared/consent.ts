@@ -27,7 +27,7 @@ function describeRunEffects(fields: PlanProgramFields): readonly string[] {
   const { at, login = {}, faults = {}, client = {}, ssh, upload = [] } = fields;
   const variables = Object.values(login).filter((text) => text?.startsWith('${'));
   const nodes = [fields, ...Object.values(fields.kinds ?? {})];
-  const steps = [...[fields.prepare ?? []].flat(), ...Object.values(fields.actions ?? {})];
+  const steps = [fields.prepare ?? [], ...Object.values(fields.actions ?? {})].flat();
   const ofNodes = [
     ...nodes.flatMap(({ command, processes = {}, setup, ready, status }) => [
       command,

@@ -52,17 +52,14 @@ function renderFieldSections(
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(narrowToFieldSchema(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
-  const alternatives = path === 'system.prepare' ? alternativesOf(field) : [];
-  const mapping = [
-    field,
-    narrowToFieldSchema(field.items),
-    narrowToFieldSchema(field.additionalProperties),
-    ...alternatives,
-  ].find((candidate) => candidate.properties !== undefined && !isRange(candidate));
+  const mapping = mappingOf(field);
   if (mapping === undefined) return [];
   const { fields, references } = collapseRepeatedFields(path, propertiesOf(mapping), documentedFields);
   // The requests of an HTTP client all have the same fields, so those are documented once.
-  const children = groupBy(fields, ([name, child]) => JSON.stringify(child.properties) ?? name);
+  const children = groupBy(
+    fields,
+    ([name, child]) => JSON.stringify((stepOf(child) ?? child).properties) ?? name,
+  );
   return [
     heading,
     ...(mapping === field ? [] : ['Each entry has these fields:']),
@@ -77,6 +74,18 @@ function renderFieldSections(
       );
     }),
   ];
+}
+
+/** Returns the schema with the fields of `field`, or of its entries. */
+function mappingOf(field: FieldSchema): FieldSchema | undefined {
+  return [field, narrowToFieldSchema(field.items), narrowToFieldSchema(field.additionalProperties)]
+    .map((candidate) => stepOf(candidate) ?? candidate)
+    .find((candidate) => candidate.properties !== undefined && !isRange(candidate));
+}
+
+/** Returns the schema of a step, if `field` takes one step or a list. */
+function stepOf(field: FieldSchema): FieldSchema | undefined {
+  return alternativesOf(field).find(({ properties }) => properties?.['take'] !== undefined);
 }
 
 /** Replaces the fields that an earlier section documents with a list item that names them and links to that section. */

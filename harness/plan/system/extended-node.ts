@@ -90,11 +90,11 @@ async function checkReady(
   { ready = {}, status, client }: NodeFields,
   probeTarget: ProbeTarget,
 ): Promise<void> {
-  const { port, http, body, command, send, match, log } = ready;
+  const { port, http, command, send, match, log } = ready;
   const { env, node } = probeTarget;
   if (send !== undefined) await probeAndMatch({ send, port, match }, probeTarget);
   else if (port !== undefined) await acceptsConnections(env.reach(node, port));
-  if (http !== undefined) await probeAndMatch({ http, body, match }, probeTarget);
+  if (http !== undefined) await probeAndMatch({ ...ready, command: undefined, send: undefined }, probeTarget);
   if (command !== undefined) await probeAndMatch({ command, match }, probeTarget);
   if ((port ?? http ?? command ?? log) !== undefined) return;
   const servesClients = [client?.to ?? node]

@@ -1,18 +1,7 @@
 /** Extends a system with the program fields of a plan. The system supplies the defaults. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../../systems/contract.ts';
-import type {
-  Action,
-  Executable,
-  Program,
-  ProgramEnv,
-  ProgramSystem,
-  RunOn,
-} from '../../../systems/program.ts';
-import { errorText } from '../../../systems/programs/kit/outcome.ts';
-import { lookup } from '../fields/diagnostic.ts';
+import type { Action, Executable, Program, ProgramSystem } from '../../../systems/program.ts';
 import { requiredExecutables, withAbsoluteFiles } from '../../../platform/os/executables.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { supportedClientOperations, prepareClients } from './clients/index.ts';
@@ -21,13 +10,8 @@ import { hasImages } from './fields/container-fields.ts';
 import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { definesClient, type ProgramFields } from './fields/fields.ts';
 import { portsOf } from './ports.ts';
-import type { PrepareStep, Probe } from './fields/probe-fields.ts';
-import { probeAndMatch } from './probes.ts';
-
-/** Timeout in ms of an action's request. Shorter than the time for which the nemesis waits for the action. */
-const ACTION_TIMEOUT_MS = 20_000;
-const PREPARE_TIMEOUT_MS = 30_000;
-const PREPARE_INTERVAL_MS = 250;
+import { NodeSteps } from './steps/node-steps.ts';
+import { findPlaceholders } from './template-vars.ts';
 
 /** The program fields of a plan. */
 export interface PlanProgramFields extends ProgramFields {
@@ -41,10 +25,11 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     mark,
     `a line of output matches ${pattern}`,
   ]);
+  const nodeSteps = new NodeSteps(fields);
   const system: ProgramSystem = {
     ...base,
     marks: { ...base.marks, ...Object.fromEntries(described) },
-    program: extendedProgram(base, fields),
+    program: extendedProgram(base, fields, nodeSteps),
     async prepare(config, load) {
       for (const kind of uncontainerizedNodeKinds(fields)) checkProbeFiles(kind);
       await base.prepare?.(config, load);
@@ -58,24 +43,29 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     objects: {},
     async prepare(config, load) {
       await system.prepare?.(config, load);
-      createClient = await prepareClients(client, folder);
+      createClient = await prepareClients(client, folder, () => nodeSteps.preparedValues);
     },
     createClient: (env, config) => createClient(env, config),
   };
 }
 
-function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFields): Program {
+function extendedProgram(
+  { program, leaderRole }: ProgramSystem,
+  fields: NodeFields,
+  nodeSteps: NodeSteps,
+): Program {
   const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [
     name,
     extendedNode(kind, fieldsOfKind(fields, name), leaderRole),
   ]);
   const actions = Object.entries(fields.actions ?? {})
-    .filter(([, { sql }]) => sql === undefined)
-    .map(([name, probe]): [string, Action] => [
+    .map(([name, action]) => [name, [action].flat()] as const)
+    .filter(([, steps]) => steps.every(({ sql }) => sql === undefined))
+    .map(([name, steps]): [string, Action] => [
       name,
       {
-        about: probe.http ?? probe.send ?? probe.command?.join(' ') ?? '',
-        run: (env, node, runOn) => runProbeOnNode(probe, fields, env, node, runOn),
+        about: steps.map(({ http, send, command }) => http ?? send ?? command?.join(' ')).join(', then '),
+        run: (env, node, runOn) => nodeSteps.act(steps, env, node, runOn),
       },
     ]);
   const tools = executablesNeededByProbes(fields).filter(
@@ -89,9 +79,10 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
     ...(ports && { ports: [...new Set([...(program.ports ?? []), ...ports])] }),
     shows: { ...program.shows, ...fields.marks },
     actions: { ...program.actions, ...Object.fromEntries(actions) },
+    ...(program.copied === undefined && usesPreparedValues(fields) && { copied: 'before-prepare' as const }),
     async prepare(env, runOn, options) {
       await program.prepare?.(env, runOn, options);
-      for (const step of [fields.prepare ?? []].flat()) await runPrepareStep(step, fields, env, runOn);
+      await nodeSteps.prepare(env, runOn);
     },
   };
 }
@@ -126,39 +117,8 @@ function executablesNeededByProbes(system: NodeFields): readonly Executable[] {
   return [...names].map((name) => ({ name, isTool: true }));
 }
 
-/** Runs an action or a preparation step on a node, and returns the response. Rejects if the request fails. */
-async function runProbeOnNode(
-  probe: Probe,
-  fields: NodeFields,
-  env: ProgramEnv,
-  node: NodeId,
-  runOn: RunOn,
-): Promise<string> {
-  const templates = fieldsOfKind(fields, env.describe?.(node).kind);
-  const answer = await probeAndMatch(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT_MS });
-  return probe.http === undefined ? answer.trim() : answer;
-}
-
-async function runPrepareStep(
-  step: PrepareStep,
-  fields: NodeFields,
-  env: ProgramEnv,
-  runOn: RunOn,
-): Promise<void> {
-  const { on = env.nodes[0]!, within = PREPARE_TIMEOUT_MS } = step;
-  const node = lookup(env.kinds ?? {}, on)?.[0] ?? on;
-  const deadline = env.now() + within;
-  for (;;) {
-    try {
-      await runProbeOnNode(step, fields, env, node, runOn);
-      return;
-    } catch (error) {
-      if (env.now() > deadline)
-        throw new Error(
-          `\`prepare\` did not succeed on ${node} within ${within / 1000} s: ${errorText(error)}`,
-          { cause: error },
-        );
-    }
-    await sleep(PREPARE_INTERVAL_MS);
-  }
+/** Returns whether clients or actions use a value that `prepare` takes, which a copy of the data folders lacks. */
+function usesPreparedValues({ prepare = [], client, actions }: NodeFields): boolean {
+  const taken = [prepare].flat().flatMap(({ take = {} }) => Object.keys(take));
+  return findPlaceholders(JSON.stringify([client, actions])).some((name) => taken.includes(name));
 }

@@ -8,6 +8,8 @@ import { expandTemplate, type TemplateVars } from './template-vars.ts';
 export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
   /** The absolute path of the folder that relative paths refer to. */
   readonly folder: string;
+  /** The values that earlier steps took from responses. */
+  readonly values?: TemplateVars;
 }
 
 type TextsByName = { readonly [name: string]: string };
@@ -43,7 +45,11 @@ export function expandTexts(
   );
 }
 
-function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFields): TemplateVars {
+export function templateVarsFor(
+  node: ProgramNode | undefined,
+  { lists = {}, folder, values }: TemplateFields,
+): TemplateVars {
+  if (node === undefined) return { ...values };
   const kinds = Object.entries(node.kinds ?? {});
   const varsOf = (id: NodeId): TemplateVars => {
     const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
@@ -62,5 +68,5 @@ function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFiel
     const listed = members.filter((id) => self || id !== node.id);
     return [name, listed.map((id) => expandTemplate(each, { ...nodeVars, ...varsOf(id) })).join(join)];
   });
-  return { ...nodeVars, ...(Object.fromEntries(expanded) as TemplateVars) };
+  return { ...nodeVars, ...(Object.fromEntries(expanded) as TemplateVars), ...values };
 }

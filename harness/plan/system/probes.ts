@@ -1,13 +1,17 @@
 /** Sends the requests that a plan describes to a node: an HTTP request, a command or a line of text. */
 import { connect } from 'node:net';
+import { stripVTControlCharacters } from 'node:util';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
-import { sendOnce, statusText } from '../../../systems/programs/kit/http.ts';
+import { sendOnce, statusText, type HttpResponse } from '../../../systems/programs/kit/http.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../../systems/programs/wire/socket.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
-import { expandCommand, expandWords, type TemplateFields } from './node-templates.ts';
+import { expandCommand, templateVarsFor, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './fields/probe-fields.ts';
+import { buildRequest } from './steps/request.ts';
+import type { Answer } from './steps/selector.ts';
+import { expandTemplate } from './template-vars.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
 const PROBE_TIMEOUT_MS = 3000;
@@ -18,6 +22,8 @@ const MAX_TEXT_LENGTH = 1024 * 1024;
 /** The node that a probe asks. */
 export interface ProbeTarget {
   readonly node: NodeId;
+  /** The node that the placeholders describe. Defaults to `node`. */
+  readonly subject?: NodeId;
   readonly env: ProgramEnv;
   readonly runOn: RunOn;
   readonly templates: TemplateFields;
@@ -25,13 +31,24 @@ export interface ProbeTarget {
   readonly timeout?: number;
 }
 
+/** A node answered, but not as the plan requires. `message` has the start of the response, and `fullMessage` all of it. */
+export class ResponseError extends Error {
+  readonly fullMessage: string;
+
+  constructor(message: string, fullMessage: string) {
+    super(message);
+    this.fullMessage = fullMessage;
+  }
+}
+
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
-export async function probeAndMatch(probe: Probe, probeTarget: ProbeTarget): Promise<string> {
-  const answer = await sendProbe(probe, probeTarget, probe.match);
-  if (probe.match === undefined || compileProbePattern(probe.match).test(answer)) return answer;
-  throw new Error(
-    `${probeTarget.node} answered ${elideMiddle(JSON.stringify(answer))}, which does not match /${probe.match}/`,
-  );
+export async function probeAndMatch(probe: Probe, probeTarget: ProbeTarget): Promise<Answer> {
+  const answer = await exchange(probe, probeTarget, probe.match);
+  if (probe.match === undefined || compileProbePattern(probe.match).test(answer.body)) return answer;
+  const describe = (text: string): string =>
+    `${probeTarget.node} answered ${text}, which does not match /${probe.match}/`;
+  const quoted = JSON.stringify(stripVTControlCharacters(answer.body));
+  throw new ResponseError(describe(elideMiddle(quoted)), describe(quoted));
 }
 
 /** Compiles a probe's pattern so that `^` and `$` match at every line of a response. */
@@ -41,38 +58,45 @@ export function compileProbePattern(match: string): RegExp {
 
 /** Returns the node's response. A text response is read at least until it matches `awaited`. */
 export async function sendProbe(probe: Probe, probeTarget: ProbeTarget, awaited?: string): Promise<string> {
-  const { http, body, command, send } = probe;
-  const { node, env, runOn, templates, timeout = PROBE_TIMEOUT_MS } = probeTarget;
-  const description = env.describe?.(node);
-  const filled = (text: string): string =>
-    description ? expandWords(description, [text], templates)[0]! : text;
-  if (command !== undefined)
-    return runOn(node, description ? expandCommand(description, command, templates) : { argv: command });
-  try {
-    if (send !== undefined) {
-      const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;
-      return await sendAndRead(
-        env.reach(node, probe.port ?? 0),
-        filled(line),
-        compileProbePattern(awaited ?? ''),
-        timeout,
-      );
-    }
-    const [, method = '', port = '', path = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
-    const content = body === undefined ? {} : { body: filled(body), headers: headersFor(body) };
-    const response = await sendOnce(
-      env.reach(node, Number(port)),
-      { method, path: filled(path), ...content },
-      timeout,
-    );
-    if (response.status >= 200 && response.status < 300) return response.body;
-    throw new Error(statusText(response));
-  } catch (error) {
-    throw new Error(`${http ?? JSON.stringify(send)} on ${node}: ${errorText(error)}`, { cause: error });
-  }
+  return (await exchange(probe, probeTarget, awaited)).body;
 }
 
-function headersFor(body: string): { readonly [name: string]: string } {
+async function exchange(probe: Probe, probeTarget: ProbeTarget, awaited = ''): Promise<Answer> {
+  const { http, command, send, ok } = probe;
+  const { node, subject = node, env, runOn, templates, timeout = PROBE_TIMEOUT_MS } = probeTarget;
+  const description = env.describe?.(subject);
+  if (command !== undefined) {
+    const expanded = description ? expandCommand(description, command, templates) : { argv: command };
+    return { body: await runOn(node, expanded) };
+  }
+  const request = `${http ?? JSON.stringify(send)} on ${node}`;
+  const rethrow = (error: unknown): never => {
+    throw new Error(`${request}: ${errorText(error)}`, { cause: error });
+  };
+  const vars = templateVarsFor(description, templates);
+  if (send !== undefined) {
+    const line = expandTemplate(send === '' || send.endsWith('\n') ? send : `${send}\n`, vars);
+    const address = env.reach(node, probe.port ?? 0);
+    return { body: await sendAndRead(address, line, compileProbePattern(awaited), timeout).catch(rethrow) };
+  }
+  const [, method = '', port = '', target = ''] = /^(\w+) :(\d+)(.*)$/.exec(http ?? '') ?? [];
+  // The plan's own placeholders may hold parts of a URL, such as a list of addresses. A server's text is only data.
+  const path = expandTemplate(target, vars, (text, word) =>
+    Object.hasOwn(templates.values ?? {}, word) ? encodeURIComponent(text) : text,
+  );
+  const address = env.reach(node, Number(port));
+  const content = { ...probe, headers: { ...defaultHeaders(probe), ...probe.headers } };
+  const message = buildRequest(address, { method, path }, content, vars);
+  const response: HttpResponse = await sendOnce(address, message, timeout).catch(rethrow);
+  const { status, body } = response;
+  if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status)) return response;
+  throw new ResponseError(
+    `${request}: ${statusText(response)}`,
+    `${request}: status ${status}${body.trim() === '' ? '' : `: ${body}`}`,
+  );
+}
+
+function defaultHeaders({ body = '' }: Probe): { readonly [name: string]: string } {
   return /^\s*(\[|\{\s*["}])/.test(body) ? { 'content-type': 'application/json' } : {};
 }
 

@@ -38,8 +38,8 @@ export function applyPlanSqlSettings(
   const builtIn = isSqlSystem(system) ? system.sql : undefined;
   const base = builtIn?.client ?? (client?.sql && defaultClient(dialects[client.sql]));
   if (!base || (client !== undefined && !isSqlClient(client))) return system;
-  const sqlActions = Object.entries(actions).flatMap(([name, { sql }]) =>
-    sql ? [[name, [sql].flat()]] : [],
+  const sqlActions = Object.entries(actions).flatMap(([name, action]) =>
+    'sql' in action && action.sql ? [[name, [action.sql].flat()]] : [],
   );
   return withSqlClient(
     builtIn?.server ?? system,

@@ -1,4 +1,5 @@
 /** Validates a plan for a system that is already running (`system.at`). */
+import { findPlaceholders } from '../system/template-vars.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
@@ -131,7 +132,7 @@ function checkRequests(client: unknown): Diagnostic[] {
       ([name, request]) => [['requests', name], request] as const,
     ),
   ];
-  const hasKey = (value: unknown): boolean => JSON.stringify(value ?? null).includes('{key}');
+  const hasKey = (value: unknown): boolean => findPlaceholders(JSON.stringify(value ?? null)).includes('key');
   return requests
     .filter(
       ([, request]) => request !== undefined && !hasKey(request) && !hasKey(ownProperty(client, 'headers')),

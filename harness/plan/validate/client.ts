@@ -8,6 +8,7 @@ import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { dialectOf } from '../system/sql-client.ts';
 import { sqlFields } from '../system/fields/sql-fields.ts';
 import { checkSqlClient } from './sql.ts';
+import { checkSelector, checkTake, listSteps, takenNames } from './steps.ts';
 
 const CLIENT_FIELD_PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
@@ -15,7 +16,7 @@ const CLIENT_KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
 const CLIENT_KINDS_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   ...Object.fromEntries(
-    [...HTTP_OPERATION_FIELDS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']]),
+    [...HTTP_OPERATION_FIELDS, 'requests', 'refused', 'headers', 'aws'].map((field) => [field, ['http']]),
   ),
   ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
   port: ['sql'],
@@ -24,7 +25,8 @@ const CLIENT_KINDS_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   options: ['module', 'program'],
 };
 
-export function checkClient(client: unknown): Diagnostic[] {
+/** `preparedNames` are the values that `prepare` takes from responses. */
+export function checkClient(client: unknown, preparedNames: readonly string[] = []): Diagnostic[] {
   if (client === undefined) {
     const message = 'missing field `client`, which defines how to send requests to the program';
     return [
@@ -53,7 +55,8 @@ export function checkClient(client: unknown): Diagnostic[] {
       return { path: [...CLIENT_FIELD_PATH, field], at: 'name', message, hint: 'remove this field' };
     });
   if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
-  if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
+  if (kind === 'http')
+    return [...foreign, ...checkHttpClient(client, [...REQUEST_PLACEHOLDERS, ...preparedNames])];
   const mistakes = [...foreign, ...checkClientCommand(ownProperty(client, 'program'))];
   if (ownProperty(client, 'operations') !== undefined) return mistakes;
   const message = 'missing field `operations`, which lists the operations that this client supports';
@@ -83,7 +86,7 @@ function checkClientCommand(command: unknown): Diagnostic[] {
   ];
 }
 
-function checkHttpClient(client: unknown): Diagnostic[] {
+function checkHttpClient(client: unknown, words: readonly string[]): Diagnostic[] {
   const direct = HTTP_OPERATION_FIELDS.filter(
     (name) => ownProperty(client, name) !== undefined,
   ) as readonly string[];
@@ -91,10 +94,12 @@ function checkHttpClient(client: unknown): Diagnostic[] {
   const listed = ownProperty(client, 'operations');
   return [
     ...checkHeaders([...CLIENT_FIELD_PATH, 'headers'], ownProperty(client, 'headers')),
-    ...direct.flatMap((name) => checkRequest([...CLIENT_FIELD_PATH, name], ownProperty(client, name))),
+    ...direct.flatMap((name) =>
+      checkOperation([...CLIENT_FIELD_PATH, name], ownProperty(client, name), words),
+    ),
     ...others.flatMap(([name, request]): Diagnostic[] => {
       const path = [...CLIENT_FIELD_PATH, 'requests', name];
-      if (!direct.includes(name)) return checkRequest(path, request);
+      if (!direct.includes(name)) return checkOperation(path, request, words);
       return [
         { path, at: 'name', message: `${inBackticks(name)} is defined twice`, hint: 'keep one of them' },
       ];
@@ -114,22 +119,60 @@ function checkHttpClient(client: unknown): Diagnostic[] {
   ];
 }
 
-function checkRequest(path: Path, request: unknown): Diagnostic[] {
-  if (typeof request === 'string' || Array.isArray(request))
+function checkOperation(path: Path, operation: unknown, words: readonly string[]): Diagnostic[] {
+  const steps = listSteps(path, operation);
+  if (steps.some(([, step]) => typeof step === 'string' || Array.isArray(step)))
     return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
+  const isRead = path.at(-1) === 'get' || path.at(-1) === 'read';
+  const isReadOnly = (step: unknown): boolean =>
+    (ownProperty(step, 'readOnly') ?? ownProperty(step, 'compare') !== undefined) === true;
+  return steps.flatMap(([place, step], index): Diagnostic[] => {
+    const has = (field: string): boolean => ownProperty(step, field) !== undefined;
+    const misuse = (field: string, message: string): Diagnostic[] =>
+      has(field) ? [{ path: [...place, field], at: 'name', message }] : [];
+    const taken = steps.slice(0, index).flatMap(([, earlier]) => takenNames(earlier));
+    const stepWords = [...words, ...taken, ...(has('next') ? ['next'] : [])];
+    const isLast = index === steps.length - 1;
+    return [
+      ...checkRequest(place, step, stepWords),
+      ...checkTake([place, step], stepWords, [...REQUEST_PLACEHOLDERS, 'next']),
+      ...(isLast ? misuse('take', '`take` has no effect in the last step') : []),
+      ...(isLast || path.at(-1) !== 'cas'
+        ? misuse('compare', '`compare` belongs in a step of `cas` before the one that writes')
+        : []),
+      ...(isRead ? [] : misuse('next', '`next` applies only to `get` and `read`')),
+      ...(isLast && !isRead && steps.every(([, one]) => isReadOnly(one))
+        ? misuse('readOnly', 'no step of this operation writes, so a timeout would be recorded as `fail`')
+        : []),
+    ];
+  });
+}
+
+/** Checks the body and the headers of a request. */
+export function checkContent(path: Path, request: unknown): Diagnostic[] {
+  const mistakes = checkHeaders([...path, 'headers'], ownProperty(request, 'headers'));
+  if (ownProperty(request, 'body') === undefined || ownProperty(request, 'json') === undefined)
+    return mistakes;
+  return [
+    ...mistakes,
+    { path: [...path, 'json'], at: 'name', message: '`body` and `json` are mutually exclusive' },
+  ];
+}
+
+function checkRequest(path: Path, request: unknown, words: readonly string[]): Diagnostic[] {
   const mistakes = [
     ...['do', 'body', 'json', 'headers'].flatMap((field) =>
-      checkPlaceholders([...path, field], ownProperty(request, field), REQUEST_PLACEHOLDERS),
+      checkPlaceholders([...path, field], ownProperty(request, field), words),
     ),
     ...checkRequestLine([...path, 'do'], ownProperty(request, 'do')),
-    ...checkHeaders([...path, 'headers'], ownProperty(request, 'headers')),
+    ...checkContent(path, request),
+    ...['compare', 'next'].flatMap((field) =>
+      checkSelector([...path, field], ownProperty(request, field), words),
+    ),
+    ...mappingEntries(ownProperty(request, 'ok')).flatMap(([status, selector]) =>
+      checkSelector([...path, 'ok', status], selector, words),
+    ),
   ];
-  if (ownProperty(request, 'body') !== undefined && ownProperty(request, 'json') !== undefined)
-    mistakes.push({
-      path: [...path, 'json'],
-      at: 'name',
-      message: '`body` and `json` are mutually exclusive',
-    });
   const meanings = new Map<number, string>();
   for (const field of ['ok', 'mismatch', 'refused']) {
     for (const status of new Set(statusCodesOf(ownProperty(request, field)))) {

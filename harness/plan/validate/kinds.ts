@@ -1,4 +1,5 @@
 /** Validates the kinds, processes and node names of a program, and the fields of `system` that refer to them. */
+import { listSteps } from './steps.ts';
 import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
@@ -176,7 +177,12 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
           ? []
           : [unknownNameDiagnostic(path, noun, name, knownNames)],
       );
-  const prepare = ownProperty(system, 'prepare');
+  const steps = [
+    ...listSteps(['system', 'prepare'], ownProperty(system, 'prepare')),
+    ...mappingEntries(ownProperty(system, 'actions')).flatMap(([name, action]) =>
+      listSteps(['system', 'actions', name], action),
+    ),
+  ];
   return [
     ...check(
       ['system', 'client', 'to'],
@@ -184,16 +190,10 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       'node or kind',
       places,
     ),
-    ...[prepare]
-      .flat()
-      .flatMap((step, index) =>
-        check(
-          ['system', 'prepare', ...(Array.isArray(prepare) ? [index] : []), 'on'],
-          ownProperty(step, 'on'),
-          'node or kind',
-          places,
-        ),
-      ),
+    ...steps.flatMap(([path, step]) => [
+      ...check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', places),
+      ...check([...path, 'each'], ownProperty(step, 'each'), 'set of nodes', ['all', ...Object.keys(kinds)]),
+    ]),
     ...mappingEntries(ownProperty(system, 'lists')).flatMap(([name, list]) =>
       check(['system', 'lists', name, 'of'], ownProperty(list, 'of'), 'set of nodes', [
         'all',

@@ -1,4 +1,5 @@
 /** Validates a plan whose nodes run on other machines (`system.machines`). */
+import { listSteps } from './steps.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { SystemEntry } from '../fields/catalogue.ts';
@@ -98,16 +99,16 @@ function checkUploads(system: unknown): Diagnostic[] {
 function commandsOf(system: unknown): readonly (readonly [Path, unknown])[] {
   const under = (path: Path, part: unknown, field: string) =>
     mappingEntries(ownProperty(part, field)).map(([name, value]) => [[...path, field, name], value] as const);
-  const prepare = ownProperty(system, 'prepare');
-  const steps = Array.isArray(prepare)
-    ? prepare.map((step: unknown, index) => [['system', 'prepare', index], step] as const)
-    : [[['system', 'prepare'], prepare] as const];
+  const steps = [
+    ...listSteps(['system', 'prepare'], ownProperty(system, 'prepare')),
+    ...under(['system'], system, 'actions').flatMap(([path, action]) => listSteps(path, action)),
+  ];
   const nodes = [[['system'], system] as const, ...under(['system'], system, 'kinds')];
   const probes = nodes.flatMap(([path, node]) =>
     ['ready', 'status'].map((field) => [[...path, field], ownProperty(node, field)] as const),
   );
   return [
-    ...[...nodes, ...probes, ...steps, ...under(['system'], system, 'actions')].map(
+    ...[...nodes, ...probes, ...steps].map(
       ([path, part]) => [[...path, 'command'], ownProperty(part, 'command')] as const,
     ),
     ...nodes.flatMap(([path, node]) => [

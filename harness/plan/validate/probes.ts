@@ -1,13 +1,19 @@
 /** Validates the requests that a plan sends outside the workload: `ready`, `status`, `actions` and `prepare`. */
 import { missingField, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
-import { checkRequestLine } from './client.ts';
+import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
+import { checkContent, checkRequestLine } from './client.ts';
+import { checkAws, checkPattern, checkTake, listSteps, takenNames, type PlacedStep } from './steps.ts';
 import { checkSqlAction } from './sql.ts';
+import { REQUEST_PLACEHOLDERS } from '../system/template-vars.ts';
 import { isMapping } from '../paths.ts';
 
 const PROBE_TYPES = ['http', 'command', 'send'];
+const HTTP_FIELDS = ['body', 'json', 'headers', 'aws', 'ok'];
+/** The fields that can have placeholders. */
+const TEXT_FIELDS = [...PROBE_TYPES, 'body', 'json', 'headers'];
 
 /** Checks that a probe has exactly one of `http`, `command` and `send`. */
-export function checkProbe(path: Path, probe: unknown): Diagnostic[] {
+function checkProbe(path: Path, probe: unknown): Diagnostic[] {
   if (!isMapping(probe)) return [];
   const probeTypes = PROBE_TYPES.filter((probeType) => ownProperty(probe, probeType) !== undefined);
   if (probeTypes.length === 1)
@@ -19,9 +25,64 @@ export function checkProbe(path: Path, probe: unknown): Diagnostic[] {
   return [{ path, at: 'value', message, expected: 'http, command or send' }];
 }
 
-export function checkAction(path: Path, action: unknown, hasSqlClient: boolean): Diagnostic[] {
+/** Returns the names of the values that `prepare` takes for all nodes alike, which clients can use too. */
+export function preparedNames(system: unknown): readonly string[] {
+  return [ownProperty(system, 'prepare')]
+    .flat()
+    .flatMap((step) => (ownProperty(step, 'each') === undefined ? takenNames(step) : []));
+}
+
+/** Validates `prepare` and `actions`. `words` are the placeholders of a node. */
+export function checkNodeSteps(
+  system: unknown,
+  words: readonly string[],
+  hasSqlClient: boolean,
+): Diagnostic[] {
+  const prepare = listSteps(['system', 'prepare'], ownProperty(system, 'prepare'));
+  const takenBy = (steps: readonly PlacedStep[]): string[] => steps.flatMap(([, step]) => takenNames(step));
+  const hasEach = ([, step]: PlacedStep): boolean => ownProperty(step, 'each') !== undefined;
+  const checkValues = (
+    step: PlacedStep,
+    taken: readonly string[],
+    texts: readonly string[],
+  ): Diagnostic[] => [
+    ...texts.flatMap((field) =>
+      checkPlaceholders([...step[0], field], ownProperty(step[1], field), [...words, ...taken]),
+    ),
+    ...checkTake(step, [...words, ...taken], [...words, ...REQUEST_PLACEHOLDERS]),
+    ...checkAws(step, system),
+  ];
+  return [
+    ...mappingEntries(ownProperty(system, 'actions')).flatMap(([name, action]) =>
+      listSteps(['system', 'actions', name], action).flatMap((step, index, steps) => [
+        ...checkAction(...step, hasSqlClient, Array.isArray(action)),
+        // In an action of a single request, unknown words in braces are literal text.
+        ...checkValues(
+          step,
+          takenBy([...prepare, ...steps.slice(0, index)]),
+          Array.isArray(action) ? TEXT_FIELDS : ['json', 'headers'],
+        ),
+      ]),
+    ),
+    ...prepare.flatMap((step, index) => {
+      const visible = prepare.slice(0, index).filter((earlier) => hasEach(step) || !hasEach(earlier));
+      return [...checkProbe(...step), ...checkValues(step, takenBy(visible), TEXT_FIELDS)];
+    }),
+  ];
+}
+
+function checkAction(path: Path, action: unknown, hasSqlClient: boolean, isInList: boolean): Diagnostic[] {
   if (ownProperty(action, 'sql') === undefined) return checkProbe(path, action);
-  const unused = ['send', 'port', 'body', 'match'].filter(
+  if (isInList)
+    return [
+      {
+        path: [...path, 'sql'],
+        at: 'name',
+        message: 'SQL cannot be a step',
+        hint: '`sql` itself takes a list',
+      },
+    ];
+  const unused = ['send', 'port', 'match', 'on', 'take', ...HTTP_FIELDS].filter(
     (field) => ownProperty(action, field) !== undefined,
   );
   return [
@@ -48,7 +109,9 @@ export function checkStatus(path: Path, status: unknown): Diagnostic[] {
     log !== undefined && PROBE_TYPES.every((probeType) => ownProperty(status, probeType) === undefined);
   return [
     ...(isOnlyPrinted
-      ? ['match', 'body', 'port'].flatMap((field) => requireCompanionField(path, status, field, PROBE_TYPES))
+      ? ['match', 'port', ...HTTP_FIELDS].flatMap((field) =>
+          requireCompanionField(path, status, field, PROBE_TYPES),
+        )
       : checkProbe(path, status)),
     ...(Array.isArray(log)
       ? log.flatMap((pattern: unknown, index) => checkPattern([...path, 'log', index], pattern))
@@ -66,7 +129,8 @@ function checkRequest(path: Path, probe: unknown): Diagnostic[] {
   return [
     ...checkRequestLine([...path, 'http'], ownProperty(probe, 'http')),
     ...checkPattern([...path, 'match'], ownProperty(probe, 'match')),
-    ...requireCompanionField(path, probe, 'body', ['http']),
+    ...checkContent(path, probe),
+    ...HTTP_FIELDS.flatMap((field) => requireCompanionField(path, probe, field, ['http'])),
     ...(lacksPort ? [missingField([...path, 'port'], 'the port to send the text to')] : []),
   ];
 }
@@ -85,16 +149,4 @@ function requireCompanionField(
     return [];
   const message = `${inBackticks(field)} has no effect without ${others.map(inBackticks).join(' or ')}`;
   return [{ path: [...path, field], at: 'name', message }];
-}
-
-export function checkPattern(path: Path, pattern: unknown): Diagnostic[] {
-  if (typeof pattern !== 'string') return [];
-  try {
-    new RegExp(pattern);
-    return [];
-  } catch (error) {
-    const reason =
-      error instanceof Error ? error.message.replace(/^Invalid regular expression: /, '') : String(error);
-    return [{ path, at: 'value', message: `invalid regular expression: ${reason}` }];
-  }
 }

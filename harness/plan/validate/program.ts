@@ -6,7 +6,8 @@ import { checkClient } from './client.ts';
 import { checkEndpoints } from './endpoints.ts';
 import { checkInvariants } from './invariants.ts';
 import { checkKinds } from './kinds.ts';
-import { checkAction, checkPattern, checkProbe, checkReady, checkStatus } from './probes.ts';
+import { checkNodeSteps, checkReady, checkStatus, preparedNames } from './probes.ts';
+import { checkAws, checkPattern } from './steps.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
@@ -49,9 +50,9 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
           'is defined by the named system',
           'remove this field',
         )),
-    ...checkNode(['system'], system, words),
+    ...checkNode(['system'], system, words, system),
     ...mappingEntries(ownProperty(system, 'kinds')).flatMap(([name, kind]) => [
-      ...checkNode(['system', 'kinds', name], kind, words),
+      ...checkNode(['system', 'kinds', name], kind, words, system),
       ...checkPlaceholders(['system', 'kinds', name, 'args'], ownProperty(kind, 'args'), words),
     ]),
     ...checkKinds(system, systemEntry),
@@ -63,33 +64,23 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
     ...mappingEntries(ownProperty(system, 'marks')).flatMap(([mark, pattern]) =>
       checkPattern(['system', 'marks', mark], pattern),
     ),
-    ...mappingEntries(ownProperty(system, 'actions')).flatMap(([name, action]) =>
-      checkAction(['system', 'actions', name], action, hasSql),
-    ),
-    ...listPrepareSteps(system).flatMap(([path, step]) => [
-      ...checkProbe(path, step),
-      ...checkPlaceholders(path, step, words),
-    ]),
+    ...checkNodeSteps(system, words, hasSql),
+    ...checkAws([['system', 'client'], client], system),
     ...(isDescribed || definesClient(client) || ownProperty(client, 'sql') !== undefined
-      ? checkClient(client)
+      ? checkClient(client, preparedNames(system))
       : checkClientOverrides(client, systemEntry)),
   ];
 }
 
-function checkNode(path: Path, node: unknown, words: readonly string[]): Diagnostic[] {
+function checkNode(path: Path, node: unknown, words: readonly string[], system: unknown): Diagnostic[] {
   return [
     ...['command', 'processes', 'env', 'files', 'setup'].flatMap((field) =>
       checkPlaceholders([...path, field], ownProperty(node, field), words),
     ),
     ...checkReady([...path, 'ready'], ownProperty(node, 'ready')),
     ...checkStatus([...path, 'status'], ownProperty(node, 'status')),
+    ...['ready', 'status'].flatMap((field) => checkAws([[...path, field], ownProperty(node, field)], system)),
   ];
-}
-
-function listPrepareSteps(system: unknown): readonly (readonly [Path, unknown])[] {
-  const prepare = ownProperty(system, 'prepare');
-  if (!Array.isArray(prepare)) return [[['system', 'prepare'], prepare]];
-  return prepare.map((step: unknown, index) => [['system', 'prepare', index], step]);
 }
 
 /** Validates fields that adjust the client of a named system. */

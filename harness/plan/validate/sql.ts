@@ -34,7 +34,7 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
     ...checkStatementFields(CLIENT_FIELD_PATH, client),
     ...checkStatementFields([...CLIENT_FIELD_PATH, 'more'], ownProperty(client, 'more')),
   ];
-  if (ownProperty(ownProperty(client, 'append'), 'do') !== undefined)
+  if ([ownProperty(client, 'append')].flat().some((step) => ownProperty(step, 'do') !== undefined))
     mistakes.push({
       path: [...CLIENT_FIELD_PATH, 'append'],
       at: 'value',

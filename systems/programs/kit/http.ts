@@ -2,7 +2,7 @@
  * An HTTP client that sends each request at most once and reports when the request is sent. HTTP libraries retry
  * silently and do not report the time of sending.
  */
-import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
+import { Agent, request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http';
 import { createRequire } from 'node:module';
 import type { Address, Credentials } from '../../program.ts';
 import { withTimeout } from '../wire/within.ts';
@@ -22,6 +22,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number;
   readonly body: string;
+  /** By lowercase name. Only `HttpSender` reports them. */
+  readonly headers?: IncomingHttpHeaders;
 }
 
 export type RequestProgressTracker = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
@@ -69,7 +71,11 @@ export class HttpSender implements RequestSender {
           sent.destroy();
         });
         response.on('end', () =>
-          resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }),
+          resolve({
+            status: response.statusCode ?? 0,
+            body: Buffer.concat(chunks).toString(),
+            headers: response.headers,
+          }),
         );
         response.on('error', reject);
       });

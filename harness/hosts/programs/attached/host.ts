@@ -292,6 +292,7 @@ class AttachedHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
+      notify: (text) => this.#options.onNotice?.(this.#redact(text)),
       reach: this.#resolveAddress,
       resolved: (node) => this.#addresses.get(node) ?? [],
       describe: (id) => ({

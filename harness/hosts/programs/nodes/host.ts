@@ -141,7 +141,11 @@ class ProgramHost implements Host {
     const env = this.#programEnv(0, 'harness');
     if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
-      step && this.#readiness.awaitWhileAlive(rethrowAsSetupError(step), nodes);
+      step &&
+      this.#readiness.awaitWhileAlive(
+        rethrowAsSetupError(step, (text) => this.#redact(text)),
+        nodes,
+      );
     await runStartupPhase('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
       if (steps.settle) await watching(program.settle?.(env, this.#runOnNode, options));
@@ -369,6 +373,7 @@ class ProgramHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
+      notify: (text) => this.#options.onNotice?.(this.#redact(text)),
       kinds: this.#topology.kinds,
       describe: (node) => this.#node(node).description,
       versionOf: (node) => this.#node(node).release.version,
@@ -376,6 +381,10 @@ class ProgramHost implements Host {
       reach: (node, port) =>
         withCredentials(this.#backend.addressFor(node, portOf?.(node, port) ?? port, caller), node),
     };
+  }
+
+  #redact(text: string): string {
+    return this.#options.redact?.(text) ?? text;
   }
 
   /** Splits the ID of a node or of one of its processes. */

@@ -1,7 +1,7 @@
 /** Runs the commands of one node on its machine. */
 import { join, posix } from 'node:path';
 import type { Command } from '../../../../systems/program.ts';
-import { describeFailure } from '../../../../platform/text/failure-cause.ts';
+import { CommandError } from '../../../../platform/text/failure-cause.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import type { NodeSandbox } from '../nodes/backend.ts';
@@ -41,12 +41,7 @@ export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOpti
         status === TIMEOUT_EXIT_STATUS && timeout > 0 && performance.now() - startTime >= timeout;
       const exitDescription = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
       const command = elideMiddle(displayArgv.map(shellWord).join(' '));
-      throw new Error(
-        describeFailure(
-          `\`${command}\` on ${agent.name} ${exitDescription}`,
-          `${stdout}\n${stderr}`.split('\n'),
-        ),
-      );
+      throw new CommandError(`\`${command}\` on ${agent.name} ${exitDescription}`, `${stdout}\n${stderr}`);
     },
     async writeFile(path, text) {
       await agent.requestOutput(

@@ -7,15 +7,10 @@ import {
   invokeAndWait,
   mockServer,
 } from '../../../../systems/programs/testing/mock.ts';
-import type { HttpOperation } from '../fields/fields.ts';
+import type { HttpStep } from '../fields/fields.ts';
 import { HttpAdapter } from './http-client.ts';
 
-async function invokeWithResponse(
-  invocation: Invocation,
-  operation: HttpOperation,
-  status: number,
-  body = '',
-) {
+async function invokeWithResponse(invocation: Invocation, operation: HttpStep, status: number, body = '') {
   const { port, receivedChunks } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
   const env = envWithPorts(port);
   const client = createAdapterClient(
@@ -27,7 +22,7 @@ async function invokeWithResponse(
   return { request: receivedChunks.join(''), completion };
 }
 
-test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
+test.each<[Invocation, Omit<HttpStep, 'ok'>, RegExp]>([
   [{ f: 'get', key: 'a/b' }, { do: 'GET /kv/{key}' }, /^GET \/kv\/a%2Fb /],
   [{ f: 'put', value: 12 }, { do: 'PUT /', body: '{value}' }, /\r\n12$/],
   [

@@ -1,53 +1,122 @@
-/** The adapter for a plan's HTTP mapping: one request for each operation. */
+/**
+ * The adapter for a plan's HTTP mapping. An operation is a request or a list of them, each sent at most once and all to
+ * the same node. Once a step may have taken effect, no later refusal or mismatch makes the operation a `fail`.
+ */
+import { isList } from '../../../../history/json.ts';
 import type { Invocation, Json } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../../systems/programs/kit/client.ts';
-import { HttpSender, type HttpRequest } from '../../../../systems/programs/kit/http.ts';
-import type { Outcome } from '../../../../systems/programs/kit/outcome.ts';
-import { httpRequestsByOperation, type ClientFields, type HttpOperation } from '../fields/fields.ts';
-import { expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { HttpSender, type HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import { DECLINED_ERRORS, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
+import { httpRequestsByOperation, type ClientFields, type HttpStep } from '../fields/fields.ts';
 import { memberAt } from '../json-path.ts';
-import { responseToOutcome } from './http-response.ts';
+import { textOf } from '../steps/filters.ts';
+import { buildRequest } from '../steps/request.ts';
+import { select, selectRequired, takeValues } from '../steps/selector.ts';
+import { expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { hasNothingToReturn, isStatusMapping, responseToOutcome } from './http-response.ts';
 
-type PlaceholderValues = { readonly [placeholder: string]: Json };
+/** A changed revision does not prove that the value differs, so checkers must not read this as a mismatch. */
+const CONFLICT: Outcome = { kind: 'declined', error: 'conflict' };
+
+interface StepResult {
+  readonly outcome: Outcome;
+  readonly response: HttpResponse;
+}
 
 export class HttpAdapter implements Adapter {
   readonly routing = 'leader-writes';
   readonly #env: ProgramEnv;
   readonly #fields: ClientFields;
-  readonly #requests: ReadonlyMap<string, HttpOperation>;
+  readonly #preparedValues: TemplateVars;
+  readonly #requests: ReadonlyMap<string, readonly HttpStep[]>;
   readonly #http = new HttpSender();
 
-  constructor(env: ProgramEnv, fields: ClientFields) {
+  constructor(env: ProgramEnv, fields: ClientFields, preparedValues: TemplateVars = {}) {
     this.#env = env;
     this.#fields = fields;
+    this.#preparedValues = preparedValues;
     this.#requests = httpRequestsByOperation(fields);
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { http: port = 0, headers, refused } = this.#fields;
-    const operation = this.#requests.get(invocation.f);
-    if (operation === undefined)
+    const steps = this.#requests.get(invocation.f);
+    if (steps === undefined)
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
-    const request = buildHttpRequest(invocation, operation, headers);
-    const response = await this.#http.send(this.#env.reach(attempt.node!, port), request, attempt);
-    return responseToOutcome(invocation, operation, response, refused);
+    const resultStep = steps.findLast(({ ok }) => isStatusMapping(ok)) ?? steps.at(-1);
+    let vars = { ...this.#preparedValues, ...placeholdersOf(invocation) };
+    let result: Outcome = { kind: 'ok' };
+    let hasCompared = false;
+    for (const step of steps) {
+      const mayHaveTakenEffect = attempt.wasSent;
+      const hasResult = step === resultStep || isStatusMapping(step.ok);
+      const { outcome, response } = await this.#readPages(invocation, step, vars, attempt, hasResult);
+      const failure = outcome.kind === 'ok' ? findMismatch(step, response, vars) : outcome;
+      if (failure !== undefined) {
+        if (mayHaveTakenEffect) return { kind: 'error', error: failure.error };
+        return hasCompared && failure.kind === 'declined' ? CONFLICT : failure;
+      }
+      if (step === resultStep) result = outcome;
+      if (hasResult && hasNothingToReturn(step, response, outcome)) return outcome;
+      hasCompared ||= step.compare !== undefined;
+      vars = { ...vars, ...takeValues(step.take, response, vars) };
+    }
+    return result;
   }
 
   close(): void {
     this.#http.close();
   }
+
+  /** Sends a step, and again for each further page if it has `next`. Returns the last response. */
+  async #readPages(
+    invocation: Invocation,
+    step: HttpStep,
+    vars: TemplateVars,
+    attempt: Attempt,
+    hasResult: boolean,
+  ): Promise<StepResult> {
+    let elements: readonly Json[] = [];
+    for (let next: Json = ''; ;) {
+      const response = await this.#send(step, { next, ...vars }, attempt);
+      const outcome = responseToOutcome(invocation, step, response, {
+        alwaysRefused: this.#fields.refused,
+        vars,
+        hasResult,
+      });
+      if (step.next === undefined || outcome.kind !== 'ok') return { outcome, response };
+      if (!isList(outcome.value)) throw new Error('a request with `next` must select a list');
+      elements = [...elements, ...outcome.value];
+      next = hasNothingToReturn(step, response, outcome) ? '' : (select(step.next, response, vars) ?? '');
+      if (next === '') return { outcome: { kind: 'ok', value: elements }, response };
+    }
+  }
+
+  #send(step: HttpStep, vars: TemplateVars, attempt: Attempt): Promise<HttpResponse> {
+    const { http: port = 0, headers, aws } = this.#fields;
+    const address = this.#env.reach(attempt.node!, port);
+    const [method = '', path = ''] = step.do.split(' ');
+    const line = { method, path: expandTemplate(path, vars, encodeURIComponent) };
+    const content = { ...step, aws, headers: { ...headers, ...step.headers } };
+    const isReadOnly = step.readOnly ?? step.compare !== undefined;
+    return this.#http.send(address, buildRequest(address, line, content, vars), attempt, !isReadOnly);
+  }
 }
 
-function buildHttpRequest(
-  { key = '', value = null }: Invocation,
-  operation: HttpOperation,
-  commonHeaders: ClientFields['headers'],
-): HttpRequest {
-  const [method = '', path = ''] = operation.do.split(' ');
+function findMismatch(
+  { compare }: HttpStep,
+  response: HttpResponse,
+  vars: TemplateVars,
+): Exclude<Outcome, { kind: 'ok' }> | undefined {
+  if (compare === undefined) return undefined;
+  const isEqual = textOf(selectRequired(compare, response, vars)) === textOf(vars['old'] ?? null);
+  return isEqual ? undefined : { kind: 'declined', error: DECLINED_ERRORS.cas };
+}
+
+function placeholdersOf({ key = '', value = null }: Invocation): TemplateVars {
   const part = (name: string): Json => memberAt(value, [name]) ?? null;
-  const values: PlaceholderValues = {
+  return {
     key,
     value,
     old: part('0'),
@@ -56,43 +125,4 @@ function buildHttpRequest(
     to: part('to'),
     amount: part('amount'),
   };
-  const texts: TemplateVars = Object.fromEntries(
-    Object.entries(values).map(([name, one]) => [name, stringifyValue(one)]),
-  );
-  const { body, json } = operation;
-  const headers = Object.entries({ ...commonHeaders, ...operation.headers });
-  return {
-    method,
-    path: expandTemplate(path, texts, encodeURIComponent),
-    body:
-      json === undefined
-        ? body && expandTemplate(body, texts)
-        : JSON.stringify(fillPlaceholders(json as Json, values, texts)),
-    headers: {
-      ...(json !== undefined && { 'content-type': 'application/json' }),
-      ...Object.fromEntries(headers.map(([name, text]) => [name, expandTemplate(text, texts)])),
-    },
-  };
-}
-
-function stringifyValue(value: Json): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
-}
-
-/** A string that is only a placeholder becomes the value itself, with its JSON type. */
-function fillPlaceholders(json: Json, values: PlaceholderValues, texts: TemplateVars): Json {
-  if (typeof json === 'string') {
-    const solePlaceholder = /^\{(\w+)\}$/.exec(json)?.[1];
-    return solePlaceholder !== undefined && Object.hasOwn(values, solePlaceholder)
-      ? values[solePlaceholder]!
-      : expandTemplate(json, texts);
-  }
-  if (Array.isArray(json)) return json.map((inner: Json) => fillPlaceholders(inner, values, texts));
-  if (typeof json !== 'object' || json === null) return json;
-  return Object.fromEntries(
-    Object.entries(json).map(([name, inner]) => [
-      expandTemplate(name, texts),
-      fillPlaceholders(inner as Json, values, texts),
-    ]),
-  );
 }

@@ -7,8 +7,10 @@ import {
   shortLine,
   type Outcome,
 } from '../../../../systems/programs/kit/outcome.ts';
-import type { ClientFields, HttpOperation } from '../fields/fields.ts';
-import { memberAt, tryParseJson } from '../json-path.ts';
+import type { ClientFields, HttpStep } from '../fields/fields.ts';
+import { tryParseJson } from '../json-path.ts';
+import { select } from '../steps/selector.ts';
+import type { TemplateVars } from '../template-vars.ts';
 import { hasNoResult } from './results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */
@@ -24,25 +26,41 @@ const EMPTY_RESULTS: { readonly [object: string]: Json } = {
   text: '',
 };
 
+export interface ResponseContext {
+  readonly alwaysRefused: ClientFields['refused'];
+  readonly vars: TemplateVars;
+  /** False for a step that only leads to, or follows, the one with the operation's result. */
+  readonly hasResult: boolean;
+}
+
+/** Throws if a selector cannot read the response. */
 export function responseToOutcome(
   invocation: Invocation,
-  { ok, mismatch, refused }: HttpOperation,
+  { ok, mismatch, refused }: HttpStep,
   response: HttpResponse,
-  alwaysRefused: ClientFields['refused'],
+  { alwaysRefused, vars, hasResult }: ResponseContext,
 ): Outcome {
   const { f } = invocation;
   const { status } = response;
   if (statusCodesOf(ok).includes(status)) {
-    const isMapping = typeof ok === 'object' && !Array.isArray(ok);
-    if (isMapping) return parseSuccessResponse(invocation, ok[status] ?? null, response.body);
-    return OPERATIONS_RETURNING_BODY.includes(f)
-      ? parseSuccessResponse(invocation, 'text', response.body)
+    if (isStatusMapping(ok)) return parseSuccessResponse(invocation, ok[status] ?? null, response, vars);
+    return hasResult && OPERATIONS_RETURNING_BODY.includes(f)
+      ? parseSuccessResponse(invocation, 'text', response, vars)
       : { kind: 'ok' };
   }
   if (statusCodesOf(mismatch).includes(status))
     return { kind: 'declined', error: DECLINED_ERRORS[isConditional(f) ? f : 'cas'] };
   const isRefused = statusCodesOf(refused).includes(status) || statusCodesOf(alwaysRefused).includes(status);
   return { kind: isRefused ? 'refused' : 'error', error: statusText(response) };
+}
+
+export function isStatusMapping(ok: HttpStep['ok']): ok is Exclude<HttpStep['ok'], number | number[]> {
+  return typeof ok === 'object' && !Array.isArray(ok);
+}
+
+/** Returns whether a successful step found nothing, such as no key or no message, so that no later step applies. */
+export function hasNothingToReturn({ ok }: HttpStep, { status }: HttpResponse, { value }: Outcome): boolean {
+  return value === null || (value !== undefined && isStatusMapping(ok) && ok[status] === null);
 }
 
 /** Returns the status codes of an `ok`, `mismatch` or `refused` field. */
@@ -52,18 +70,20 @@ export function statusCodesOf(field: unknown): readonly number[] {
 }
 
 /** `part` selects the result of an operation that has one, and otherwise a flag that confirms the write. */
-function parseSuccessResponse(invocation: Invocation, part: string | null, body: string): Outcome {
+function parseSuccessResponse(
+  invocation: Invocation,
+  part: string | null,
+  response: HttpResponse,
+  vars: TemplateVars,
+): Outcome {
   const { f, object = '' } = invocation;
   const isFlag = isConditional(f) || hasNoResult(invocation);
   if (part === null)
     return isFlag
       ? { kind: 'ok' }
       : { kind: 'ok', value: (f === 'read' ? EMPTY_RESULTS[object] : null) ?? null };
-  const json = part === 'text' ? undefined : tryParseJson(body);
-  if (part !== 'text' && json === undefined)
-    return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };
-  const selected = json === undefined ? body : memberAt(json, part.split('.').slice(1));
-  if (isFlag) return outcomeFromSuccessFlag(f, part, selected, body);
+  const selected = select(part, response, vars);
+  if (isFlag) return outcomeFromSuccessFlag(f, part, selected, response.body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };
   const isParsed = typeof selected === 'string' && STRUCTURED_TYPES.includes(object);
   return { kind: 'ok', value: isParsed ? (tryParseJson(selected) ?? selected) : selected };

@@ -9,7 +9,7 @@ import {
   withAbsoluteFiles,
 } from '../../../../platform/os/executables.ts';
 import { httpRequestsByOperation, type ClientFields } from '../fields/fields.ts';
-import { expandTemplate } from '../template-vars.ts';
+import { expandTemplate, type TemplateVars } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
@@ -24,14 +24,18 @@ export function supportedClientOperations(client: ClientFields | undefined): rea
 
 /**
  * Returns the factory for a plan's clients. Paths are relative to `folder`. Rejects with `SetupError` if the module or
- * program cannot be used.
+ * program cannot be used. `preparedValues` returns what `prepare` took from responses.
  */
-export async function prepareClients(client: ClientFields, folder: string): Promise<CreateClient> {
+export async function prepareClients(
+  client: ClientFields,
+  folder: string,
+  preparedValues: () => TemplateVars = () => ({}),
+): Promise<CreateClient> {
   const { module, program, options } = client;
   if (module !== undefined)
     return loadClientModule(resolve(folder, module), supportedClientOperations(client), options ?? {});
   if (program === undefined)
-    return (env) => createAdapterClient(env, new HttpAdapter(env as ProgramEnv, client));
+    return (env) => createAdapterClient(env, new HttpAdapter(env as ProgramEnv, client, preparedValues()));
   const command = withAbsoluteFiles(program, folder).map((word) => expandTemplate(word, { folder }));
   locateExecutables(requiredExecutables(command), sandboxEnvironment()['PATH'] ?? '');
   const pool = new LinePool({ command, cwd: folder, isShared: client.clients === 'shared', options });

@@ -17,14 +17,17 @@ import { commandLineSchema } from '../command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
+import { actionSchema, portSchema, prepareSchema, readySchema, statusSchema } from './probe-fields.ts';
 import {
   HTTP_METHODS,
-  actionSchema,
-  portSchema,
-  prepareSchema,
-  readySchema,
-  statusSchema,
-} from './probe-fields.ts';
+  awsSchema,
+  headersSchema,
+  jsonSchema,
+  selectorSchema,
+  statusCodesSchema,
+  stepsSchema,
+  takeSchema,
+} from './request-fields.ts';
 import { statementAlternativesSchema, sqlFields } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
@@ -54,15 +57,8 @@ const requestSchema = z
   .string({ error: 'a request such as GET /kv/{key}' })
   .regex(REQUEST_LINE_PATTERN, { error: 'a request such as GET /kv/{key}' });
 
-const statusCodeSchema = z.int({ error: 'an HTTP status such as 200' }).min(100).max(599);
-const statusCodesSchema = z.union([statusCodeSchema, z.array(statusCodeSchema)], {
-  error: 'an HTTP status such as 409, or a list of them',
-});
-const RESPONSE_PART_PATTERN = /^(text|json(\.[\w-]+)*)$/;
 const responsePartSchema = z
-  .union([z.string().regex(RESPONSE_PART_PATTERN), z.null()], {
-    error: 'text, json, a part of the JSON such as json.value, or null',
-  })
+  .union([selectorSchema, z.null()])
   .describe('Where the response holds the result of a read, or the flag that confirms a write.');
 const successSchema = z.union(
   [statusCodesSchema, z.record(z.string().regex(/^\d{3}$/), responsePartSchema)],
@@ -71,13 +67,7 @@ const successSchema = z.union(
   },
 );
 
-/** Any JSON value. Placeholders in its strings are expanded. */
-const jsonSchema = z.json({ error: 'any JSON value' });
-const headersSchema = z.record(z.string(), z.string({ error: 'a string' }), {
-  error: 'a mapping of headers',
-});
-
-const operationSchema = strictObjectSchema({
+const httpStepSchema = strictObjectSchema({
   do: requestSchema.describe(
     'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
@@ -93,8 +83,27 @@ const operationSchema = strictObjectSchema({
   refused: statusCodesSchema
     .optional()
     .describe('Status codes that mean the operation definitely had no effect.'),
+  take: takeSchema,
+  compare: selectorSchema
+    .optional()
+    .describe(
+      'In an earlier step of a `cas`: where the response holds the current value. Unless it equals `{old}`, the `cas` fails.',
+    ),
+  readOnly: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      'Whether the step changes nothing that the workload observes, so that the operation can still fail after it. Defaults to true with `compare`.',
+    ),
+  next: selectorSchema
+    .optional()
+    .describe(
+      'For a list in pages: where the response holds the cursor of the next page. While there is one, the request is repeated with it as `{next}`, which starts empty.',
+    ),
 });
-export type HttpOperation = z.output<typeof operationSchema>;
+export type HttpStep = z.output<typeof httpStepSchema>;
+
+const operationSchema = stepsSchema(httpStepSchema);
 
 const portsSchema = z.union(
   [boundedIntegerSchema(1, 65_535), z.record(z.string(), boundedIntegerSchema(1, 65_535))],
@@ -126,11 +135,11 @@ const clientSchema = strictObjectSchema({
   ...(Object.fromEntries(
     HTTP_OPERATION_FIELDS.map((name) => [
       name,
-      operationSchema.optional().describe(`The HTTP request for \`${name}\`.`),
+      operationSchema.optional().describe(`The HTTP request or steps for \`${name}\`.`),
     ]),
   ) as Record<(typeof HTTP_OPERATION_FIELDS)[number], z.ZodOptional<typeof operationSchema>>),
   append: z
-    .union([operationSchema, statementAlternativesSchema])
+    .union([...operationSchema.options, statementAlternativesSchema])
     .optional()
     .describe('The HTTP request for `append`, or the SQL forms that append `{value}` to the list `{key}`.'),
   requests: z
@@ -141,6 +150,7 @@ const clientSchema = strictObjectSchema({
     .optional()
     .describe('Status codes that mean any operation definitely had no effect.'),
   headers: headersSchema.optional().describe('Headers to send with every request.'),
+  aws: awsSchema,
   module: nonEmptyStringSchema('the path of a module')
     .optional()
     .describe('Path of a module that exports one async function for each operation, or `createClient`.'),
@@ -163,12 +173,13 @@ const clientSchema = strictObjectSchema({
 });
 export type ClientFields = z.output<typeof clientSchema>;
 
-/** Returns the requests of an HTTP mapping by operation. */
-export function httpRequestsByOperation(client: ClientFields): ReadonlyMap<string, HttpOperation> {
+/** Returns the steps of an HTTP mapping by operation. */
+export function httpRequestsByOperation(client: ClientFields): ReadonlyMap<string, readonly HttpStep[]> {
   const direct = HTTP_OPERATION_FIELDS.flatMap((name) =>
-    client[name] === undefined ? [] : [[name, client[name] as HttpOperation] as const],
+    client[name] === undefined ? [] : [[name, client[name] as z.output<typeof operationSchema>] as const],
   );
-  return new Map([...direct, ...Object.entries(client.requests ?? {})]);
+  const operations = [...direct, ...Object.entries(client.requests ?? {})];
+  return new Map(operations.map(([name, steps]) => [name, [steps].flat()]));
 }
 
 const nodeListSchema = strictObjectSchema({
@@ -326,7 +337,9 @@ export const programFields = {
       error: "a mapping such as { promote: { http: 'POST :8080/promote' } }",
     })
     .optional()
-    .describe('Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL.'),
+    .describe(
+      'Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL, or a list of steps.',
+    ),
   client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
 

@@ -2,9 +2,17 @@
 import { z } from 'zod';
 import { duration, strictObjectSchema, nonEmptyStringSchema } from '../../fields/fields.ts';
 import { commandLineSchema } from '../command-line.ts';
+import {
+  HTTP_METHODS,
+  awsSchema,
+  headersSchema,
+  jsonSchema,
+  statusCodesSchema,
+  stepsSchema,
+  takeSchema,
+} from './request-fields.ts';
 import { statementsSchema } from './sql-fields.ts';
 
-export const HTTP_METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
 const ENDPOINT_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
 
 export const portSchema = z.codec(
@@ -38,6 +46,10 @@ const endpointSchema = z
 const probeFields = {
   http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
   body: nonEmptyStringSchema('a string').optional().describe('Body of the `http` request.'),
+  json: jsonSchema.optional().describe('JSON body of the `http` request.'),
+  headers: headersSchema.optional().describe('Headers of the `http` request.'),
+  aws: awsSchema,
+  ok: statusCodesSchema.optional().describe('Status codes that mean success. Defaults to 200 to 299.'),
   command: commandLineSchema
     .optional()
     .describe("A command that must exit with 0. It runs in the node's environment."),
@@ -48,13 +60,23 @@ const probeFields = {
     .describe('A regular expression that the response must match.'),
 };
 
-export const actionSchema = strictObjectSchema({
+export type Probe = z.output<z.ZodObject<typeof probeFields>>;
+
+const actionStepSchema = strictObjectSchema({
+  on: nonEmptyStringSchema('a node or kind')
+    .optional()
+    .describe(
+      'The node to send the request to, or a kind for its first node. Defaults to the target of the action, which the placeholders describe in any case.',
+    ),
   ...probeFields,
+  take: takeSchema,
   sql: statementsSchema
     .optional()
     .describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
 });
-export type Probe = Omit<z.output<typeof actionSchema>, 'sql'>;
+export type NodeStep = Omit<z.output<typeof actionStepSchema>, 'sql'>;
+
+export const actionSchema = stepsSchema(actionStepSchema);
 
 export const readySchema = strictObjectSchema({
   ...probeFields,
@@ -115,7 +137,13 @@ const prepareStepSchema = strictObjectSchema({
     .describe(
       'The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.',
     ),
+  each: nonEmptyStringSchema('all or a kind')
+    .optional()
+    .describe(
+      'Repeats the step for each node (`all`) or each node of a kind. The placeholders describe that node, and `on` defaults to it.',
+    ),
   ...probeFields,
+  take: takeSchema,
   within: duration({ positive: true }).optional().describe('How long to retry the step. Defaults to 30s.'),
 });
 export type PrepareStep = z.output<typeof prepareStepSchema>;

@@ -1,0 +1,146 @@
+/** Runs the steps of `prepare` and of actions, and keeps the values that they take from answers. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { CommandError } from '../../../../platform/text/failure-cause.ts';
+import { elideMiddle } from '../../../../platform/text/text.ts';
+import type { NodeId } from '../../../../systems/contract.ts';
+import type { ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import { lookup } from '../../fields/diagnostic.ts';
+import { fieldsOfKind, type NodeFields } from '../extended-node.ts';
+import type { NodeStep, PrepareStep } from '../fields/probe-fields.ts';
+import { probeAndMatch, ResponseError } from '../probes.ts';
+import { templateVarsFor } from '../node-templates.ts';
+import type { TemplateVars } from '../template-vars.ts';
+import { takeValues } from './selector.ts';
+
+/** Timeout in ms of a step's request. Shorter than the time for which the nemesis waits for an action. */
+const REQUEST_TIMEOUT_MS = 20_000;
+const PREPARE_TIMEOUT_MS = 30_000;
+const PREPARE_INTERVAL_MS = 250;
+/** The number of different failures of one step that are shown while it is retried. */
+const MAX_NOTICES = 3;
+/** Limits that only a dump exceeds. The reason of an action is stored in the history. */
+const MAX_REASON_LENGTH = { prepare: 20_000, action: 1000 } as const;
+
+export class NodeSteps {
+  readonly #fields: NodeFields;
+  #shared: TemplateVars = {};
+  /** The values that steps with `each` took for one node. */
+  readonly #byNode = new Map<NodeId, TemplateVars>();
+
+  constructor(fields: NodeFields) {
+    this.#fields = fields;
+  }
+
+  /** The values that `prepare` took, apart from those of single nodes. */
+  get preparedValues(): TemplateVars {
+    return this.#shared;
+  }
+
+  async prepare(env: ProgramEnv, runOn: RunOn): Promise<void> {
+    this.#shared = {};
+    this.#byNode.clear();
+    const steps = [this.#fields.prepare ?? []].flat();
+    for (const [index, step] of steps.entries()) {
+      const name = steps.length > 1 ? `step ${index + 1} of \`prepare\`` : '`prepare`';
+      const receiver = step.on === undefined ? undefined : nodesNamed(step.on, env)[0]!;
+      if (step.each === undefined) {
+        const node = receiver ?? env.nodes[0]!;
+        this.#shared = { ...this.#shared, ...(await this.#retry(name, step, node, node, env, runOn)) };
+        continue;
+      }
+      for (const node of nodesNamed(step.each, env)) {
+        const taken = await this.#retry(name, step, node, receiver ?? node, env, runOn);
+        this.#byNode.set(node, { ...this.#byNode.get(node), ...taken });
+      }
+    }
+  }
+
+  /** Runs each step once for `node`, and returns the last answer. */
+  async act(steps: readonly NodeStep[], env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
+    let values = this.#valuesOf(node);
+    let answer = '';
+    for (const [index, step] of steps.entries()) {
+      const receiver = step.on === undefined ? node : nodesNamed(step.on, env)[0]!;
+      try {
+        const { body, taken } = await this.#send(step, node, receiver, values, env, runOn);
+        values = { ...values, ...taken };
+        answer = step.http === undefined ? body.trim() : body;
+      } catch (error) {
+        const reason = elideMiddle(fullReason(error), MAX_REASON_LENGTH.action);
+        throw new Error(steps.length > 1 ? `step ${index + 1}: ${reason}` : reason, { cause: error });
+      }
+    }
+    return answer;
+  }
+
+  #valuesOf(node: NodeId): TemplateVars {
+    return { ...this.#shared, ...this.#byNode.get(node) };
+  }
+
+  async #retry(
+    name: string,
+    step: PrepareStep,
+    node: NodeId,
+    receiver: NodeId,
+    env: ProgramEnv,
+    runOn: RunOn,
+  ): Promise<TemplateVars> {
+    const { within = PREPARE_TIMEOUT_MS } = step;
+    const deadline = env.now() + within;
+    const place = node === receiver ? `on ${node}` : `for ${node} on ${receiver}`;
+    const shown = new Set<string>();
+    for (;;) {
+      try {
+        return (await this.#send(step, node, receiver, this.#valuesOf(node), env, runOn)).taken;
+      } catch (error) {
+        const reason = elideMiddle(fullReason(error), MAX_REASON_LENGTH.prepare);
+        if (env.now() > deadline)
+          throw new Error(`${name} did not succeed ${place} within ${within / 1000} s: ${reason}`, {
+            cause: error,
+          });
+        // Reasons that differ only in a time or a request ID are the same.
+        const kind = reason.replaceAll(/\w*\d\w*/g, (word) => (word.length === 3 ? word : ''));
+        if (!shown.has(kind) && shown.size < MAX_NOTICES) {
+          shown.add(kind);
+          env.notify?.(`${name} failed ${place}, and is retried for up to ${within / 1000} s: ${reason}`);
+        }
+      }
+      await sleep(PREPARE_INTERVAL_MS);
+    }
+  }
+
+  /** The placeholders describe `subject`, and the request goes to `node`. */
+  async #send(
+    step: NodeStep,
+    subject: NodeId,
+    node: NodeId,
+    values: TemplateVars,
+    env: ProgramEnv,
+    runOn: RunOn,
+  ): Promise<{ readonly body: string; readonly taken: TemplateVars }> {
+    const templates = { ...fieldsOfKind(this.#fields, env.describe?.(node).kind), values };
+    const target = { node, subject, env, runOn, templates, timeout: REQUEST_TIMEOUT_MS };
+    const answer = await probeAndMatch(step, target);
+    const vars = templateVarsFor(env.describe?.(subject), templates);
+    return { body: answer.body, taken: takeValues(step.take, answer, vars) };
+  }
+}
+
+/** Returns the nodes that `all`, a kind or a node's name stands for. */
+function nodesNamed(name: string, env: ProgramEnv): readonly NodeId[] {
+  // During `prepare`, `env.nodes` has only the nodes that clients talk to.
+  if (name === 'all') return env.describe?.(env.nodes[0]!).nodes ?? env.nodes;
+  return lookup(env.kinds ?? {}, name) ?? [name];
+}
+
+/** Returns an error as one line, with the whole response or output and without color codes. */
+function fullReason(error: unknown): string {
+  const text =
+    error instanceof ResponseError || error instanceof CommandError
+      ? error.fullMessage
+      : error instanceof Error
+        ? error.message
+        : String(error);
+  return stripVTControlCharacters(text).trim().replaceAll(/\s+/g, ' ');
+}

@@ -1,0 +1,56 @@
+/** Builds the HTTP request of a step, for clients and probes alike. */
+import aws4 from 'aws4';
+import type { Json } from '../../../../systems/contract.ts';
+import type { Address } from '../../../../systems/program.ts';
+import type { HttpRequest } from '../../../../systems/programs/kit/http.ts';
+import type { AwsFields, RequestContent } from '../fields/request-fields.ts';
+import { expandJson, expandTemplate, type TemplateVars } from '../template-vars.ts';
+
+/** `path` is already expanded. */
+export function buildRequest(
+  address: Address,
+  line: Pick<HttpRequest, 'method' | 'path'>,
+  { body, json, headers = {}, aws }: RequestContent,
+  vars: TemplateVars,
+): HttpRequest {
+  const given = Object.entries(headers).map(([name, text]) => [name, expandTemplate(text, vars)] as const);
+  const hasType = given.some(([name]) => name.toLowerCase() === 'content-type');
+  const request: HttpRequest = {
+    ...line,
+    body:
+      json === undefined
+        ? body && expandTemplate(body, vars)
+        : JSON.stringify(expandJson(json as Json, vars)),
+    headers: {
+      ...(json !== undefined && !hasType && { 'content-type': 'application/json' }),
+      ...Object.fromEntries(given),
+    },
+  };
+  return aws === undefined ? request : signRequest(request, address, aws);
+}
+
+/** Adds an AWS Signature Version 4. */
+function signRequest(request: HttpRequest, { host, port, login }: Address, aws: AwsFields): HttpRequest {
+  const { service, region = 'us-east-1', accessKey = login?.user, secretKey = login?.password } = aws;
+  // The library looks headers up by exact name, and would sign two spellings of one header.
+  const headers = Object.entries(request.headers ?? {}).map(
+    ([name, value]) => [name.toLowerCase(), value] as const,
+  );
+  const signed = aws4.sign(
+    {
+      method: request.method,
+      path: request.path,
+      body: request.body ?? '',
+      service,
+      region,
+      headers: {
+        host: `${host.includes(':') ? `[${host}]` : host}:${port}`,
+        // The library's default declares a form, which servers then try to parse.
+        ...(request.body && { 'content-type': 'application/octet-stream' }),
+        ...Object.fromEntries(headers),
+      },
+    },
+    { accessKeyId: accessKey ?? '', secretAccessKey: secretKey ?? '' },
+  );
+  return { ...request, path: signed.path ?? request.path, headers: signed.headers as HttpRequest['headers'] };
+}

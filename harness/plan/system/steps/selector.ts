@@ -1,0 +1,80 @@
+/** A selector names a part of a response: `text`, `json.a.b`, `header.etag`, `/id=(\d+)/` or `/<Key>(.*?)</g`. */
+import { valueAt } from '../../../../history/json.ts';
+import type { Json } from '../../../../systems/contract.ts';
+import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import { tryParseJson } from '../json-path.ts';
+import { expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { applyFilters, findInvalidFilter } from './filters.ts';
+
+/** The response to an HTTP request, or the output of a command. */
+export type Answer = Pick<HttpResponse, 'body' | 'headers'>;
+
+export interface Selector {
+  readonly source:
+    | { readonly kind: 'text' }
+    | { readonly kind: 'json'; readonly path: string }
+    | { readonly kind: 'header'; readonly name: string }
+    | { readonly kind: 'pattern'; readonly pattern: string; readonly isGlobal: boolean };
+  readonly filters: string;
+}
+
+const SELECTOR_PATTERN =
+  /^(?:text|json(?<path>(?:\.[^\s.|[\]]+|\[[^\]]+\])*)|header\.(?<header>[\w-]+)|\/(?<pattern>.+)\/(?<flag>g?))(?<filters>(?:\s*\|[^|]+)*)$/s;
+
+/** Returns undefined if the text has not the form of a selector. */
+export function parseSelector(text: string): Selector | undefined {
+  const groups = SELECTOR_PATTERN.exec(text)?.groups;
+  if (groups === undefined) return undefined;
+  const { path, header, pattern, flag, filters = '' } = groups;
+  if (pattern !== undefined) return { source: { kind: 'pattern', pattern, isGlobal: flag === 'g' }, filters };
+  if (header !== undefined) return { source: { kind: 'header', name: header.toLowerCase() }, filters };
+  return { source: path === undefined ? { kind: 'text' } : { kind: 'json', path }, filters };
+}
+
+export function isValidSelector(text: string): boolean {
+  const selector = parseSelector(text);
+  return selector !== undefined && findInvalidFilter(selector.filters) === undefined;
+}
+
+/** Returns undefined if the answer has no such part. Throws if it should be JSON and is not. */
+export function select(text: string, answer: Answer, vars: TemplateVars): Json | undefined {
+  const { source, filters } = parseSelector(text)!;
+  return applyFilters(selectSource(source, answer, vars), filters);
+}
+
+/** Returns the values of a step's `take`. Throws if the answer lacks one. */
+export function takeValues(
+  take: { readonly [name: string]: string } | undefined,
+  answer: Answer,
+  vars: TemplateVars,
+): TemplateVars {
+  return Object.fromEntries(
+    Object.entries(take ?? {}).map(([name, selector]) => [name, selectRequired(selector, answer, vars)]),
+  );
+}
+
+export function selectRequired(selector: string, answer: Answer, vars: TemplateVars): Json {
+  const value = select(selector, answer, vars);
+  if (value === undefined) throw new Error(`the response has no ${selector}: ${answer.body}`);
+  return value;
+}
+
+function selectSource(source: Selector['source'], answer: Answer, vars: TemplateVars): Json | undefined {
+  const { body, headers } = answer;
+  switch (source.kind) {
+    case 'text':
+      return body;
+    case 'header':
+      return headers?.[source.name]?.toString();
+    case 'json': {
+      const json = tryParseJson(body);
+      if (json === undefined) throw new Error(`the response is not JSON: ${body}`);
+      return source.path === '' ? json : valueAt(json, expandTemplate(source.path, vars).replace(/^\./, ''));
+    }
+    case 'pattern': {
+      const pattern = expandTemplate(source.pattern, vars, (text) => text.replaceAll(/\W/g, '\\$&'));
+      const found = [...body.matchAll(new RegExp(pattern, 'gm'))].map(([all, group]) => group ?? all);
+      return source.isGlobal ? found : found[0];
+    }
+  }
+}
