@@ -75,6 +75,12 @@ module.exports = {
       to: { path: '^tracer/', pathNot: '^tracer/index\\.ts$' },
     },
     {
+      name: 'architectures-have-one-interface',
+      severity: 'error',
+      from: { pathNot: ['^tracer/arch/', ...testSupport] },
+      to: { path: '^tracer/arch/[^/]+/' },
+    },
+    {
       name: 'harness-has-only-layers',
       severity: 'error',
       comment: 'a module of harness/ belongs to one of LAYERS',

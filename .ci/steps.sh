@@ -114,15 +114,6 @@ guards() {
     files-on-full-disk proxy-variable silent-redis)
   bash "$shared/guards/try.sh" setup-fails header client-throws client-exits no-fuse see-again report-link long-run "${slow[@]}"
 }
-# RDRAND can be hidden only on a processor with CPUID faulting; see docs/guides/lockstep.md.
-compat() {
-  local cases='*'
-  if ! grep -qw cpuid_fault /proc/cpuinfo; then
-    echo 'skipped the case random-device: this processor lacks cpuid_fault'
-    cases='!(random-device)'
-  fi
-  ONLY=$cases bash -O extglob "$shared/compat/try.sh"
-}
 # The two tutorials have their own steps, which also compare the output.
 pages() {
   local page pages=()
@@ -175,7 +166,7 @@ step waits guards 'mistakes and misbehaving programs get the right verdict' guar
 step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
 step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
 step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
-step computes compat 'programs behave in lockstep as on Linux, also after a power loss' compat
+step computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
 step waits audit 'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
 step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
 step computes users 'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"

@@ -2,6 +2,7 @@
  * The tracer's only entry: everything that the harness may import. See README.md. The build replaces an import from this
  * file by imports from the modules below, so that a command loads only what it uses.
  */
+export { arch } from './arch/index.ts';
 export { Binary, readFunctions } from './binaries/binary.ts';
 export { ElfFile } from './binaries/elf.ts';
 export { functionMatcher, shortName } from './binaries/function-names.ts';

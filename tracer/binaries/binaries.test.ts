@@ -11,7 +11,7 @@ import { execaSync } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { buildFixtures, isInstalled } from '../client/holds/testing/compile.ts';
 import { BinaryCache, readFunctions, type Binary } from './binary.ts';
-import { Decoder } from './decoder.ts';
+import { Decoder } from '../arch/x86-64/decoder.ts';
 import { functionMatcher, plainName } from './function-names.ts';
 import { createGoOriginClassifier } from './go-names.ts';
 import { resolveSourceLocations } from './locate.ts';

@@ -61,7 +61,7 @@ export class BinaryCache {
     this.#cacheFolder = cacheFolder;
   }
 
-  /** Returns undefined if `path` is not a readable x86-64 binary. */
+  /** Returns undefined if `path` is not a readable binary for this architecture. */
   load(path: string): Binary | undefined {
     const version = fileStatFingerprint(path);
     if (version === undefined) return undefined;
@@ -98,7 +98,8 @@ function sitesOrNone(file: ElfFile): Sites {
   }
 }
 
-function fileStatFingerprint(path: string): string | undefined {
+/** Changes whenever the file does. Undefined if it does not exist. */
+export function fileStatFingerprint(path: string): string | undefined {
   try {
     const { dev, ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
     return [dev, ino, size, mtimeNs, ctimeNs].join();

@@ -1,5 +1,5 @@
 /** Divides a function into *basic blocks*: runs of instructions that are entered only at their start. */
-import type { Instruction } from './instructions.ts';
+import type { Instruction } from '../arch/architecture.ts';
 
 /** Indices into the instructions of a function. */
 export interface Block {

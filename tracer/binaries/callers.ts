@@ -1,30 +1,30 @@
 /** Follows a stopped thread's stack to the calls that led there, within one binary, by the rules in `.eh_frame`. */
+import { arch } from '../arch/index.ts';
 import { Cursor } from './cursor.ts';
 import { findRangeIndex, readUint64, type ElfFile } from './elf.ts';
 import { frameRanges, type Frame } from './frames.ts';
 
-/** The registers of a thread, and a copy of its stack from `rsp` on. */
+/** The registers of a thread, and a copy of its stack from the stack pointer on. */
 export interface StackCopy {
-  readonly rsp: number;
-  readonly rbp: number;
+  readonly sp: number;
+  readonly fp: number;
   readonly bytes: Buffer;
   /** The address in the process minus the address in the file. */
   readonly base: number;
 }
 
-/** How to find the *canonical frame address*, which is the value of `rsp` before the call. */
+/** How to find the *canonical frame address*, which is the stack pointer before the call. */
 interface CfaRule {
   readonly register: number;
   readonly offset: number;
-  /** How far below that address the caller's `rbp` is saved, if it is. */
-  readonly savedRbp?: number | undefined;
+  /** How far below that address the caller's frame pointer is saved, if it is. */
+  readonly savedFp?: number | undefined;
 }
 
-/** DWARF's numbers of the registers. */
-const [RBP, RSP] = [6, 7];
+const { sp: SP, fp: FP } = arch.stacks.dwarf;
 const WORD_BYTES = 8;
 const MAX_CALLERS = 32;
-/** The values of `DW_CFA_*` that compilers use on x86-64. The last three have an operand in their low six bits. */
+/** The values of `DW_CFA_*` that compilers use. The last three have an operand in their low six bits. */
 const CFA_OPCODES = {
   nop: 0,
   advance4: 4,
@@ -42,18 +42,18 @@ const CFA_OPCODES = {
 /** Returns a function that gives an address within each call, innermost first. It stops at what it cannot follow. */
 export function createCallerUnwinder(file: ElfFile): (address: number, stack: StackCopy) => number[] {
   const frames = frameRanges(file).sort((one, other) => one.start - other.start);
-  return (address, { rsp: top, rbp: firstRbp, bytes, base }) => {
+  return (address, { sp: top, fp: firstFp, bytes, base }) => {
     const callers: number[] = [];
     const load = (at: number): number =>
       at >= top && at + WORD_BYTES <= top + bytes.length ? readUint64(bytes, at - top) : NaN;
-    for (let [pc, rsp, rbp] = [address, top, firstRbp]; callers.length < MAX_CALLERS;) {
+    for (let [pc, sp, fp] = [address, top, firstFp]; callers.length < MAX_CALLERS;) {
       const frame = frames[findRangeIndex(frames, pc)];
       const rule = frame && findCfaRule(frame, pc);
-      if (rule === undefined || (rule.register !== RSP && rule.register !== RBP)) break;
-      rsp = (rule.register === RSP ? rsp : rbp) + rule.offset;
-      if (rule.savedRbp !== undefined) rbp = load(rsp - rule.savedRbp);
+      if (rule === undefined || (rule.register !== SP && rule.register !== FP)) break;
+      sp = (rule.register === SP ? sp : fp) + rule.offset;
+      if (rule.savedFp !== undefined) fp = load(sp - rule.savedFp);
       // A return address follows its call, and may belong to the next line.
-      pc = load(rsp - WORD_BYTES) - base - 1;
+      pc = load(sp - WORD_BYTES) - base - 1;
       if (findRangeIndex(frames, pc) < 0) break;
       callers.push(pc);
     }
@@ -65,15 +65,15 @@ function findCfaRule({ start, rules, hasAugmentation }: Frame, address: number):
   const cursor = new Cursor(rules);
   if (hasAugmentation) cursor.offset = cursor.varint() + cursor.offset;
   const rememberedRules: CfaRule[] = [];
-  let rule: CfaRule | undefined = { register: RSP, offset: WORD_BYTES };
+  let rule: CfaRule | undefined = { register: SP, offset: WORD_BYTES };
   for (let at = start; at <= address && cursor.offset < rules.length && rule !== undefined;) {
     const byte = cursor.byte();
     const [op, low] = byte < CFA_OPCODES.advance ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
     if (op === CFA_OPCODES.advance) at += low;
     else if (op > 1 && op <= CFA_OPCODES.advance4) at += cursor.integer(2 ** (op - 2));
     else if (op === CFA_OPCODES.saved || op === CFA_OPCODES.restored) {
-      const savedRbp = op === CFA_OPCODES.saved ? cursor.varint() * WORD_BYTES : undefined;
-      if (low === RBP) rule = { ...rule, savedRbp };
+      const savedFp = op === CFA_OPCODES.saved ? cursor.varint() * WORD_BYTES : undefined;
+      if (low === FP) rule = { ...rule, savedFp };
     } else if (op === CFA_OPCODES.define)
       rule = { ...rule, register: cursor.varint(), offset: cursor.varint() };
     else if (op === CFA_OPCODES.defineRegister) rule = { ...rule, register: cursor.varint() };

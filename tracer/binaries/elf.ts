@@ -1,10 +1,10 @@
-/** Reads the segments, sections and symbols of an x86-64 ELF file. Parts are read on demand, because files can be large. */
+/** Reads the segments, sections and symbols of an ELF file. Parts are read on demand, because files can be large. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { arch } from '../arch/index.ts';
 
 const HEADER_SIZE = 64;
 /** The magic number, then 64 bits and little endian. */
 const ELF_IDENT = '7f454c460201';
-const X86_64 = 62;
 const ET_EXEC = 2;
 const [PT_LOAD, PT_GNU_EH_FRAME, PT_GNU_RELRO] = [1, 0x6474e550, 0x6474e552];
 const [PF_X, PF_W] = [1, 2];
@@ -65,7 +65,8 @@ export class ElfFile {
     try {
       const header = Buffer.alloc(HEADER_SIZE);
       if (!fstatSync(fd).isFile() || readSync(fd, header, 0, HEADER_SIZE, 0) < HEADER_SIZE) return undefined;
-      if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== X86_64) return undefined;
+      if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== arch.elfMachine)
+        return undefined;
       return use(new ElfFile(fd, header));
     } catch (error) {
       // Buffers throw this when an offset in the file points outside it.

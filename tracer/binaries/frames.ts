@@ -77,7 +77,7 @@ function addressEncoding(cursor: Cursor): number | undefined {
   return ABSOLUTE;
 }
 
-/** `base` is the address of the cursor's buffer. Returns undefined for an encoding that x86-64 does not use. */
+/** `base` is the address of the cursor's buffer. Returns undefined for an encoding that linkers do not use. */
 function readEncodedPointer(cursor: Cursor, encoding: number, base: number): number | undefined {
   const [size, relation] = [POINTER_SIZES[encoding & 7], encoding & 0xf0];
   if (size === undefined || (relation !== ABSOLUTE && relation !== PC_RELATIVE)) return undefined;

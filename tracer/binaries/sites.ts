@@ -1,11 +1,12 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
+import type { AddressBase, Instruction } from '../arch/architecture.ts';
+import { arch } from '../arch/index.ts';
 import { findBasicBlocks } from './blocks.ts';
-import { BASE_REGISTER_CODES } from './decoder.ts';
 import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
 import { createGoOriginClassifier, isClosure, isSynchronizingFunction } from './go-names.ts';
 import { GoTable } from './go-table.ts';
-import { decodeFunctionInstructions, type Instruction } from './instructions.ts';
+import { decodeFunctionInstructions } from './instructions.ts';
 import { isSupportCode, isSyncFunction } from './native-names.ts';
 
 /** The bits of a site's flags. */
@@ -34,10 +35,6 @@ export interface Sites {
   readonly bytes: Uint8Array;
 }
 
-/** `jmp *slot(%rip)`, possibly after `endbr64` and with the prefix `bnd`. */
-const LIBRARY_STUB = /^(?:f30f1efa)?(?:f2)?ff25/;
-/** `push %rbp; mov %rsp, %rbp`, possibly after `endbr64`. */
-const FRAME_POINTER_SETUP = /^(?:f30f1efa)?554889e5/;
 const MAX_ADDRESS = 2 ** 32;
 
 export function findSites(file: ElfFile): Sites {
@@ -55,8 +52,7 @@ export function findSites(file: ElfFile): Sites {
     for (const { operand, base, isReached } of instructions) {
       const index = operand === undefined || !isReached ? -1 : findRangeIndex(functions, operand);
       // The address of a function's start is an ordinary function pointer.
-      if (index >= 0 && (base !== BASE_REGISTER_CODES.none || operand !== functions[index]!.start))
-        containsData.add(index);
+      if (index >= 0 && (base !== 'none' || operand !== functions[index]!.start)) containsData.add(index);
     }
     const isSupport = !isGoFunction(func) && func.name !== undefined && isSupportCode(func.name);
     const flags = flagsOf(file, func, instructions, isSupport ? isSyncCallInSupport : isSyncCall);
@@ -84,12 +80,11 @@ function flagsOf(
 ): Uint8Array {
   const flags = new Uint8Array(instructions.length + 1);
   const isGo = isGoFunction(func);
-  const hasFramePointer = FRAME_POINTER_SETUP.test(file.bytesAt(func.start).toString('hex', 0, 8));
-  // Go keeps the current goroutine in r14.
-  const privateBases: number[] = [
-    BASE_REGISTER_CODES.none,
-    BASE_REGISTER_CODES.rsp,
-    isGo ? BASE_REGISTER_CODES.r14 : hasFramePointer ? BASE_REGISTER_CODES.rbp : BASE_REGISTER_CODES.none,
+  const hasFramePointer = arch.code.setsFramePointer(file.bytesAt(func.start));
+  const privateBases: AddressBase[] = [
+    'none',
+    'stack',
+    isGo ? 'goroutine' : hasFramePointer ? 'frame' : 'none',
   ];
   flags[entryInstructionOf(func, instructions)] =
     SITE_FLAGS.entry | (isGo && isClosure(func.name) ? SITE_FLAGS.sync : 0);
@@ -114,7 +109,7 @@ export function entryInstructionOf(func: FunctionRange, instructions: readonly I
   if (!isGoFunction(func)) return 0;
   const restart = instructions.findLast(({ isReached }) => isReached);
   if (restart?.flow !== 'jump' || restart.target !== func.start) return 0;
-  const check = instructions.slice(0, 6).findIndex(({ base }) => base >= 0);
+  const check = instructions.slice(0, 6).findIndex(({ base }) => !['none', 'absolute', 'pc'].includes(base));
   return instructions[check + 1]?.flow === 'branch' && check >= 0 ? check + 2 : 0;
 }
 
@@ -133,10 +128,10 @@ function createSyncCallPredicate(
     if (callee !== undefined && isGoFunction(callee))
       return callee.start === target && isSynchronizingFunction(callee.name);
     if (callee?.start === target && callee.name !== undefined && isSyncSymbol(callee.name)) return true;
-    return LIBRARY_STUB.test(file.bytesAt(target).toString('hex', 0, 7));
+    return arch.code.isLibraryStub(file.bytesAt(target));
   };
   return ({ target, base }) => {
-    if (target === undefined) return base === BASE_REGISTER_CODES.rip;
+    if (target === undefined) return base === 'pc';
     const isSync = isSyncByTarget.get(target) ?? isSyncTarget(target);
     isSyncByTarget.set(target, isSync);
     return isSync;

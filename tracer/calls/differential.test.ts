@@ -117,14 +117,21 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
     'a traced program that uses std::random_device is deterministic when linked with %s',
     async (flag, { skip }) => {
       skip(!commandSucceeds('c++', '--version'), 'needs c++');
-      skip(
-        !readFileSync('/proc/cpuinfo', 'utf8').includes(' cpuid_fault'),
-        'needs a processor whose cpuid can fault',
-      );
       await expectSameBehavior({
         build: ['c++', flag, '-o', 'probe', 'runtimes/random.cc'],
         run: ['./probe'],
       });
     },
   );
+
+  test('each form of RDRAND and RDSEED follows the seed, in an executable, a library and a child', async ({
+    skip,
+  }) => {
+    skip(!readFileSync('/proc/cpuinfo', 'utf8').includes(' rdseed'), 'needs a processor with RDSEED');
+    const source = 'runtimes/random-forms.c';
+    await expectSameBehavior({
+      build: ['sh', '-c', `cc -shared -fPIC -s -o library.so ${source} && cc -o probe ${source} -ldl`],
+      run: ['./probe'],
+    });
+  });
 });

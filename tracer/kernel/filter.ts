@@ -1,4 +1,5 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
+import { arch } from '../arch/index.ts';
 import { syscallNumber, splitWords } from '../client/syscall-names.ts';
 import { CLONE_UNTRACED, PASS_THROUGH_CALLS, CONDITIONAL_STOPS } from '../calls/lists.ts';
 import { errno } from './libc.ts';
@@ -7,7 +8,6 @@ const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
 const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
 /** Offsets in `seccomp_data`. */
 const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
-const X86_64 = 0xc000003e;
 const [MAP_SHARED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x20, 4];
 
 type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
@@ -47,7 +47,7 @@ const MMAP_FILTER: readonly BpfInstruction[] = [
 export function seccompFilter(): Buffer {
   return encode([
     loadWord(ARCHITECTURE),
-    [JUMP_IF_EQUAL, 1, 0, X86_64],
+    [JUMP_IF_EQUAL, 1, 0, arch.seccompId],
     returnAction(FAIL | errno.ENOSYS),
     loadWord(NUMBER),
     ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>

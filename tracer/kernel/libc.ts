@@ -32,7 +32,6 @@ function createSyscallBinding<Shape extends string>(
 }
 
 export const sys = {
-  archPrctl: createSyscallBinding('arch_prctl', 'nn'),
   bind: createSyscallBinding('bind', 'npn'),
   chroot: createSyscallBinding('chroot', 's'),
   close: createSyscallBinding('close', 'n'),

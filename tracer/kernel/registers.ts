@@ -1,4 +1,5 @@
 /** Reads the registers of any stopped thread. `Tracee` cannot, because handlers of waiting calls rely on its copy. */
+import { arch } from '../arch/index.ts';
 import { sys } from './libc.ts';
 import { readLong } from './memory.ts';
 
@@ -11,9 +12,11 @@ function ptraceRead(kind: number, tid: number, size: number): Buffer | undefined
 }
 
 /** Returns `user_regs_struct`, or undefined if the thread is not stopped. */
-export const generalRegisters = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getRegs, tid, 216);
+export const generalRegisters = (tid: number): Buffer | undefined =>
+  ptraceRead(PTRACE.getRegs, tid, arch.registerBytes.general);
 /** Returns `user_fpregs_struct`. */
-export const floatRegisters = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getFpRegs, tid, 512);
+export const floatRegisters = (tid: number): Buffer | undefined =>
+  ptraceRead(PTRACE.getFpRegs, tid, arch.registerBytes.float);
 /** Returns the `siginfo_t` of the signal that the thread is stopped for. */
 export const signalInfo = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getSignalInfo, tid, 128);
 

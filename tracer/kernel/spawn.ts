@@ -1,6 +1,6 @@
 /** Starts a process with `posix_spawn`. Node.js would use `fork`, whose cost grows with the tracer's memory. */
+import { processor } from '../arch/processor.ts';
 import { throwIfError, libcFunction, sys } from './libc.ts';
-import { suspendTraps } from './traps.ts';
 
 const F_DUPFD_CLOEXEC = 1030;
 /** Resets all signal handlers and the signal mask, and starts a session. */
@@ -38,7 +38,7 @@ export function spawnShell(
   const pid = new Int32Array(1);
   const argv = ['/bin/sh', '-c', script, 'faultline', ...args, null];
   const variables = [...Object.entries(env).map(([name, value]) => `${name}=${value}`), null];
-  suspendTraps();
+  processor.suspendTraps();
   const error = posixSpawn.spawn(pid, '/bin/sh', actions, spawnAttributes, argv, variables);
   posixSpawn.destroyActions(actions);
   for (const copy of copies) sys.close(copy);

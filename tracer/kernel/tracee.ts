@@ -1,9 +1,10 @@
 /** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
+import { arch } from '../arch/index.ts';
+import { processor } from '../arch/processor.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { sys } from './libc.ts';
 import type { Memory } from './memory.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type ThreadStopWaiter } from './stops.ts';
-import { renewTraps } from './traps.ts';
 
 const PTRACE = {
   cont: 7,
@@ -16,24 +17,13 @@ const PTRACE = {
 } as const;
 const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
-/** Indices in `user_regs_struct`. */
-export const REGISTER = {
-  rbp: 4,
-  rbx: 5,
-  rax: 10,
-  rcx: 11,
-  rdx: 12,
-  call: 15,
-  rip: 16,
-  cs: 17,
-  rsp: 19,
-} as const;
-const ARGUMENT_REGISTERS = [14, 13, 12, 7, 9, 8] as const;
+export const REGISTER = arch.registers;
+const ARGUMENT_REGISTERS = arch.argumentRegisters;
 const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
 const CLONE_VM = 0x100;
-/** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
+/** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after a breakpoint. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
-const SYSCALL_LENGTH = 2;
+const SYSCALL_LENGTH = arch.syscallInstruction.length;
 const TWO_TO_THE_32 = 2 ** 32;
 
 /** The thread ended during a system call that the tracer ran for it. */
@@ -56,7 +46,7 @@ export class Tracee {
   /** Whether the thread is stopped before the call in `syscall`, after that call, or elsewhere. */
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
   readonly #stopWaiter: ThreadStopWaiter;
-  readonly #registers = new Int32Array(54);
+  readonly #registers = new Int32Array(arch.registerBytes.general / 4);
   /** Whether `replaceCall` is in effect. */
   #isCallReplaced = false;
 
@@ -89,6 +79,11 @@ export class Tracee {
     this.#registers[index * 2 + 1] = Math.floor(value / TWO_TO_THE_32);
   }
 
+  /** Replaces the low bytes of a register. */
+  setRegisterBytes(index: number, bytes: Uint8Array): void {
+    new Uint8Array(this.#registers.buffer).set(bytes, index * 8);
+  }
+
   loadRegisters(): void {
     sys.ptraceData(PTRACE.getRegs, this.tid, 0, this.#registers);
   }
@@ -105,7 +100,7 @@ export class Tracee {
     request: 'cont' | 'singleStep' | 'syscall' = 'cont',
   ): number {
     this.position = 'elsewhere';
-    renewTraps();
+    processor.renewTraps();
     sys.ptrace(PTRACE[request], this.tid, 0, signal);
     const status = this.#stopWaiter.nextStatus(
       this.tid,
@@ -151,7 +146,7 @@ export class Tracee {
     return code === TRAP_TRACE || code === TRAP_BRKPT;
   }
 
-  /** Returns whether the SIGTRAP at which the thread has stopped comes from the instruction `int3`. */
+  /** Returns whether the SIGTRAP at which the thread has stopped comes from a breakpoint. */
   hasTrapped(): boolean {
     return this.#signalCode() === SI_KERNEL;
   }
@@ -186,13 +181,13 @@ export class Tracee {
   /** Makes the system call return `result`. A call that has not run is skipped. */
   finishSyscall(result: number): void {
     if (this.position === 'before') this.setRegister(REGISTER.call, -1);
-    this.setRegister(REGISTER.rax, result);
+    this.setRegister(REGISTER.result, result);
     this.storeRegisters();
   }
 
   /** Makes the thread issue the system call again. */
   restart(): void {
-    this.setRegister(REGISTER.rip, this.register(REGISTER.rip) - SYSCALL_LENGTH);
+    this.setRegister(REGISTER.pc, this.register(REGISTER.pc) - SYSCALL_LENGTH);
     this.finishSyscall(this.syscall);
   }
 
@@ -203,7 +198,7 @@ export class Tracee {
    */
   execute(changes?: ArgumentChanges, syscall = this.syscall): number {
     if (this.position === 'after') {
-      const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
+      const instruction = this.register(REGISTER.pc) - SYSCALL_LENGTH;
       return this.runWithSignalsBlocked(() => this.#runCallAt(instruction, syscall, changes ?? {}));
     }
     const saved = this.#registers.slice();
@@ -270,8 +265,8 @@ export class Tracee {
   #runCallAt(instruction: number, syscall: number, changes: ArgumentChanges): number {
     const saved = this.#registers.slice();
     this.#setArguments(changes);
-    this.setRegister(REGISTER.rip, instruction);
-    this.setRegister(REGISTER.rax, syscall);
+    this.setRegister(REGISTER.pc, instruction);
+    this.setRegister(REGISTER.nextCall, syscall);
     this.storeRegisters();
     this.runToSyscallStop();
     this.runToSyscallStop();
@@ -293,7 +288,7 @@ export class Tracee {
 
   #takeResult(saved: Int32Array): number {
     this.loadRegisters();
-    const result = this.register(REGISTER.rax);
+    const result = this.register(REGISTER.result);
     this.#registers.set(saved);
     return result;
   }

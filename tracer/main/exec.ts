@@ -4,14 +4,16 @@
  * of processes of its node, or to that of the clients.
  */
 import { constants, readFileSync } from 'node:fs';
+import { arch } from '../arch/index.ts';
+import { processor } from '../arch/processor.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import { vdsoSymbols } from '../../platform/os/vdso-image.ts';
 import { NODE_VARIABLE } from '../client/protocol.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
-import { vdsoJumps, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
-import { trapCpuid } from './instructions.ts';
+import { CODE_OFFSET, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
 import { auxiliaryVector } from '../kernel/maps.ts';
 import { encodeInts } from '../kernel/memory.ts';
+import { trapInExecutable } from '../probes/unrepeatable.ts';
 import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -22,16 +24,14 @@ const AT_SYSINFO_EHDR = 33;
 const CAPABILITY_VERSION = 0x20080522;
 /** The capabilities that override the owners and permissions of files. */
 const FILE_CAPABILITIES = 0x1f;
-const CODE_SEGMENT_64 = 0x33;
 const READ_WRITE_EXECUTE = 7;
 const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
-const SYSCALL_INSTRUCTION = Buffer.from('0f05', 'hex');
 
 /** Runs a system call in the new program, and returns the result. */
 export type InjectCall = (name: string, ...args: number[]) => number;
 
 const vdsoOffsets = vdsoSymbols();
-const vdsoPatches = [...vdsoJumps()].flatMap(([name, jump]) => {
+const vdsoPatches = [...arch.clock.jumps(SHARED_ADDRESS + CODE_OFFSET)].flatMap(([name, jump]) => {
   const offset = vdsoOffsets.get(name);
   return offset === undefined ? [] : [[offset, jump] as const];
 });
@@ -42,7 +42,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   world.threads.afterExec(thread);
   thread.runToSyscallStop();
   thread.loadRegisters();
-  if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new UnsupportedError('is a 32-bit program');
+  if (!processor.runs64BitCode(thread)) throw new UnsupportedError('is a 32-bit program');
   const wasDriver = thread.isDriver;
   if (process !== world.root) joinGroup(thread, world);
   const auxiliary = auxiliaryVector(process.pid);
@@ -52,13 +52,13 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   // Injecting system calls needs a `syscall` instruction in the program. Write one over the first vDSO function in
   // `vdsoPatches`. The jump to the virtual clock that is written there below removes the instruction again.
   const instruction = vdso + vdsoPatches[0]![0];
-  memory.write(instruction, SYSCALL_INSTRUCTION);
+  memory.write(instruction, arch.syscallInstruction);
   thread.runWithSignalsBlocked(() => {
     const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     mapClock(thread, inject, world.clock.file);
     // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
     process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
-    if (!process.awaitsCpuidTrap) trapCpuid(inject);
+    if (!process.awaitsCpuidTrap) processor.trapIdentification(inject);
     setUp?.(inject);
     if (thread.isDriver) return;
     if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);
@@ -66,10 +66,11 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   });
   for (const [offset, jump] of vdsoPatches) memory.write(vdso + offset, jump);
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
+  trapInExecutable(thread);
 }
 
 export function mapClock(thread: Thread, inject: InjectCall, file: string): void {
-  const path = thread.register(REGISTER.rsp) - 512;
+  const path = thread.register(REGISTER.sp) - 512;
   thread.memory.write(path, Buffer.from(`${file}\0`));
   const fd = inject('open', path, constants.O_RDWR, 0);
   const address = inject(

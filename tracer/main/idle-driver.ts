@@ -3,13 +3,14 @@
  * serve another run only if nothing of the last one can wake it: it has no timer, no connection and no child.
  */
 import { readdirSync, readlinkSync } from 'node:fs';
+import { arch } from '../arch/index.ts';
+import { processor } from '../arch/processor.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { mapClock, type InjectCall } from './exec.ts';
 import { RUN_NAMESPACES } from './isolation.ts';
-import { SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import { SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
 import { throwIfError } from '../kernel/libc.ts';
 import { REGISTER } from '../kernel/tracee.ts';
-import { withTraps } from '../kernel/traps.ts';
 import type { Scheduler } from '../schedule/scheduler.ts';
 import type { Group, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -18,7 +19,6 @@ import type { World } from '../world/world.ts';
 const MAX_STEPS = 5000;
 /** Node.js opens a few descriptors when it first needs them. More than these are a leak. */
 const MAX_NEW_DESCRIPTORS = 8;
-const SYSCALL_LENGTH = 2;
 
 export class IdleDriver {
   readonly pid: number;
@@ -61,7 +61,7 @@ export class IdleDriver {
 function runUntilIdle(scheduler: Scheduler): boolean {
   const { threads } = scheduler.world;
   return (
-    withTraps(() => scheduler.runUntilIdle(MAX_STEPS)) &&
+    processor.withTraps(() => scheduler.runUntilIdle(MAX_STEPS)) &&
     threads.processes.size === 1 &&
     threads.allThreads.every(({ position }) => position === 'before')
   );
@@ -74,7 +74,7 @@ function joinRun(thread: Thread, world: World): void {
       'pidfd_open',
       thread.execute({ 0: process.pid, 1: 0 }, syscallNumber('pidfd_open')),
     );
-    const instruction = thread.register(REGISTER.rip) - SYSCALL_LENGTH;
+    const instruction = thread.register(REGISTER.pc) - arch.syscallInstruction.length;
     const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     throwIfError('setns', inject('setns', tracer, RUN_NAMESPACES));
     inject('close', tracer);

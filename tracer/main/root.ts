@@ -1,4 +1,5 @@
 /** Starts the first traced process. Its filter and settings pass to all of its descendants. */
+import { processor } from '../arch/processor.ts';
 import { afterExec } from './exec.ts';
 import { seccompFilter } from '../kernel/filter.ts';
 import { throwIfError, signals, sys } from '../kernel/libc.ts';
@@ -7,7 +8,6 @@ import { spawnShell } from '../kernel/spawn.ts';
 import { PTRACE_EVENT, isStop, stopEvent } from '../kernel/stops.ts';
 import type { Group } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
-import { PR_SET_TSC, PR_TSC_SIGSEGV } from '../kernel/traps.ts';
 import type { World } from '../world/world.ts';
 
 const PTRACE_SEIZE = 0x4206;
@@ -39,9 +39,12 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
   }
   afterExec(thread, world, (inject) => {
     const filter = seccompFilter();
-    const address = thread.register(REGISTER.rsp) - filter.length - 1024;
+    const address = thread.register(REGISTER.sp) - filter.length - 1024;
     thread.memory.write(address, Buffer.concat([encodeLongs(filter.length / 8, address + 16), filter]));
-    throwIfError('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
+    throwIfError(
+      'prctl',
+      processor.trapCounter((...args) => inject(...args, 0)),
+    );
     throwIfError('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
     throwIfError('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
   });

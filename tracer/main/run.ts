@@ -2,6 +2,7 @@
 import { fstatSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { processor } from '../arch/processor.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
 import {
   CALLS_FILE,
@@ -25,7 +26,6 @@ import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
 import { POLLIN } from '../kernel/libc.ts';
 import { statFields, ThreadStopWaiter } from '../kernel/stops.ts';
-import { withTraps } from '../kernel/traps.ts';
 import { startRoot } from './root.ts';
 import { GoMonitors } from '../schedule/go-monitor.ts';
 import { RandomWalk } from '../schedule/policy.ts';
@@ -109,7 +109,7 @@ export class Run {
     observers.push(this.#inputs);
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
-    const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
+    const end = this.#start() ?? processor.withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
     for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);
     log.close();

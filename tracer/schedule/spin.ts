@@ -76,7 +76,7 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
   let status = thread.interrupt();
   if (stopEvent(status) !== PTRACE_EVENT.stop) return status;
   thread.loadRegisters();
-  if (only?.has(thread.register(REGISTER.rip)) === false) {
+  if (only?.has(thread.register(REGISTER.pc)) === false) {
     thread.release();
     return undefined;
   }
@@ -89,7 +89,7 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
     if (!thread.hasStepped()) return status;
     const state = thread.snapshotRegisters();
-    addresses.add(thread.register(REGISTER.rip));
+    addresses.add(thread.register(REGISTER.pc));
     if (length === undefined && state === cycle[0]) {
       length = steps;
       const offset = Math.floor(((thread.spinStopCount * STOP_STRIDE_FRACTION) % 1) * length);

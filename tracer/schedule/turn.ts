@@ -3,7 +3,7 @@ import { syscallName, syscallNumber } from '../client/syscall-names.ts';
 import { handlerOf } from '../calls/index.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { afterExec } from '../main/exec.ts';
-import { emulateInstruction } from '../main/instructions.ts';
+import { emulateInstruction, trapInLibrary } from '../probes/unrepeatable.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
@@ -20,7 +20,7 @@ const EXIT_GROUP = syscallNumber('exit_group');
 const MAX_DRIVER_CALLS = 200_000;
 /** About how often a thread may read the clock without a system call before it yields. */
 const CLOCK_READ_BUDGET = { program: 2000, driver: 100_000 } as const;
-/** A thread is also preempted after about this many reads of the processor's cycle counter. */
+/** A thread is also preempted after about this many emulated instructions, such as reads of the cycle counter. */
 const COUNTER_READ_BUDGET = 1000;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_CALL_THROTTLE = { from: 10_000, interval: 100 } as const;
@@ -107,6 +107,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const { world } = context;
   const { clock, threads, breakpoints } = world;
   const { process } = thread;
+  trapInLibrary(thread);
   breakpoints.beforeRun(thread);
   const isExiting =
     thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
@@ -161,7 +162,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       default:
         signal = world.jobs.beforeDelivery(thread, stopSignal(status));
         if (signal === 0) return false;
-        if (signal !== signals.SIGSEGV || !emulateInstruction(thread, world)) {
+        if (!emulateInstruction(thread, signal, world)) {
           for (const observer of context.observers) observer.onSignal?.(thread, signal);
           break;
         }

@@ -1,14 +1,9 @@
-/** Virtual time, in ns since the start of the run. Processes read it from a shared page (`clock-code.ts`). */
+/** Virtual time, in ns since the start of the run. Processes read it from a shared page (`clock-page.ts`). */
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
+import { arch } from '../arch/index.ts';
 import type { Skew } from '../../nemesis/host.ts';
 import { EPOCH } from '../client/protocol.ts';
-import {
-  MACHINE_CODE,
-  CODE_OFFSET,
-  DATA_OFFSETS,
-  SHARED_ADDRESS,
-  SHARED_SIZE,
-} from '../kernel/clock-code.ts';
+import { CODE_OFFSET, DATA_OFFSETS, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
 import { throwIfError, sys, memoryView } from '../kernel/libc.ts';
 import { encodeInts, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
@@ -53,7 +48,7 @@ export class Clock {
 
   constructor(file: string) {
     this.file = file;
-    writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), MACHINE_CODE], SHARED_SIZE));
+    writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), arch.clock.code], SHARED_SIZE));
     chmodSync(file, 0o666); // nodes may run as other users
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;

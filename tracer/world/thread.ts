@@ -106,7 +106,7 @@ export class Process {
   dumpable: number;
   /** The descriptors for which an additional seccomp filter stops `pread`. */
   readonly tracedReads: Set<number>;
-  /** Whether `cpuid` is yet to be intercepted in this program (`tracer/main/instructions.ts`). */
+  /** Whether `cpuid` is yet to be intercepted in this program. */
   awaitsCpuidTrap = false;
   #group: Group;
   #isStopped = false;

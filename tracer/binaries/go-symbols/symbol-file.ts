@@ -3,6 +3,7 @@
  * functions, lines and frame sizes, but gdb cannot read it. The table has no variables.
  */
 import { existsSync, writeFileSync } from 'node:fs';
+import { arch } from '../../arch/index.ts';
 import { ElfFile } from '../elf.ts';
 import { GoTable } from '../go-table.ts';
 import { ByteWriter } from './bytes.ts';
@@ -10,7 +11,7 @@ import { buildDwarfSections } from './dwarf.ts';
 
 /** The identity of a 64-bit ELF file. */
 const ELF_IDENT = Buffer.from('7f454c46020101000000000000000000', 'hex');
-const [ET_EXEC, ET_DYN, X86_64, HEADER_SIZE] = [2, 3, 62, 64];
+const [ET_EXEC, ET_DYN, HEADER_SIZE] = [2, 3, 64];
 const SECTION_TYPES = { data: 1, symbols: 2, strings: 3, absent: 8 } as const;
 const SECTION_FLAGS = { loaded: 2, code: 6 } as const;
 const [GLOBAL_FUNCTION, SYMBOL_SIZE] = [0x12, 24];
@@ -95,7 +96,13 @@ function buildElfFile(type: number, givenSections: readonly Section[]): Buffer {
       .int(hasSymbols ? SYMBOL_SIZE : 0, 8);
     body.bytes(bytes).align();
   }
-  const header = new ByteWriter().bytes(ELF_IDENT).int(type, 2).int(X86_64, 2).int(1, 4).int(0, 8).int(0, 8);
+  const header = new ByteWriter()
+    .bytes(ELF_IDENT)
+    .int(type, 2)
+    .int(arch.elfMachine, 2)
+    .int(1, 4)
+    .int(0, 8)
+    .int(0, 8);
   header.int(HEADER_SIZE + body.length, 8).int(0, 4);
   for (const value of [HEADER_SIZE, 0, 0, HEADER_SIZE, sections.length + 1, sections.length])
     header.int(value, 2);

@@ -1,8 +1,8 @@
 /** Opening files. */
 import { constants, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { processor } from '../../arch/processor.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
-import { trapCpuid } from '../../main/instructions.ts';
 import { errno } from '../../kernel/libc.ts';
 import type { ArgumentChanges } from '../../kernel/tracee.ts';
 import { SDK_OUTPUT_PATH, setSdkOutputAside } from '../../main/sdk-output.ts';
@@ -56,7 +56,9 @@ export const openCalls: HandlerTable = {
 
 function trapCpuidFirst(thread: Thread): Outcome {
   thread.process.awaitsCpuidTrap = false;
-  trapCpuid((name, code, isEnabled) => thread.execute({ 0: code, 1: isEnabled }, syscallNumber(name)));
+  processor.trapIdentification((name, code, isEnabled) =>
+    thread.execute({ 0: code, 1: isEnabled }, syscallNumber(name)),
+  );
   return RESTART;
 }
 

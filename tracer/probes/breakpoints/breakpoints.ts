@@ -1,4 +1,5 @@
 /** Recognizes and passes the breakpoints of all probes, and follows processes through `fork`, `exec` and `dlopen`. */
+import { arch } from '../../arch/index.ts';
 import type { BinaryCache } from '../../binaries/binary.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { signals } from '../../kernel/libc.ts';
@@ -63,10 +64,10 @@ export class Breakpoints {
     const space = isTrap(status, 0) ? this.#addressSpaces.get(thread.process) : undefined;
     if (space === undefined || !thread.hasTrapped()) return false;
     thread.loadRegisters();
-    const address = thread.register(REGISTER.rip) - 1;
+    const address = thread.register(REGISTER.pc) - arch.breakpoint.length;
     const found = space.siteAt(address);
     if (found === undefined) return false;
-    thread.setRegister(REGISTER.rip, address);
+    thread.setRegister(REGISTER.pc, address);
     thread.storeRegisters();
     const hit = { space, ...found };
     const { file, site } = hit;
@@ -125,7 +126,7 @@ const isTrap = (status: number, event: number): boolean =>
 /** Completes `mmap` or `shmat`, so that probes see the new memory before the program uses it. */
 function completeMapping(thread: Thread, space: AddressSpace): void {
   if (thread.position === 'before') thread.finishSyscall(thread.execute());
-  const start = thread.register(REGISTER.rax);
+  const start = thread.register(REGISTER.result);
   if (thread.syscall === SHMAT || (thread.intArg(3) & MAP_SHARED) !== 0) space.onSharedMemoryMapped();
   else if ((thread.intArg(2) & PROT_EXEC) !== 0 && start > 0)
     space.onCodeMapped(start, start + thread.arg(1));

@@ -1,8 +1,9 @@
 /** An executable or a library in the memory of one process, and the breakpoints in it. */
+import { arch } from '../../arch/index.ts';
 import type { Binary } from '../../binaries/binary.ts';
 import type { Memory } from '../../kernel/memory.ts';
 
-const INT3 = 0xcc;
+const BREAKPOINT = arch.breakpoint.byte;
 /** Sites that are closer than this are patched with one read and one write. */
 const MAX_SITE_GAP_BYTES = 4096;
 
@@ -87,7 +88,7 @@ export class LoadedFile {
 
   /** Undoes `restore`. */
   rearm(memory: Memory, site: number): void {
-    memory.write(this.addressOf(site), Uint8Array.of(INT3));
+    memory.write(this.addressOf(site), Uint8Array.of(BREAKPOINT));
   }
 
   /** Returns whether `owner` was the site's last owner. */
@@ -108,8 +109,8 @@ export class LoadedFile {
       for (let index = first; index < end; index++) {
         const site = sites[index]!;
         const at = addresses[site]! - start;
-        if (code[at] === INT3 || code[at] === bytes[site])
-          code[at] = this.#ownersBySite[site] === 0 ? bytes[site]! : INT3;
+        if (code[at] === BREAKPOINT || code[at] === bytes[site])
+          code[at] = this.#ownersBySite[site] === 0 ? bytes[site]! : BREAKPOINT;
         else this.#ownersBySite[site] = 0;
       }
       memory.write(this.base + start, code);

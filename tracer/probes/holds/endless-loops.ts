@@ -87,7 +87,7 @@ export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): Endle
         file.add(memory, owner, Uint32Array.from(file.binary.sites.addresses.keys()));
     },
     onHit(_, hit) {
-      hits.push({ ...hit, frame: thread.register(REGISTER.rsp) });
+      hits.push({ ...hit, frame: thread.register(REGISTER.sp) });
       return false;
     },
   });

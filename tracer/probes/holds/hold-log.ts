@@ -25,8 +25,8 @@ export class HoldLog {
     this.#heldRecords.push(held);
     const { binary, source, base } = held.file;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
-      const [rsp, rbp] = [thread.register(REGISTER.rsp), thread.register(REGISTER.rbp)];
-      this.#stacks.set(held, { rsp, rbp, base, bytes: thread.memory.read(rsp, STACK_SIZE) });
+      const [sp, fp] = [thread.register(REGISTER.sp), thread.register(REGISTER.fp)];
+      this.#stacks.set(held, { sp, fp, base, bytes: thread.memory.read(sp, STACK_SIZE) });
     }
     try {
       if (this.#files?.has(binary.id) === false) this.#files.set(binary.id, openSync(source, 'r'));

@@ -1,5 +1,6 @@
 /** Answers a debugger's questions about stopped threads. Nothing here changes them. */
 import { closeSync, fstatSync, readFileSync, readSync } from 'node:fs';
+import { arch } from '../../arch/index.ts';
 import type { DebugQueries, Stretch } from '../../client/debug-protocol.ts';
 import { syscallName } from '../../client/syscall-names.ts';
 import { isCode, mappingsOf, openInRoot } from '../../kernel/maps.ts';
@@ -8,7 +9,7 @@ import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import type { Programs } from './programs.ts';
 
-const INT3 = 0xcc;
+const BREAKPOINT = arch.breakpoint.byte;
 /** The debugger knows one process id for all debugged processes. */
 const PROC_FILE_PATTERN = /^\/proc\/(?:self|\d+)(?:\/task\/\d+)?\/(auxv|maps|smaps|cmdline|stat|status)$/;
 
@@ -41,8 +42,8 @@ export function createQueries(
     signalInfo: ifAlive(({ tid }) => signalInfo(tid)?.toString('base64')),
     memory: ifAlive(({ memory, process }, address: number, length: number) => {
       const bytes = memory.read(address, length);
-      for (let at = -1; (at = bytes.indexOf(INT3, at + 1)) >= 0;)
-        bytes[at] = breakpoints.originalByte(process, address + at) ?? INT3;
+      for (let at = -1; (at = bytes.indexOf(BREAKPOINT, at + 1)) >= 0;)
+        bytes[at] = breakpoints.originalByte(process, address + at) ?? BREAKPOINT;
       return bytes.toString('base64');
     }),
     code: ifAlive(({ tid }) => mappingsOf(tid).filter(isCode)),

@@ -2,6 +2,8 @@
  * Runs a thread with a debugger's breakpoints. They are in memory only while that thread runs, so neither the other
  * processes nor the probes see them.
  */
+import { arch } from '../../arch/index.ts';
+import { processor } from '../../arch/processor.ts';
 import type { WatchedRange } from '../../client/debug-protocol.ts';
 import { signals } from '../../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../../kernel/maps.ts';
@@ -13,10 +15,9 @@ import type { BusyThreadHandler } from '../../schedule/tool.ts';
 import type { Process, Thread } from '../../world/thread.ts';
 import { Watchpoints } from './watchpoints.ts';
 
-const INT3 = Uint8Array.of(0xcc);
+const BREAKPOINT = Uint8Array.of(arch.breakpoint.byte);
 /** Values of `si_code`: after a step over a system call, a step, a watchpoint, and a step into a signal handler. */
 const DEBUG_TRAPS = [1, 2, 4, 5];
-const [R11, TRAP_FLAG] = [6, 0x100];
 const CLONE_EVENTS: readonly number[] = [PTRACE_EVENT.fork, PTRACE_EVENT.vfork, PTRACE_EVENT.clone];
 
 /** The events that are of interest until the next one has occurred. */
@@ -39,7 +40,7 @@ export interface StepperOwner {
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
-const readInstructionPointer = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
+const readInstructionPointer = ({ tid }: Thread): number => peekUser(tid, REGISTER.pc);
 
 export class Stepper {
   readonly #owner: StepperOwner;
@@ -102,7 +103,7 @@ export class Stepper {
     const status = thread.resume(signal, mayEnd, undefined, 'singleStep');
     const hasEntered = stopEvent(status) === PTRACE_EVENT.seccomp || CLONE_EVENTS.includes(stopEvent(status));
     if (!hasEntered && !isDebugTrap(thread, status)) return status;
-    hideTrapFlag(thread);
+    processor.hideSingleStep(thread);
     if (hasEntered && isStepping)
       this.#owner.onEvent(thread, { address: undefined, isInstruction: true, watches: [] });
     if (hasEntered) return status;
@@ -119,7 +120,7 @@ export class Stepper {
       this.#breakpointsInCode(thread, breakpoints).map((address) => [address, memory.read(address, 1)]),
     );
     const restore = (to: Memory): void => originals.forEach((byte, address) => to.write(address, byte));
-    for (const address of originals.keys()) memory.write(address, INT3);
+    for (const address of originals.keys()) memory.write(address, BREAKPOINT);
     [this.#reportedAddress, this.#isReturning] = [undefined, false];
     let status: number;
     try {
@@ -135,9 +136,9 @@ export class Stepper {
     }
     if (!isTrap(status)) return status;
     if (thread.hasTrapped()) {
-      const address = readInstructionPointer(thread) - 1;
-      if ((originals.get(address)?.[0] ?? INT3[0]) === INT3[0]) return status;
-      pokeUser(thread.tid, REGISTER.rip, address);
+      const address = readInstructionPointer(thread) - arch.breakpoint.length;
+      if ((originals.get(address)?.[0] ?? BREAKPOINT[0]) === BREAKPOINT[0]) return status;
+      pokeUser(thread.tid, REGISTER.pc, address);
       this.#handleArrival(thread, false, []);
       return undefined;
     }
@@ -155,7 +156,7 @@ export class Stepper {
     defers = false,
   ): void {
     const address = readInstructionPointer(thread);
-    const isDeferred = defers && !isInstruction && thread.memory.read(address, 1)[0] === INT3[0];
+    const isDeferred = defers && !isInstruction && thread.memory.read(address, 1)[0] === BREAKPOINT[0];
     this.#reportedAddress = isDeferred ? undefined : address;
     this.#owner.onEvent(thread, { address: this.#reportedAddress, isInstruction, watches });
   }
@@ -179,14 +180,4 @@ const isTrap = (status: number): boolean =>
 
 function isDebugTrap({ tid }: Thread, status: number): boolean {
   return isTrap(status) && DEBUG_TRAPS.includes(signalInfo(tid)!.readInt32LE(8));
-}
-
-/** `syscall` copies the flags to r11, from where the flag of a single step could reach the program's memory. */
-function hideTrapFlag(thread: Thread): void {
-  thread.loadRegisters();
-  if (thread.register(REGISTER.rcx) !== thread.register(REGISTER.rip)) return;
-  const flags = thread.register(R11);
-  if (flags !== thread.registerLow32(R11) || (flags & TRAP_FLAG) === 0) return;
-  thread.setRegister(R11, flags & ~TRAP_FLAG);
-  thread.storeRegisters();
 }

@@ -3,12 +3,12 @@
  * `core_pattern` says, and would end the process. A *stack image* is such a file with only what `StackImage` selects.
  */
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { arch } from '../../arch/index.ts';
 import type { Mapping } from '../../kernel/maps.ts';
 import { encodeInts, encodeLongs, readLong, type Memory } from '../../kernel/memory.ts';
 import { floatRegisters, generalRegisters, signalInfo } from '../../kernel/registers.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { Thread } from '../../world/thread.ts';
-import { goroutineRegisters } from './goroutine.ts';
 import { PAGE_BYTES, segmentsOf, type Segment } from './segments.ts';
 import { StackImage } from './stack-image.ts';
 
@@ -22,10 +22,19 @@ const NOTE_TYPES = {
 } as const;
 const [PT_LOAD, PT_NOTE] = [1, 4];
 const [HEADER_SIZE, PROGRAM_HEADER_SIZE, MAX_SEGMENTS] = [64, 56, 65_000];
-/** The identity of a 64-bit ELF file, then `ET_CORE`, x86-64 and the version. */
-const HEADER_START = Buffer.from('7f454c4602010100000000000000000004003e0001000000', 'hex');
+/** The identity of a 64-bit ELF file, then `ET_CORE`, the machine and the version. */
+const HEADER_START = Buffer.concat([
+  Buffer.from('7f454c460201010000000000000000000400', 'hex'),
+  Buffer.from(Uint16Array.of(arch.elfMachine, 1, 0).buffer),
+]);
 /** Offsets in `elf_prstatus` and `elf_prpsinfo`, and their sizes. */
-const PRSTATUS_LAYOUT = { signal: 12, tid: 32, registers: 112, hasFloats: 328, size: 336 } as const;
+const PRSTATUS_LAYOUT = {
+  signal: 12,
+  tid: 32,
+  registers: 112,
+  hasFloats: 112 + arch.registerBytes.general,
+  size: 120 + arch.registerBytes.general,
+} as const;
 const PRPSINFO_LAYOUT = { pid: 24, name: 40, command: 56, size: 136 } as const;
 const CHUNK_BYTES = 4 * 2 ** 20;
 
@@ -47,9 +56,15 @@ export function writeCore(
   const stopped = threads.flatMap(({ tid }, index) => {
     const registers = generalRegisters(tid);
     if (registers === undefined) return [];
-    return { tid, registers: isGoPanic && index === 0 ? goroutineRegisters(registers, memory) : registers };
+    return {
+      tid,
+      registers:
+        isGoPanic && index === 0
+          ? arch.stacks.goroutineRegisters(registers, memory.read.bind(memory))
+          : registers,
+    };
   });
-  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.rsp * 8));
+  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.sp * 8));
   const image = isWhole ? undefined : new StackImage(memory, mappings, stacks);
   const notes = Buffer.concat([
     processNote(process.pid, memory.tid),

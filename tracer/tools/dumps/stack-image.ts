@@ -2,6 +2,7 @@
  * Selects what an unwinder needs of a process, and nothing else: the addresses of code and frames on its stacks, the
  * loader's list of libraries, and their headers. Every other byte is zero, so the image holds none of the program's data.
  */
+import { arch } from '../../arch/index.ts';
 import { findRangeIndex, type Range } from '../../binaries/elf.ts';
 import { isCode, type Mapping } from '../../kernel/maps.ts';
 import { readLong, type Memory } from '../../kernel/memory.ts';
@@ -9,16 +10,8 @@ import { libraryListRanges } from './library-list.ts';
 import { PAGE_BYTES, type Segment } from './segments.ts';
 
 const WORD_BYTES = 8;
-/** A function that calls no other may use this much below the stack pointer. */
-const RED_ZONE_BYTES = 128;
 /** Goroutines have their stacks in the heap, so the end of a mapping may be far away. */
 const MAX_STACK_BYTES = 8 * 2 ** 20;
-/** The segment registers in the frame of a signal handler, and how far before them the interrupted `rsp` is saved. */
-const SIGNAL_FRAME = {
-  segments: Buffer.from('3300000000002b00', 'hex'),
-  toStackPointer: 3 * WORD_BYTES,
-} as const;
-
 const EMPTY_PAGE = Buffer.alloc(PAGE_BYTES);
 
 export class StackImage {
@@ -66,14 +59,9 @@ export class StackImage {
   /** A signal handler may run on a stack of its own, so the stack that the signal interrupted is followed too. */
   #findStacks(stackPointers: readonly number[]): Range[] {
     const own = merged(stackPointers.flatMap((pointer) => this.#stackFrom(pointer)));
-    const interrupted = own.flatMap(({ start, end }) => {
-      const bytes = this.#read(start, end);
-      const found: Range[] = [];
-      const { segments, toStackPointer } = SIGNAL_FRAME;
-      for (let at = toStackPointer; (at = bytes.indexOf(segments, at)) >= 0; at += WORD_BYTES)
-        found.push(...this.#stackFrom(readLong(bytes, at - toStackPointer)));
-      return found;
-    });
+    const interrupted = own
+      .flatMap(({ start, end }) => arch.stacks.interruptedStackPointers(this.#read(start, end)))
+      .flatMap((pointer) => this.#stackFrom(pointer));
     return merged([...own, ...interrupted]);
   }
 
@@ -81,7 +69,7 @@ export class StackImage {
   #stackFrom(pointer: number): Range[] {
     const stack = this.#mappings.find(({ end, permissions }) => end > pointer && permissions[1] === 'w');
     if (stack === undefined || stack.start - pointer > MAX_STACK_BYTES) return [];
-    const start = pointer - (pointer % WORD_BYTES) - RED_ZONE_BYTES;
+    const start = pointer - (pointer % WORD_BYTES) - arch.stacks.redZone;
     return [{ start, end: Math.min(stack.end, start + MAX_STACK_BYTES) }];
   }
 

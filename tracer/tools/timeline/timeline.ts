@@ -1,6 +1,7 @@
 /** Lists the system calls of a replay, also those that the tracer lets pass, and the times of a command's output. */
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { arch } from '../../arch/index.ts';
 import type { TimelineOptions } from '../../client/settings/tools.ts';
 import { OUTPUT_FILE } from '../../client/protocol.ts';
 import { syscallName } from '../../client/syscall-names.ts';
@@ -77,7 +78,7 @@ export class Timeline implements ThreadResumingTool {
     this.#step = this.#world.log.steps + 1;
     // The tracer has run the call itself, so the kernel reports no exit.
     if (thread.position === 'after')
-      this.#recordReturn(thread, peekUser(tid, REGISTER.rip), peekUser(tid, REGISTER.rax));
+      this.#recordReturn(thread, peekUser(tid, REGISTER.pc), peekUser(tid, REGISTER.result));
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
@@ -153,7 +154,8 @@ export class Timeline implements ThreadResumingTool {
 
   #recordReturn(thread: Thread, instruction: number, result: number | null): void {
     const call = this.#calls.get(thread);
-    const isRestarted = instruction + 2 === call?.instruction && result === call.syscall;
+    const isRestarted =
+      instruction + arch.syscallInstruction.length === call?.instruction && result === call.syscall;
     if (call === undefined || isRestarted) return;
     this.#calls.delete(thread);
     const { from = 0, until = Infinity } = this.#options;

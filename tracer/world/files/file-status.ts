@@ -3,24 +3,15 @@
  * time, so the tracer keeps their virtual times.
  */
 import { constants } from 'node:fs';
+import { arch } from '../../arch/index.ts';
 import { EPOCH } from '../../client/protocol.ts';
 import { encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
 import type { Clock } from '../clock.ts';
 
-export const STAT_SIZE = 144;
+export const STAT_SIZE = arch.stat.size;
 export const STATX_SIZE = 256;
 export const STATFS_SIZE = 120;
-export const STAT = {
-  device: 0,
-  inode: 8,
-  mode: 24,
-  user: 28,
-  group: 32,
-  special: 40,
-  accessed: 72,
-  modified: 88,
-  changed: 104,
-} as const;
+export const STAT = arch.stat;
 const STATX = {
   user: 20,
   mode: 28,

@@ -1,7 +1,7 @@
 /** Answers the packets with which gdb reads a stopped program. Writing is refused, because it would change the run. */
 import type { Session } from '../session.ts';
 import { escapeBinary, hexNumbers, toHex } from './connection.ts';
-import { FS_BASE, encodeRegisters, TARGET_DESCRIPTION, threadList } from './encoding.ts';
+import { THREAD_POINTER_OFFSET, encodeRegisters, TARGET_DESCRIPTION, threadList } from './encoding.ts';
 import { RemoteFiles } from './files.ts';
 
 export const ERROR_REPLY = 'E01';
@@ -119,7 +119,9 @@ export class Inspection {
     };
     // The executable's block is the first.
     const module = linkMap === 0 ? 1 : await word(linkMap + (await word((this.#moduleField ?? NaN) + 8, 4)));
-    const blocks = await word(((await this.#readRegisters(tid))?.readUIntLE(FS_BASE, 6) ?? NaN) + 8);
+    const blocks = await word(
+      ((await this.#readRegisters(tid))?.readUIntLE(THREAD_POINTER_OFFSET, 6) ?? NaN) + 8,
+    );
     const block = await word(blocks + module * 16);
     // All bits are set until the thread has used the block.
     return block > 0 && block < 2 ** 47 ? (block + offset).toString(16) : ERROR_REPLY;

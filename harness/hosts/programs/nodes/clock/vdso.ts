@@ -1,11 +1,11 @@
 /**
- * Skews the wall clock of a single process on x86-64 Linux. Programs read the clock through functions that the kernel
+ * Skews the wall clock of a single process. Programs read the clock through functions that the kernel
  * maps into each process (the vDSO). Writing through `/proc/PID/mem` redirects that process's private copy of these
- * functions to `vdso-code.ts`. The patch survives `fork` but not `exec`.
+ * functions to `arch.skewedClock`. The patch survives `fork` but not `exec`.
  */
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLOCK_CODE, ENTRY_OFFSETS } from './vdso-code.ts';
+import { arch } from '../../../../../tracer/index.ts';
 import { readOwnVdso, readVdso, vdsoSymbols } from '../../../../../platform/os/vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `startTime` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
@@ -15,7 +15,8 @@ export interface ClockSkew {
   readonly gain: bigint;
 }
 
-const JUMP_SIZE = 5;
+const { code: CLOCK_CODE, entryOffsets: ENTRY_OFFSETS } = arch.skewedClock;
+const JUMP_SIZE = arch.skewedClock.jump(0, 0).length;
 const SKEW_SIZE = 24;
 const STOP_TIMEOUT_MS = 5000;
 /** States of threads that are not running user code: stopped, waiting in the kernel, or dead. */
@@ -172,10 +173,7 @@ function readImage(): VdsoImage {
   const symbols = vdsoSymbols();
   const functions = Object.entries(ENTRY_OFFSETS).flatMap(([name, entry]) => {
     const at = symbols.get(name);
-    if (at === undefined) return [];
-    const jump = Buffer.from([0xe9, 0, 0, 0, 0]);
-    jump.writeInt32LE(code + entry - (at + JUMP_SIZE), 1);
-    return [{ at, jump }];
+    return at === undefined ? [] : [{ at, jump: arch.skewedClock.jump(at, code + entry) }];
   });
   return { bytes, code, functions };
 }

@@ -6,8 +6,8 @@
  * that the instruction succeeds, and `renewTraps` turns them on again. A child process would inherit the trap but not
  * the handler, so the tracer must call `suspendTraps` before it starts one.
  */
-import { throwIfError, libcFunction, signals, sys, memoryView } from './libc.ts';
-import { encodeLongs } from './memory.ts';
+import { throwIfError, libcFunction, signals, sys, memoryView } from '../../kernel/libc.ts';
+import { encodeLongs } from '../../kernel/memory.ts';
 
 export const [PR_SET_TSC, PR_TSC_SIGSEGV] = [26, 2];
 const PR_TSC_ENABLE = 1;
@@ -33,6 +33,8 @@ const HANDLER_CODE = Buffer.from(
   'hex',
 );
 
+const ARCH_PRCTL = 158;
+const syscall = libcFunction('long syscall(long, long, long)');
 const sigaction = libcFunction('int sigaction(int, void *, void *)');
 const handlerAddress = throwIfError('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 0x22, -1, 0));
 const handlerMemory = new Uint8Array(memoryView(handlerAddress, HANDLER_CODE.length));
@@ -59,7 +61,7 @@ export function withTraps<Result>(work: () => Result): Result {
 /** Turns the traps off until the next thread is resumed. */
 export function suspendTraps(): void {
   sys.prctl(PR_SET_TSC, PR_TSC_ENABLE);
-  sys.archPrctl(ARCH_SET_CPUID, 1);
+  syscall(ARCH_PRCTL, ARCH_SET_CPUID, 1);
   firedFlag[0] = 1;
 }
 
@@ -74,6 +76,6 @@ function setTraps(): void {
     firedFlag[0] = 0;
     sigaction(signals.SIGSEGV, signalAction, null);
     sys.prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
-    sys.archPrctl(ARCH_SET_CPUID, 0);
+    syscall(ARCH_PRCTL, ARCH_SET_CPUID, 0);
   } while (firedFlag[0] !== 0);
 }

@@ -5,6 +5,8 @@
  * The code is preceded by its data, in 64-bit words: the offset of the active skew (8 or 32), then two skews. Each has
  * an offset (ns), a start time (ns since 1970) and a drift (rate - 1, in units of 2^-32).
  */
+import type { Architecture } from '../architecture.ts';
+
 const MACHINE_CODE_HEX = [
   // The routine `shown` converts the true time in rax (ns since 1970) to the skewed time, in rax.
   '4c8d05c1ffffff', // lea r8, [rip + data]
@@ -81,14 +83,12 @@ const MACHINE_CODE_HEX = [
 
 const DATA_SIZE = 7 * 8;
 
-export const CLOCK_CODE = Buffer.concat([
-  Buffer.alloc(DATA_SIZE),
-  Buffer.from(MACHINE_CODE_HEX.join(''), 'hex'),
-]);
-
-/** Offset in `CLOCK_CODE` of the replacement for each function. */
-export const ENTRY_OFFSETS: { readonly [name: string]: number } = {
-  __vdso_clock_gettime: 103,
-  __vdso_gettimeofday: 155,
-  __vdso_time: 222,
+export const skewedClock: Architecture['skewedClock'] = {
+  code: Buffer.concat([Buffer.alloc(DATA_SIZE), Buffer.from(MACHINE_CODE_HEX.join(''), 'hex')]),
+  entryOffsets: { __vdso_clock_gettime: 103, __vdso_gettimeofday: 155, __vdso_time: 222 },
+  jump(from, to) {
+    const jump = Buffer.from('e900000000', 'hex');
+    jump.writeInt32LE(to - (from + jump.length), 1);
+    return jump;
+  },
 };

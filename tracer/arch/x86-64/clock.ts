@@ -1,35 +1,5 @@
-/**
- * x86-64 machine code that replaces the vDSO's functions, and the layout of the two pages that the tracer shares with
- * every process. The first page holds data, the second holds the code.
- */
-
-/**
- * The address of the shared pages. Unused in ordinary programs and under sanitizers, and low enough for a 7-byte jump.
- */
-export const SHARED_ADDRESS = 0x70000000;
-export const SHARED_SIZE = 8192;
-export const CODE_OFFSET = 4096;
-
-/** Byte offsets in the data page. Times are 64-bit counts of ns. */
-export const DATA_OFFSETS = {
-  now: 0,
-  /** Multiplies the duration of each reading. */
-  scale: 8,
-  /** How many more times the thread may read the clock before it must let other threads run. */
-  budget: 16,
-  /** The processor of the running thread, in 32 bits. */
-  cpu: 32,
-  /** How often the clock was read in this step. */
-  reads: 24,
-  /** Sixteen offsets from `now`, by clock id. */
-  offsets: 64,
-  /** Sixteen bytes that stay zero, used as an expired timeout. */
-  zero: 256,
-  /** The 32-bit durations of the first 32 readings in a step. Further readings repeat the first eight. */
-  durations: 288,
-  /** Space for arguments that the tracer substitutes. */
-  scratch: 512,
-} as const;
+/** Replaces the vDSO's functions. The addresses in it are those of `kernel/clock-page.ts`. */
+import type { Architecture } from '../architecture.ts';
 
 const MACHINE_CODE_BY_FUNCTION = {
   // Returns the time of clock r8 as seconds in rax and ns in rdx.
@@ -109,17 +79,17 @@ const MACHINE_CODE_BY_FUNCTION = {
   ],
 };
 
-export const MACHINE_CODE = Buffer.from(Object.values(MACHINE_CODE_BY_FUNCTION).flat().join(''), 'hex');
-
-/** Returns the instructions that redirect each vDSO function, by symbol name. */
-export function vdsoJumps(): ReadonlyMap<string, Buffer> {
-  let address = SHARED_ADDRESS + CODE_OFFSET;
-  return new Map(
-    Object.entries(MACHINE_CODE_BY_FUNCTION).map(([name, instructions]) => {
-      const jump = Buffer.from('b800000000ffe0', 'hex'); // mov eax, address; jmp rax
-      jump.writeUInt32LE(address, 1);
-      address += instructions.join('').length / 2;
-      return [name, jump];
-    }),
-  );
-}
+export const clock: Architecture['clock'] = {
+  code: Buffer.from(Object.values(MACHINE_CODE_BY_FUNCTION).flat().join(''), 'hex'),
+  jumps(start) {
+    let address = start;
+    return new Map(
+      Object.entries(MACHINE_CODE_BY_FUNCTION).map(([name, instructions]) => {
+        const jump = Buffer.from('b800000000ffe0', 'hex'); // mov eax, address; jmp rax
+        jump.writeUInt32LE(address, 1);
+        address += instructions.join('').length / 2;
+        return [name, jump];
+      }),
+    );
+  },
+};

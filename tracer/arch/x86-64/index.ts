@@ -1,0 +1,38 @@
+import type { Architecture } from '../architecture.ts';
+import { clock } from './clock.ts';
+import { encodeRegisters } from './gdb.ts';
+import { decode, isLibraryStub, setsFramePointer } from './instructions.ts';
+import { ARGUMENT_REGISTERS, REGISTERS } from './registers.ts';
+import { skewedClock } from './skewed-clock.ts';
+import { goroutineRegisters, interruptedStackPointers } from './stacks.ts';
+import { STAT, SYSCALL_NAMES } from './syscalls.ts';
+import { findUnrepeatable, trapFor } from './unrepeatable.ts';
+
+const { rip, rsp, rbp, fsBase, originalRax, rax } = REGISTERS;
+
+export const x86_64: Architecture = {
+  id: 'x64',
+  name: 'x86-64',
+  elfMachine: 62,
+  seccompId: 0xc000003e,
+  syscallNames: SYSCALL_NAMES,
+  stat: STAT,
+  registers: {
+    pc: rip,
+    sp: rsp,
+    fp: rbp,
+    threadPointer: fsBase,
+    call: originalRax,
+    nextCall: rax,
+    result: rax,
+  },
+  argumentRegisters: ARGUMENT_REGISTERS,
+  registerBytes: { general: 216, float: 512 },
+  syscallInstruction: Buffer.from('0f05', 'hex'),
+  breakpoint: { byte: 0xcc, length: 1 },
+  code: { decode, isLibraryStub, setsFramePointer, findUnrepeatable, trapFor },
+  stacks: { dwarf: { sp: 7, fp: 6 }, redZone: 128, interruptedStackPointers, goroutineRegisters },
+  clock,
+  skewedClock,
+  gdb: { architecture: 'i386:x86-64', encodeRegisters },
+};

@@ -1,0 +1,29 @@
+/** The two pages that the tracer shares with every process. The first holds data, the second `arch.clock.code`. */
+
+/**
+ * The address of the shared pages. Unused in ordinary programs and under sanitizers, and low enough for a 7-byte jump.
+ */
+export const SHARED_ADDRESS = 0x70000000;
+export const SHARED_SIZE = 8192;
+export const CODE_OFFSET = 4096;
+
+/** Byte offsets in the data page. Times are 64-bit counts of ns. */
+export const DATA_OFFSETS = {
+  now: 0,
+  /** Multiplies the duration of each reading. */
+  scale: 8,
+  /** How many more times the thread may read the clock before it must let other threads run. */
+  budget: 16,
+  /** The processor of the running thread, in 32 bits. */
+  cpu: 32,
+  /** How often the clock was read in this step. */
+  reads: 24,
+  /** Sixteen offsets from `now`, by clock id. */
+  offsets: 64,
+  /** Sixteen bytes that stay zero, used as an expired timeout. */
+  zero: 256,
+  /** The 32-bit durations of the first 32 readings in a step. Further readings repeat the first eight. */
+  durations: 288,
+  /** Space for arguments that the tracer substitutes. */
+  scratch: 512,
+} as const;
