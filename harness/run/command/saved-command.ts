@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { HOLDS_FILE } from '../../../tracer/index.ts';
 import { locateProject, replaceFolderInPaths } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
+import { keepBuild } from '../runners/build/build-store.ts';
 import type { SeedSettings } from './traced-runs.ts';
 
 const COMMAND_FILE = 'command.json';
@@ -40,6 +41,7 @@ export const isCommandFolder = (folder: string): boolean => existsSync(join(fold
 
 export function saveCommand(folder: string, command: Omit<SavedCommand, 'cwd'>, cwd = process.cwd()): void {
   const saved = savedCommandSchema.parse({ ...command, cwd });
+  keepBuild(saved.argv);
   writeFileSync(join(folder, COMMAND_FILE), `${JSON.stringify(saved, null, 2)}\n`);
 }
 

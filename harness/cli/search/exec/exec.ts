@@ -13,7 +13,7 @@ import {
   type CommandRun,
 } from '../../../run/command/command-engine.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
-import { BuildError, needsBuildStep, buildTests } from '../../../run/command/test-runners.ts';
+import { BuildError, needsBuildStep, buildTests } from '../../../run/runners/build/build-tests.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';

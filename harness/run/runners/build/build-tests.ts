@@ -1,0 +1,97 @@
+/**
+ * `go test`, `cargo test` and `cargo nextest run` compile before they test, and Go also skips tests whose results it has
+ * cached. So they run once, outside the tracer, with a recorder in place of each test program. The seeds then run only
+ * those programs.
+ */
+import { readFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
+import { hashOfFile } from '../../../../tracer/index.ts';
+import { installBuild, outsideName, removeUnusedBuilds, SCRIPT_FILE, shortHash } from './build-store.ts';
+import { BuildError, type TestProgram } from './build-tool.ts';
+import { CARGO_BUILD, NEXTEST_BUILD } from './cargo-build.ts';
+import { GO_BUILD } from './go-build.ts';
+import { cacheFolder, holdsInheritedValue } from './inherited-values.ts';
+import { recordBuild, type BuildCommand } from './recorder.ts';
+import { scriptFor } from './script.ts';
+
+export { BuildError };
+
+const BUILD_TOOLS = [GO_BUILD, CARGO_BUILD, NEXTEST_BUILD];
+/** Names a program of the package that its tests may start. */
+const HELPER_VARIABLE = /^(?:CARGO|NEXTEST)_BIN_EXE_/;
+
+export const needsBuildStep = (argv: readonly string[]): boolean => parseBuildCommand(argv) !== undefined;
+
+/**
+ * Builds the programs into a folder below `folder`, and returns the command that runs them. The same sources give the
+ * same command, and changed programs another. Removes the builds that no recording or running process uses.
+ */
+export async function buildTests(
+  argv: readonly string[],
+  folder: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const command = parseBuildCommand(argv)!;
+  return recordBuild(command, signal, (finished) => {
+    const found = command.tool.testPrograms(finished);
+    if (found === undefined) throw new BuildError(`the build failed:\n${finished.output}`);
+    if (found.length === 0) throw new BuildError(`the command has no tests to run:\n${finished.output}`);
+    // The tools start the programs in parallel.
+    const programs = found
+      .map((program) => ({ program, key: sortKey(program) }))
+      .sort((one, other) => (one.key < other.key ? -1 : 1))
+      .map(({ program }) => program);
+    const helpers = programs.flatMap(({ variables }) =>
+      Object.entries(variables).flatMap(([name, path]) =>
+        HELPER_VARIABLE.test(name) ? hashOfFile(path) : [],
+      ),
+    );
+    const neutralScript = scriptFor(programs, identityOf);
+    const build = resolve(folder, shortHash([neutralScript, ...helpers].join('\n')));
+    const holdsValues = (): boolean =>
+      holdsInheritedValue(Buffer.from(neutralScript)) ||
+      programs.some(({ file }) => holdsInheritedValue(readFileSync(file)));
+    install(
+      programs,
+      build,
+      command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined),
+    );
+    removeUnusedBuilds(resolve(folder));
+    return ['sh', join(build, SCRIPT_FILE)];
+  });
+}
+
+/** With `privateFolder`, the build's own folder only refers to the script and the programs. */
+function install(programs: readonly TestProgram[], build: string, privateFolder: string | undefined): void {
+  const home = privateFolder === undefined ? build : join(privateFolder, outsideName(build));
+  // The tool overwrites a program that it keeps. The copy is beside it, because it may look for files there.
+  const pathOf = (program: TestProgram): string =>
+    program.isKept
+      ? `${program.file}.${outsideName(build)}`
+      : join(home, String(programs.indexOf(program) + 1), program.name);
+  const script = join(home, SCRIPT_FILE);
+  const isPrivate = home !== build;
+  installBuild(
+    build,
+    [
+      ...programs.map((program) => ({ path: pathOf(program), source: program.file })),
+      { path: script, text: scriptFor(programs, pathOf) },
+      ...(isPrivate ? [{ path: join(build, SCRIPT_FILE), text: `. ${shellWord(script)}\n` }] : []),
+    ],
+    [...(isPrivate ? [home] : []), ...new Set(programs.filter(({ isKept }) => isKept).map(pathOf))],
+  );
+}
+
+function parseBuildCommand(words: readonly string[]): BuildCommand | undefined {
+  const start =
+    basename(words[0]!) === 'env' ? words.findIndex((word, at) => at > 0 && !/^\w+=/.test(word)) : 0;
+  const argv = words.slice(start);
+  const tool = start === -1 ? undefined : BUILD_TOOLS.find((candidate) => candidate.matches(argv));
+  return tool && { prefix: words.slice(0, start), argv, tool };
+}
+
+const identityOf = ({ identity, file }: TestProgram): string => identity ?? hashOfFile(file) ?? file;
+
+const sortKey = (program: TestProgram): string =>
+  [program.cwd, program.kind, program.title ?? program.name, identityOf(program)].join('\0');

@@ -1,0 +1,65 @@
+/** The interface of a tool that compiles test programs and then starts them, such as `go test`. */
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** A problem with the tests or the tool. The message includes the tool's output. */
+export class BuildError extends Error {
+  override readonly name = 'BuildError';
+}
+
+/** A start of a program by the tool, as the recorder saw it. */
+export interface RecordedProgram {
+  /** The recorder's name for this start, which it has in `$id`. */
+  readonly id: string;
+  /** The program's file name, and where its contents are now. */
+  readonly name: string;
+  readonly file: string;
+  /** Whether `file` is where the tool keeps the program, rather than a copy of a temporary file. */
+  readonly isKept: boolean;
+  readonly cwd: string;
+  readonly args: readonly string[];
+  /** The variables that the tool added to the inherited ones, or changed. */
+  readonly variables: Variables;
+}
+
+/** What the output of a program must show: the results of Go tests or of Rust tests, or nothing for a doc test. */
+export type ProgramKind = 'go test' | 'cargo test' | 'doc test';
+
+export interface TestProgram extends Omit<RecordedProgram, 'id'> {
+  /** Absent for `go run` and `cargo run`. */
+  readonly kind?: ProgramKind;
+  /** Names the program in the output. Defaults to `name`. */
+  readonly title?: string;
+  /** Whether the program passes by failing. */
+  readonly mustFail?: boolean;
+  /** A variable in which the program expects its own path. */
+  readonly pathVariable?: string;
+  /** Identifies a program whose file differs between builds of the same sources. Defaults to the file's hash. */
+  readonly identity?: string;
+}
+
+export interface FinishedBuild {
+  readonly argv: readonly string[];
+  readonly exitCode: number | undefined;
+  /** Without colors. */
+  readonly output: string;
+  readonly programs: readonly RecordedProgram[];
+}
+
+export interface BuildTool {
+  matches(argv: readonly string[]): boolean;
+  /** Returns the command that makes the tool start `sh recorder` with each program and its arguments. */
+  withRecorder(argv: readonly string[], recorder: string): readonly string[];
+  /**
+   * The recorder's shell commands, which get the program and its arguments. `record` saves the start, and `keep` then
+   * saves a program that the tool will delete.
+   */
+  readonly recorder: string;
+  /** Returns what each seed runs, or undefined if the build failed. */
+  testPrograms(build: FinishedBuild): readonly TestProgram[] | undefined;
+  /**
+   * Returns a folder among the tool's own files for builds that may hold inherited values in any form, or undefined if a
+   * search for the values finds all that they hold.
+   */
+  privateFolder(build: FinishedBuild): string | undefined;
+}

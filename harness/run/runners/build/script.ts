@@ -1,0 +1,43 @@
+/** The script that each seed runs. It starts the test programs in turn, and fails if one does. */
+import { relative } from 'node:path';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
+import type { TestProgram } from './build-tool.ts';
+
+/** `pathOf` returns where a program is installed. */
+export function scriptFor(
+  programs: readonly TestProgram[],
+  pathOf: (program: TestProgram) => string,
+): string {
+  const lines = programs.flatMap((program) => {
+    const { kind, name, title = name, cwd, mustFail } = program;
+    const command = commandFor(program, pathOf(program));
+    if (kind === undefined) return [command];
+    const label = `${title} in ${relative('.', cwd) || '.'}`;
+    const heading = `printf '%s\\n' ${shellWord(`[${kind}] ${label}`)}`;
+    const failure = `printf 'FAIL %s (exit code %s)\\n' ${shellWord(label)} $status`;
+    if (mustFail === true)
+      return [heading, `(${command}) >/dev/null 2>&1 && { status=101; echo '${NO_PANIC}'; ${failure}; }`];
+    // A single program replaces the shell, so that the tracer sees a signal that kills it.
+    return [heading, programs.length === 1 ? command : `(${command}) || { status=$?; ${failure}; }`];
+  });
+  return ['status=0', ...lines, 'exit $status', ''].join('\n');
+}
+
+const NO_PANIC = 'error: the example is marked should_panic, but it did not panic';
+
+function commandFor({ cwd, args, variables, pathVariable }: TestProgram, path: string): string {
+  const all = Object.entries({ ...variables, ...(pathVariable !== undefined && { [pathVariable]: path }) });
+  // `env` would take a path with an equals sign for an assignment.
+  const program = path.includes('=') ? ['nice', '-n0', path] : [path];
+  const words = [...all.map(assignment), ...[...program, ...args].map(shellWord)];
+  return `cd ${shellWord(cwd)} && exec env ${words.join(' ')}`;
+}
+
+/** A tool extends search paths. The inherited part is left to the seed's own environment. */
+function assignment([name, value]: readonly [string, string]): string {
+  const searchPath = /(?:^|_)(LD_LIBRARY_PATH)$|^(PATH)$/.exec(name)?.slice(1).join('') ?? '';
+  const inherited = process.env[searchPath] ?? '';
+  return inherited !== '' && value.endsWith(`:${inherited}`)
+    ? `${shellWord(`${name}=${value.slice(0, -inherited.length)}`)}"$${searchPath}"`
+    : shellWord(`${name}=${value}`);
+}
