@@ -80,7 +80,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
     case FUTEX_OPERATION.tryLock:
       return tryLock(thread, world, at(0));
     case FUTEX_OPERATION.unlock:
-      if ((readFutexWord(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
+      if ((readFutexWord(thread, at(0)) & OWNER) !== thread.id) return -errno.EPERM;
       memory.store(thread.arg(0), encodeInts(0));
       futexes.wake(at(0), Infinity);
       return 0;
@@ -116,9 +116,9 @@ function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second:
 function tryLock(thread: Thread, { threads }: World, futex: Futex): number {
   const value = readFutexWord(thread, futex);
   const owner = value & OWNER;
-  if (owner === thread.tid) return -errno.EDEADLK;
-  if (owner !== 0) return threads.find(owner) === undefined ? -errno.ESRCH : -errno.EAGAIN;
-  thread.memory.store(futex.address, encodeInts(thread.tid | (value & (OWNER_DIED | WAITERS))));
+  if (owner === thread.id) return -errno.EDEADLK;
+  if (owner !== 0) return threads.findById(owner) === undefined ? -errno.ESRCH : -errno.EAGAIN;
+  thread.memory.store(futex.address, encodeInts(thread.id | (value & (OWNER_DIED | WAITERS))));
   return 0;
 }
 

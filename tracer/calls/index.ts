@@ -8,7 +8,7 @@ import { descriptorCalls } from './files/descriptors.ts';
 import { durabilityCalls } from './files/durability.ts';
 import { futexCalls } from './futex.ts';
 import { quietHandler, type Handler } from './handler.ts';
-import { POLLING_CALLS } from './lists.ts';
+import { NAMING_CALLS, POLLING_CALLS } from './lists.ts';
 import { lockCalls } from './files/locks.ts';
 import { machineCalls } from './machine.ts';
 import { directoryEntryCalls } from './files/names.ts';
@@ -26,9 +26,13 @@ import { socketCalls } from './network/sockets.ts';
 import { spliceCalls } from './files/splice.ts';
 import { timeCalls } from './time.ts';
 import { timerCalls } from './timers.ts';
+import { pathTranslators } from './translation/paths.ts';
+import { processIdTranslators } from './translation/process-ids.ts';
+import { withTranslation } from './translation/translation.ts';
 import { writeCalls } from './files/write.ts';
 
 const HANDLER_TABLES = [
+  { [NAMING_CALLS]: quietHandler(() => PASS_THROUGH) },
   affinityCalls,
   aioCalls,
   attributeCalls,
@@ -61,6 +65,11 @@ const HANDLERS = new Map(
     splitWords(names).map((name) => [syscallNumber(name), handler] as const),
   ),
 );
+
+for (const table of [pathTranslators, processIdTranslators])
+  for (const [names, translate] of Object.entries(table))
+    for (const syscall of splitWords(names).map(syscallNumber))
+      HANDLERS.set(syscall, withTranslation(HANDLERS.get(syscall)!, translate));
 
 export function handlerOf(syscall: number): Handler | undefined {
   return HANDLERS.get(syscall) ?? (isKnownSyscall(syscall) ? undefined : missingCall);

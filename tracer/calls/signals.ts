@@ -3,6 +3,7 @@ import { syscallNumber } from '../client/syscall-names.ts';
 import { errno, POLLIN, signals, sys } from '../kernel/libc.ts';
 import { totalLength, readLong, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
+import { prepareRobustLocks } from '../world/robust-locks.ts';
 import {
   readSignalMasks,
   signalBit,
@@ -23,6 +24,8 @@ import { signalMaskArgument, signalMaskAt } from './poll.ts';
 import { DESCRIPTOR_FLAGS, EVENTFD } from './timers.ts';
 
 const SIGTIMEDWAIT = syscallNumber('rt_sigtimedwait');
+/** These calls take the signal as their third argument, and the others as their second. */
+const THREAD_GROUP_CALLS = ['tgkill', 'rt_tgsigqueueinfo'].map(syscallNumber);
 const SIGINFO_SIZE = 128;
 const ALL_PROCESSES_PID = -1;
 const SA_NOCLDSTOP = 1;
@@ -56,14 +59,16 @@ export const signalCalls: HandlerTable = {
     return PASS_THROUGH;
   }),
   rt_sigqueueinfo: stepHandler((thread, world) => sendToProcess(thread, world, thread.intArg(0))),
-  pidfd_send_signal: stepHandler((thread, world) =>
-    sendToProcess(thread, world, Number(thread.descriptor(0)?.info('Pid'))),
-  ),
+  pidfd_send_signal: stepHandler((thread, world) => {
+    // The descriptor may also be that of the process's folder in `/proc`.
+    const target = thread.descriptor(0);
+    return sendToProcess(thread, world, Number(target?.info('Pid') ?? target?.path.replace('/proc/', '')));
+  }),
   tkill: stepHandler((thread, world) => sendToThread(thread, world, thread.intArg(0), thread.intArg(1))),
   'tgkill rt_tgsigqueueinfo': stepHandler((thread, world) =>
     world.threads.find(thread.intArg(1))?.process.pid === thread.intArg(0)
       ? sendToThread(thread, world, thread.intArg(1), thread.intArg(2))
-      : PASS_THROUGH,
+      : checkTarget(thread),
   ),
   pause: stepHandler(function* (): Task {
     yield {};
@@ -116,10 +121,13 @@ function send(
   only?: Thread,
 ): Outcome | Task {
   const { threads, jobs } = world;
-  if (targets.length === 0 || signal === 0) return PASS_THROUGH;
+  if (signal === 0) return PASS_THROUGH;
+  if (targets.length === 0) return checkTarget(thread);
   if (signal === signals.SIGKILL) {
     for (const target of targets) if (target !== thread.process) threads.kill(target);
-    return targets.includes(thread.process) ? PASS_THROUGH : 0;
+    if (!targets.includes(thread.process)) return 0;
+    prepareRobustLocks(thread.process.threads);
+    return PASS_THROUGH;
   }
   const receivers = targets.flatMap(({ threads: [first] }) => only ?? first ?? []);
   // The kernel gets SIGCONT and the stop signals only if a program wants to see them.
@@ -134,6 +142,11 @@ function send(
   }
   if (isUnseen) for (const receiver of stopped) jobs.stop(receiver.process, signal);
   return thread.process.isStopped ? waitUntilContinued(world) : result;
+}
+
+/** Runs the call without its signal. The target has ended, does not exist, or is not part of the run. */
+function checkTarget(thread: Thread): number {
+  return thread.execute(THREAD_GROUP_CALLS.includes(thread.syscall) ? { 2: 0 } : { 1: 0 });
 }
 
 function observesSigcont(thread: Thread): boolean {

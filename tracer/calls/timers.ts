@@ -133,7 +133,7 @@ function createTimer(thread: Thread, world: World): number {
   const event =
     thread.arg(1) === 0 ? encodeInts(id, 0, signals.SIGALRM, 0, 0) : memory.load(thread.arg(1), 20);
   const [signal, notify, tid] = [event.readInt32LE(8), event.readInt32LE(12), event.readInt32LE(16)];
-  const target = notify === SIGEV.threadId ? world.threads.find(tid) : undefined;
+  const target = notify === SIGEV.threadId ? world.threads.findById(tid) : undefined;
   const isValid =
     notify === SIGEV.threadId
       ? target?.process === process
@@ -151,7 +151,7 @@ function createTimer(thread: Thread, world: World): number {
       128,
     );
     if (target === undefined) sys.queueToProcess(process.pid, signal, info);
-    else sys.queueToThread(process.pid, tid, signal, info);
+    else sys.queueToThread(process.pid, target.tid, signal, info);
     hasSent = true;
     onSignalSent(process, target);
   };

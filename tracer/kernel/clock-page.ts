@@ -24,6 +24,8 @@ export const DATA_OFFSETS = {
   zero: 256,
   /** The 32-bit durations of the first 32 readings in a step. Further readings repeat the first eight. */
   durations: 288,
+  /** The message with which a thread passes a descriptor to the tracer. */
+  passedDescriptor: 416,
   /** Space for arguments that the tracer substitutes. */
   scratch: 512,
 } as const;

@@ -3,7 +3,7 @@ import { arch } from '../arch/index.ts';
 import { processor } from '../arch/processor.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { sys } from './libc.ts';
-import type { Memory } from './memory.ts';
+import { readLong, type Memory } from './memory.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type ThreadStopWaiter } from './stops.ts';
 
 const PTRACE = {
@@ -20,7 +20,10 @@ const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 export const REGISTER = arch.registers;
 const ARGUMENT_REGISTERS = arch.argumentRegisters;
 const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
-const CLONE_VM = 0x100;
+const READ = syscallNumber('read');
+const CLONE_FLAGS = { sharesMemory: 0x100, setsParentTid: 0x100000, setsChildTid: 0x1000000 } as const;
+/** Offsets in `clone_args`. */
+const CLONE_ARGS = { childTid: 16, parentTid: 24, size: 32 } as const;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after a breakpoint. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
 const SYSCALL_LENGTH = arch.syscallInstruction.length;
@@ -45,6 +48,8 @@ export class Tracee {
   syscall = -1;
   /** Whether the thread is stopped before the call in `syscall`, after that call, or elsewhere. */
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
+  /** Replaces the result of the call in which the thread has stopped to report a new thread or process. */
+  pendingResult: number | undefined;
   readonly #stopWaiter: ThreadStopWaiter;
   readonly #registers = new Int32Array(arch.registerBytes.general / 4);
   /** Whether `replaceCall` is in effect. */
@@ -101,6 +106,10 @@ export class Tracee {
   ): number {
     this.position = 'elsewhere';
     processor.renewTraps();
+    if (this.pendingResult !== undefined) {
+      const atExit = this.#returnFromCall(this.pendingResult);
+      if (request === 'syscall') return atExit;
+    }
     sys.ptrace(PTRACE[request], this.tid, 0, signal);
     const status = this.#stopWaiter.nextStatus(
       this.tid,
@@ -169,13 +178,25 @@ export class Tracee {
     return message[0]!;
   }
 
-  /** Call when this thread has created a process. Returns whether the child shares its memory instead of a copy. */
-  sharesMemoryWithChild(memory: Memory): boolean {
+  /**
+   * Call when this thread has created a thread or process. Returns whether the child shares its memory, and the
+   * addresses at which the kernel has stored the child's id for each of the two.
+   */
+  readCreation(memory: Memory): { sharesMemory: boolean; parentTid?: number; childTid?: number } {
     this.loadRegisters();
     const call = this.register(REGISTER.call);
-    if (call !== CLONE && call !== CLONE3) return call === VFORK;
-    const flags = call === CLONE ? this.intArg(0) : memory.readStruct(this.arg(0), 4).readInt32LE();
-    return (flags & CLONE_VM) !== 0;
+    if (call !== CLONE && call !== CLONE3) return { sharesMemory: call === VFORK };
+    const args = call === CLONE3 ? memory.readStruct(this.arg(0), CLONE_ARGS.size) : undefined;
+    const flags = args?.readInt32LE() ?? this.intArg(0);
+    return {
+      sharesMemory: (flags & CLONE_FLAGS.sharesMemory) !== 0,
+      ...((flags & CLONE_FLAGS.setsParentTid) !== 0 && {
+        parentTid: args ? readLong(args, CLONE_ARGS.parentTid) : this.arg(2),
+      }),
+      ...((flags & CLONE_FLAGS.setsChildTid) !== 0 && {
+        childTid: args ? readLong(args, CLONE_ARGS.childTid) : this.arg(3),
+      }),
+    };
   }
 
   /** Makes the system call return `result`. A call that has not run is skipped. */
@@ -217,6 +238,34 @@ export class Tracee {
     return this.#runCallAt(instruction, syscall, { 3: 0, 4: 0, 5: 0, ...args });
   }
 
+  /** Lets `work` make system calls in a thread that stands before or after one of its own, and leaves it as it was. */
+  withSideCalls<Result>(work: (call: (syscall: number, ...args: number[]) => number) => Result): Result {
+    const [cached, { position }] = [this.#registers.slice(), this];
+    this.loadRegisters();
+    const actual = this.#registers.slice();
+    const instruction = this.register(REGISTER.pc) - SYSCALL_LENGTH;
+    const result = this.runWithSignalsBlocked(() => {
+      const value = work((syscall, ...args) =>
+        this.position === 'before'
+          ? this.execute(Object.fromEntries(args.entries()), syscall)
+          : this.inject(instruction, syscall, args),
+      );
+      if (position === 'before' && this.position === 'after') {
+        // Any call that the filter stops will do, because the kernel reads the registers again after the stop.
+        this.setRegister(REGISTER.pc, instruction);
+        this.setRegister(REGISTER.nextCall, READ);
+        this.storeRegisters();
+        this.#runUntil(PTRACE.cont, (status) => stopEvent(status) === PTRACE_EVENT.seccomp);
+      }
+      return value;
+    });
+    this.#registers.set(actual);
+    this.storeRegisters();
+    this.#registers.set(cached);
+    this.position = position;
+    return result;
+  }
+
   /** Makes the thread appear to stand at another call, until the returned function is called. */
   replaceCall(syscall: number, changes: ArgumentChanges): () => void {
     const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isCallReplaced];
@@ -253,13 +302,26 @@ export class Tracee {
   }
 
   /** Runs the thread to the next entry or exit of a system call. */
-  runToSyscallStop(): void {
+  runToSyscallStop(): number {
+    return this.#runUntil(PTRACE.syscall, (status) => stopSignal(status) === SYSCALL_STOP);
+  }
+
+  #runUntil(request: number, isReached: (status: number) => boolean): number {
     for (;;) {
-      sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
+      sys.ptrace(request, this.tid, 0, 0);
       const status = this.#stopWaiter.nextStatus(this.tid);
       if (!isStop(status)) throw new ThreadEndedError(status);
-      if (stopSignal(status) === SYSCALL_STOP) return;
+      if (isReached(status)) return status;
     }
+  }
+
+  #returnFromCall(result: number): number {
+    this.pendingResult = undefined;
+    const status = this.runToSyscallStop();
+    this.loadRegisters();
+    this.setRegister(REGISTER.result, result);
+    this.storeRegisters();
+    return status;
   }
 
   #runCallAt(instruction: number, syscall: number, changes: ArgumentChanges): number {

@@ -25,7 +25,7 @@ export class CallLog implements Observer {
     const { steps, hash } = this.#stepLog;
     const args = [0, 1, 2, 3].map((index) => thread.arg(index).toString(16)).join(', ');
     const call = `${syscallName(thread.syscall)}(${args})`;
-    const fields = [steps + 1, hash.slice(-8), this.#clock.now, thread.process.group.name, thread.tid, call];
+    const fields = [steps + 1, hash.slice(-8), this.#clock.now, thread.process.group.name, thread.id, call];
     if (this.#lines.push(`${fields.join('\t')}\n`) === BUFFERED_LINES) this.flush();
   }
 

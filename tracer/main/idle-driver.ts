@@ -12,7 +12,7 @@ import { SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
 import { throwIfError } from '../kernel/libc.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Scheduler } from '../schedule/scheduler.ts';
-import type { Group, Thread } from '../world/thread.ts';
+import type { Group, IdPair, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
 /** A driver that is still active after this many steps has a periodic timer. */
@@ -23,12 +23,12 @@ const MAX_NEW_DESCRIPTORS = 8;
 export class IdleDriver {
   readonly pid: number;
   /** The main thread is first. Each is stopped before the system call in which it waits. */
-  readonly #tids: readonly number[];
+  readonly #ids: readonly IdPair[];
   readonly #descriptors: readonly string[];
 
   private constructor({ root, threads }: World) {
     this.pid = root!.pid;
-    this.#tids = threads.allThreads.map(({ tid }) => tid);
+    this.#ids = threads.allThreads.map(({ tid, id }) => [tid, id]);
     this.#descriptors = descriptorsOf(this.pid);
   }
 
@@ -42,7 +42,7 @@ export class IdleDriver {
     if (!runUntilIdle(scheduler)) return false;
     const added = descriptorsOf(this.pid).filter((target) => !this.#descriptors.includes(target));
     return (
-      scheduler.world.threads.allThreads.map(({ tid }) => tid).join() === this.#tids.join() &&
+      scheduler.world.threads.allThreads.map(({ tid, id }) => [tid, id]).join() === this.#ids.join() &&
       added.length <= MAX_NEW_DESCRIPTORS &&
       !added.some((target) => target.startsWith('socket:'))
     );
@@ -50,9 +50,9 @@ export class IdleDriver {
 
   /** Makes the driver the root of `world`. Each of its threads then begins its wait again. */
   becomeRootProcess(world: World, group: Group): void {
-    const main = world.threads.addProcess(this.pid, group);
+    const main = world.threads.addProcess(this.pid, group, undefined, this.#ids[0]![1]);
     world.root = main.process;
-    for (const tid of this.#tids.slice(1)) world.threads.addThread(tid, main.process).loadCall();
+    for (const [tid, id] of this.#ids.slice(1)) world.threads.addThread(tid, main.process, id).loadCall();
     main.loadCall();
     joinRun(main, world);
   }
@@ -70,15 +70,14 @@ function runUntilIdle(scheduler: Scheduler): boolean {
 /** Gives the driver the run's clock, and its main thread the run's namespaces. Other threads only work on files. */
 function joinRun(thread: Thread, world: World): void {
   thread.runWithSignalsBlocked(() => {
-    const tracer = throwIfError(
-      'pidfd_open',
-      thread.execute({ 0: process.pid, 1: 0 }, syscallNumber('pidfd_open')),
-    );
+    thread.execute({ 0: SHARED_ADDRESS, 1: SHARED_SIZE }, syscallNumber('munmap'));
     const instruction = thread.register(REGISTER.pc) - arch.syscallInstruction.length;
     const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
-    throwIfError('setns', inject('setns', tracer, RUN_NAMESPACES));
-    inject('close', tracer);
-    inject('munmap', SHARED_ADDRESS, SHARED_SIZE);
+    if (world.isolation.network) {
+      const tracer = throwIfError('pidfd_open', inject('pidfd_open', process.pid, 0));
+      throwIfError('setns', inject('setns', tracer, RUN_NAMESPACES));
+      inject('close', tracer);
+    }
     mapClock(thread, inject, world.clock.file);
   });
   thread.restart();

@@ -14,6 +14,8 @@ import { stableEnvironment } from '../client/environment.ts';
 import { TRACER_FOLDER, type TracerStart } from '../client/protocol.ts';
 import { throwIfError, sys } from '../kernel/libc.ts';
 import { encodeLongs, readLong } from '../kernel/memory.ts';
+import { Mounts } from '../world/mounts.ts';
+import type { WorldOptions } from '../world/world.ts';
 import { startLoopback } from './loopback.ts';
 
 const TMP = '/tmp';
@@ -30,8 +32,8 @@ const RLIMIT_NUMBERS = { stack: 3, core: 4, files: 7 } as const;
 export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 
-/** Call once, inside a sandbox. Returns false if process ids cannot be reset, so that only one run is repeatable. */
-export function isolateTracer({ cpu, isolation, scratch }: TracerStart): boolean {
+/** Call once, inside a sandbox. */
+export function isolateTracer({ cpu, isolation, scratch }: TracerStart): void {
   // On one processor, a switch between the tracer and a thread costs least.
   const mask = Buffer.alloc(128);
   mask[cpu >> 3] = 1 << (cpu & 7);
@@ -44,27 +46,36 @@ export function isolateTracer({ cpu, isolation, scratch }: TracerStart): boolean
   setLimit(RLIMIT_NUMBERS.stack, 8 * 1024 * 1024);
   setLimit(RLIMIT_NUMBERS.core, 0);
   setLimit(RLIMIT_NUMBERS.files, 65_536);
-  return !isolation.pids || existsSync(LAST_PID);
 }
 
-/** Call before the first program of each run starts. Returns a private folder. */
+/** Call before the first program of each run starts. */
 export function isolateRun(
-  { isolation, scratch }: TracerStart,
+  { isolation, scratch, alias }: TracerStart,
   visiblePaths: readonly string[],
   firstPid: number,
-): string {
+): Pick<WorldOptions, 'isolation' | 'folder' | 'mounts' | 'numbering'> {
   if (isolation.network) {
     throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
     sys.sethostname('localhost', 'localhost'.length);
     startLoopback();
   }
   const folder = isolation.mounts ? mountPrivateFolders(visiblePaths) : emptyScratchFolder(scratch);
-  if (isolation.pids && existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
-  return folder;
+  const mounts = new Mounts(isolation.mounts, folder);
+  if (!isolation.mounts) {
+    mounts.redirect(TRACER_FOLDER, folder);
+    if (!needsSharedMemory(visiblePaths)) mounts.mountEmpty(SHARED_MEMORY, 0o1777);
+    if (alias !== undefined) mounts.redirect(alias.shownAs, alias.path);
+  }
+  const areReal = isolation.pids && existsSync(LAST_PID);
+  if (areReal) writeFileSync(LAST_PID, String(firstPid - 1));
+  return { isolation, folder, mounts, numbering: { areReal, first: firstPid } };
 }
 
+const needsSharedMemory = (visiblePaths: readonly string[]): boolean =>
+  visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`));
+
 function mountPrivateFolders(visiblePaths: readonly string[]): string {
-  if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmptyTmpfs(SHARED_MEMORY);
+  if (!needsSharedMemory(visiblePaths)) mountEmptyTmpfs(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
   mountPrivateTmp(visiblePaths);
@@ -85,9 +96,8 @@ export function linkFixedHomeFolder(
   env: Readonly<Record<string, string>>,
   folder: string,
 ): Record<string, string> {
-  const link = join(folder, 'home');
-  symlinkSync(env['HOME'] || '/', link);
-  return stableEnvironment({ ...env, HOME: link });
+  symlinkSync(env['HOME'] || '/', join(folder, 'home'));
+  return stableEnvironment({ ...env, HOME: join(TRACER_FOLDER, 'home') });
 }
 
 /** Sets the soft limit, as far as the hard limit allows. */

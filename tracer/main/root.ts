@@ -2,7 +2,7 @@
 import { processor } from '../arch/processor.ts';
 import { afterExec } from './exec.ts';
 import { seccompFilter } from '../kernel/filter.ts';
-import { throwIfError, signals, sys } from '../kernel/libc.ts';
+import { errno, throwIfError, sys } from '../kernel/libc.ts';
 import { encodeLongs } from '../kernel/memory.ts';
 import { spawnShell } from '../kernel/spawn.ts';
 import { PTRACE_EVENT, isStop, stopEvent } from '../kernel/stops.ts';
@@ -13,7 +13,7 @@ import type { World } from '../world/world.ts';
 const PTRACE_SEIZE = 0x4206;
 /** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
 const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
-const WUNTRACED = 2;
+const [AF_UNIX, STREAM_CLOSED_ON_EXEC] = [1, 0x80001];
 const PR_SET_NO_NEW_PRIVS = 38;
 /** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
 const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
@@ -27,12 +27,22 @@ export interface RootOptions {
 }
 
 export function startRoot(world: World, { argv, env, stdio, group }: RootOptions): void {
-  const pid = spawnShell('kill -STOP $$; exec "$@"', argv, env, stdio);
-  while (sys.wait4(pid, null, WUNTRACED, null) !== pid);
+  const ends = new Int32Array(2);
+  throwIfError('socketpair', sys.socketpair(AF_UNIX, STREAM_CLOSED_ON_EXEC, 0, ends));
+  const [gate = 0, shellEnd = 0] = ends;
+  // The shell waits until it is traced. If the tracer is killed before that, the shell ends too.
+  const fd = stdio.length;
+  const pid = spawnShell(`echo >&${fd} && read -r _ <&${fd} && exec ${fd}<&- && exec "$@"`, argv, env, [
+    ...stdio,
+    shellEnd,
+  ]);
+  sys.close(shellEnd);
+  while (sys.read(gate, Buffer.alloc(1), 1) === -errno.EINTR);
   throwIfError('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
   const thread = world.threads.addProcess(pid, group);
   world.root = thread.process;
-  sys.kill(pid, signals.SIGCONT);
+  sys.write(gate, Buffer.from('\n'), 1);
+  sys.close(gate);
   for (let status = thread.nextStop(); stopEvent(status) !== PTRACE_EVENT.exec; status = thread.resume()) {
     // The shell has printed why it cannot run the command.
     if (!isStop(status)) return world.threads.processEnded(thread, status);

@@ -75,7 +75,7 @@ export class Run {
       startedAt,
       queue,
       log: new StepLog(join(folder, STEPS_FILE)),
-      folder: isolateRun(
+      ...isolateRun(
         start,
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
         driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
@@ -83,7 +83,6 @@ export class Run {
       externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
       ),
-      isolation: start.isolation,
       stops: this.#stopWaiter,
     });
     this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);

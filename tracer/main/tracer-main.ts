@@ -21,7 +21,7 @@ const WAIT_ALL = 0x40000000;
 if (!isInitProcess(process.ppid)) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
 restoreCertificates();
 const start = JSON.parse(process.argv[2]!) as TracerStart;
-const canReset = isolateTracer(start);
+isolateTracer(start);
 if (start.alias !== undefined && start.isolation.mounts) mountAlias(start.alias);
 installWatchdog();
 const harnessChannel = new Descriptor(REQUEST_FD);
@@ -35,7 +35,7 @@ for (let request; (request = receive()) !== undefined; await setImmediate()) {
   idleDriver = action === 'trace' ? run.keepDriver() : run.startDriver();
   run.close(idleDriver !== undefined);
   const isClean = baseline.restore(idleDriver?.pid);
-  send({ summary, isReusable: canReset && isClean, hasDriver: idleDriver !== undefined });
+  send({ summary, isReusable: isClean, hasDriver: idleDriver !== undefined });
 }
 // Collect the driver, so that its CPU time counts as that of the harness's descendants.
 if (idleDriver !== undefined) sys.kill(idleDriver.pid, signals.SIGKILL);

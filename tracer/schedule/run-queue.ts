@@ -75,8 +75,8 @@ export class RunQueue implements ThreadQueue {
   #nextDriver(): Thread | undefined {
     const threads = this.#driver;
     const thread =
-      threads.length <= 1 ? threads[0] : (threads.find(({ tid }) => tid > this.#lastDriver) ?? threads[0]);
-    this.#lastDriver = thread?.tid ?? 0;
+      threads.length <= 1 ? threads[0] : (threads.find(({ id }) => id > this.#lastDriver) ?? threads[0]);
+    this.#lastDriver = thread?.id ?? 0;
     return thread;
   }
 }

@@ -73,7 +73,7 @@ export class Scheduler implements TurnContext {
   }
 
   #runThread(thread: Thread): TracerEnd | undefined {
-    const { isDriver, tid } = thread;
+    const { isDriver, id: tid } = thread;
     const syscall = thread.position === 'elsewhere' ? -1 : thread.syscall;
     const { world } = this;
     if (!isDriver) world.beginStep(thread);

@@ -5,7 +5,8 @@ import { MILLISECOND } from '../world/clock.ts';
 import { afterExec } from '../main/exec.ts';
 import { emulateInstruction, trapInLibrary } from '../probes/unrepeatable.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
-import { isInterrupted } from '../world/signals.ts';
+import { prepareRobustLocks } from '../world/robust-locks.ts';
+import { isFatal, isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
 import { PTRACE_EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
@@ -112,6 +113,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const isExiting =
     thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
   const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
+  if (isExiting) prepareRobustLocks(leavesProcess ? [thread] : process.threads);
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   world.tool?.beginStretch(thread);
   const clockReads = thread.isDriver
@@ -163,6 +165,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
         signal = world.jobs.beforeDelivery(thread, stopSignal(status));
         if (signal === 0) return false;
         if (!emulateInstruction(thread, signal, world)) {
+          if (thread.id !== thread.tid && isFatal(thread, signal)) prepareRobustLocks(process.threads);
           for (const observer of context.observers) observer.onSignal?.(thread, signal);
           break;
         }

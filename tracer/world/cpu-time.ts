@@ -65,7 +65,7 @@ export class CpuTime {
     const owner = ~(id >> 3);
     if ((id & PER_THREAD) === 0)
       return (owner === 0 ? thread.process : this.#threads.processes.get(owner))?.cpu;
-    const other = owner === 0 ? thread : this.#threads.find(owner);
+    const other = owner === 0 ? thread : this.#threads.findById(owner);
     return other?.process === thread.process ? other.cpu : undefined;
   }
 }

@@ -2,8 +2,8 @@
  * The tracer's copies of a process's file descriptors. A copy refers to the same open file, so the tracer can poll it
  * and write to it. A copy must be closed whenever the original is, or the file would stay open.
  */
-import { constants, fstatSync, readFileSync, readlinkSync, statSync } from 'node:fs';
-import { POLLIN, sys } from '../kernel/libc.ts';
+import { constants, existsSync, fstatSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { errno, POLLIN, sys } from '../kernel/libc.ts';
 
 const [F_GETFL, F_SETFL] = [3, 4];
 const ACCESS_MODE = 3;
@@ -152,12 +152,17 @@ export function readLinkTarget(link: string): string {
 }
 
 export class Descriptors {
+  readonly #pid: number;
   #pidfd: number;
+  readonly #receive: (number: number) => number;
   readonly #copiesByFd = new Map<number, Descriptor>();
 
-  constructor(pid: number, parent?: Descriptors) {
+  /** `receive` copies a descriptor where `pidfd_getfd` cannot. */
+  constructor(pid: number, receive: (number: number) => number, parent?: Descriptors) {
+    this.#pid = pid;
     this.#pidfd = sys.pidfdOpen(pid, 0);
-    for (const [number, { substitute }] of parent?.copiesByFd ?? []) this.attach(number, substitute);
+    this.#receive = receive;
+    for (const [number, descriptor] of parent?.copiesByFd ?? []) this.#keepSubstitute(number, descriptor);
   }
 
   /** The descriptors that the tracer has copied, by their number in the process. */
@@ -169,7 +174,9 @@ export class Descriptors {
   get(number: number): Descriptor | undefined {
     const cached = this.#copiesByFd.get(number);
     if (cached !== undefined) return cached;
-    const fd = sys.pidfdGetfd(this.#pidfd, number, 0);
+    let fd = this.#pidfd < 0 ? -errno.ENOSYS : sys.pidfdGetfd(this.#pidfd, number, 0);
+    if (number >= 0 && (fd === -errno.EPERM || fd === -errno.ENOSYS || fd === -errno.ESRCH))
+      fd = this.#receive(number);
     if (fd < 0) return undefined;
     const descriptor = new Descriptor(fd);
     this.#copiesByFd.set(number, descriptor);
@@ -203,7 +210,7 @@ export class Descriptors {
   afterExec(): void {
     for (const [number, descriptor] of [...this.#copiesByFd]) {
       this.#copiesByFd.delete(number);
-      this.attach(number, descriptor.substitute);
+      this.#keepSubstitute(number, descriptor);
       descriptor.close();
     }
   }
@@ -211,5 +218,12 @@ export class Descriptors {
   close(): void {
     for (const number of [...this.#copiesByFd.keys()]) this.forget(number);
     sys.close(this.#pidfd);
+  }
+
+  /** Call when the process has just been forked or has called `exec`, so that `number` is still that file, or closed. */
+  #keepSubstitute(number: number, descriptor: Descriptor): void {
+    if (descriptor.substitute === undefined || !existsSync(`/proc/${this.#pid}/fd/${number}`)) return;
+    this.#copiesByFd.set(number, descriptor.duplicate());
+    this.attach(number, descriptor.substitute);
   }
 }

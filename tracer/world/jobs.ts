@@ -10,6 +10,8 @@ import { PROCESS_CHANGED, type Threads } from './threads.ts';
 
 const TERMINAL_STOP_SIGNALS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
 const [SI_USER, CLD_STOPPED, CLD_CONTINUED, SI_KERNEL] = [0, 5, 6, 0x80];
+/** SI_USER, SI_MESGQ and SI_TKILL, for which the kernel fills in the sender's id. */
+const CODES_WITH_SENDER = [SI_USER, -3, -6];
 
 /** A process has stopped or continued. */
 export interface JobChange {
@@ -56,13 +58,21 @@ export class JobControl {
       this.stop(thread.process, signal);
       return 0;
     }
-    if (signal === signals.SIGCHLD || ITIMER_SIGNALS.includes(signal))
+    const translatesIds = !this.#threads.ids.areReal && signal !== signals.SIGSEGV;
+    if (translatesIds || signal === signals.SIGCHLD || ITIMER_SIGNALS.includes(signal))
       thread.editSignalInfo((info) => this.rewriteSignalInfo(thread.process, info));
     return signal;
   }
 
   /** Edits the `siginfo_t` of a signal that `receiver` takes, if the tracer has sent it or if it has real times. */
   rewriteSignalInfo(receiver: Process, info: Buffer): void {
+    this.#rewriteCause(receiver, info);
+    const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
+    if (CODES_WITH_SENDER.includes(code) || (signal === signals.SIGCHLD && code > 0))
+      info.writeInt32LE(this.#threads.ids.shown(info.readInt32LE(16)), 16);
+  }
+
+  #rewriteCause(receiver: Process, info: Buffer): void {
     const [signal, code, sender] = [info.readInt32LE(), info.readInt32LE(8), info.readInt32LE(16)];
     if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
       encodeInts(SI_KERNEL, 0, 0, 0).copy(info, 8);

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Random } from '../../nemesis/random.ts';
-import { throwIfError, sys } from '../kernel/libc.ts';
+import type { Mounts } from './mounts.ts';
 import type { Thread } from './thread.ts';
 
 /** A seed picks one of these. More processors add idle threads, and few schedules that four do not have. */
@@ -31,13 +31,13 @@ export class Processors {
   /** Returns the processor that `thread` appears to run on. */
   getCurrentCpu(thread: Thread): number {
     const allowed = this.getAllowedCpus(thread);
-    return allowed[thread.tid % allowed.length]!;
+    return allowed[thread.id % allowed.length]!;
   }
 
   /** Covers `CPU_FOLDER` with a description of these processors, each a core of its own. */
-  mount(): void {
+  mount(mounts: Mounts): void {
     if (!existsSync(CPU_FOLDER)) return;
-    throwIfError(`mounting ${CPU_FOLDER}`, sys.mount('faultline', CPU_FOLDER, 'tmpfs', 0, 'mode=755'));
+    const folder = mounts.mountEmpty(CPU_FOLDER, 0o755);
     const all = cpuList(this.cpuIds);
     const topology = (cpu: number): Record<string, string | number> => ({
       core_id: cpu,
@@ -59,7 +59,7 @@ export class Processors {
       ]),
     ];
     for (const [name, value] of entries) {
-      const path = join(CPU_FOLDER, name);
+      const path = join(folder, name);
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, `${value}\n`, { mode: 0o444 });
     }

@@ -64,6 +64,12 @@ export function isInterrupted(thread: Thread, wait: Wait): boolean {
   return (pending & ((effective & ~(wait.blockedSignals ?? blocked)) | (wait.awaitedSignals ?? 0n))) !== 0n;
 }
 
+/** Returns whether the delivery of `signal` ends the process. Stop signals are never delivered. */
+export function isFatal(thread: Thread, signal: number): boolean {
+  const { ignored, caught } = readSignalMasks(thread);
+  return ((ignored | caught | IGNORED_BY_DEFAULT) & signalBit(signal)) === 0n;
+}
+
 /** Makes each signal descriptor of the process readable exactly while one of its signals is pending. */
 export function updateSignalDescriptors(process: Process): void {
   for (const descriptor of process.descriptors.copiesByFd.values()) {

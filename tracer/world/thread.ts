@@ -4,6 +4,7 @@ import type { Skew } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
 import { Descriptors, type Descriptor } from './descriptors.ts';
 import { Memory } from '../kernel/memory.ts';
+import { receiveDescriptor } from '../kernel/passed-descriptor.ts';
 import type { ThreadStopWaiter } from '../kernel/stops.ts';
 import { Timers, type IntervalTimer } from './timers.ts';
 import { Tracee } from '../kernel/tracee.ts';
@@ -81,8 +82,13 @@ export function inheritedPriority(parent: Priority): Priority {
     : { ...parent, policy: parent.policy & ~RESET_ON_FORK, nice: Math.max(0, parent.nice) };
 }
 
+/** The kernel's id of a thread or process, and the one that programs see. */
+export type IdPair = readonly [real: number, shown: number];
+
 export class Process {
   readonly pid: number;
+  /** The id that programs and users see. `pid` is the kernel's. */
+  readonly id: number;
   /** The process that created this one, or 0 for the root. */
   readonly parentPid: number;
   readonly memory: Memory;
@@ -111,15 +117,16 @@ export class Process {
   #group: Group;
   #isStopped = false;
 
-  constructor(pid: number, group: Group, random: Random, parent?: Process) {
+  constructor([pid, id]: IdPair, group: Group, random: Random, parent?: Process) {
     this.pid = pid;
+    this.id = id;
     this.parentPid = parent?.pid ?? 0;
     this.#group = group;
     this.random = random;
     this.dumpable = parent?.dumpable ?? 1;
     this.tracedReads = new Set(parent?.tracedReads);
     this.memory = new Memory(pid);
-    this.descriptors = new Descriptors(pid, parent?.descriptors);
+    this.descriptors = new Descriptors(pid, (fd) => this.#receiveDescriptor(fd), parent?.descriptors);
   }
 
   get group(): Group {
@@ -146,10 +153,21 @@ export class Process {
     for (let at = 0; at < length; at += 2) bytes.writeUInt16LE(this.random.int(0x10000), at);
     return bytes.subarray(0, length);
   }
+
+  #receiveDescriptor(fd: number): number {
+    // A thread that has run its call may be about to restore a signal mask, which further calls would make it forget.
+    const threads = [...this.threads];
+    const sender =
+      threads.find(({ position }) => position === 'before') ??
+      threads.find(({ position }) => position === 'after');
+    return sender === undefined ? -1 : receiveDescriptor(sender, this.memory, fd);
+  }
 }
 
 export class Thread extends Tracee {
   readonly process: Process;
+  /** The id that programs and users see. `tid` is the kernel's. */
+  id: number;
   /** Increases with each thread that is created. */
   readonly creationOrder: number;
   /** The threads of a process are numbered from 1. */
@@ -190,8 +208,15 @@ export class Thread extends Tracee {
   readonly #queue: ThreadQueue;
   #isUrgent = false;
 
-  constructor(tid: number, process: Process, stops: ThreadStopWaiter, queue: ThreadQueue, order: number) {
+  constructor(
+    [tid, id]: IdPair,
+    process: Process,
+    stops: ThreadStopWaiter,
+    queue: ThreadQueue,
+    order: number,
+  ) {
     super(tid, stops);
+    this.id = id;
     this.process = process;
     this.#queue = queue;
     this.creationOrder = order;
@@ -240,7 +265,7 @@ export class Thread extends Tracee {
 }
 
 /** Names a thread for a message, such as `n1 (etcd, thread 120)`. */
-export function describeThread({ tid, process }: Thread): string {
+export function describeThread({ id, process }: Thread): string {
   const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
-  return `${process.group.name} (${program}, thread ${tid})`;
+  return `${process.group.name} (${program}, thread ${id})`;
 }

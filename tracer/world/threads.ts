@@ -1,8 +1,11 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
 import type { Random } from '../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
+import { encodeInts } from '../kernel/memory.ts';
+import { ProcessIds, type IdNumbering } from './process-ids.ts';
+import { prepareRobustLocks } from './robust-locks.ts';
 import { isStop, type ThreadStopWaiter } from '../kernel/stops.ts';
-import { inheritedPriority, Process, Thread, type Group, type ThreadQueue } from './thread.ts';
+import { inheritedPriority, Process, Thread, type Group, type IdPair, type ThreadQueue } from './thread.ts';
 
 /** The channel that is notified whenever a process ends, stops or continues. */
 export const PROCESS_CHANGED = 'process changed';
@@ -18,6 +21,7 @@ export class Threads {
   readonly allThreads: Thread[] = [];
   readonly processes = new Map<number, Process>();
   readonly groups = new Map<string, Group>();
+  readonly ids: ProcessIds;
   readonly #stopWaiter: ThreadStopWaiter;
   readonly #queue: ThreadQueue;
   readonly #randomStreamOf: (process: number) => Random;
@@ -31,7 +35,13 @@ export class Threads {
     queue: ThreadQueue,
     bytesOf: (process: number) => Random,
     listener: ThreadsListener,
+    numbering: IdNumbering,
   ) {
+    this.ids = new ProcessIds(
+      numbering,
+      (tid) => this.processes.has(tid) || this.find(tid) !== undefined,
+      () => [...this.processes.keys()],
+    );
     this.#stopWaiter = stops;
     this.#queue = queue;
     this.#randomStreamOf = bytesOf;
@@ -54,15 +64,22 @@ export class Threads {
     return this.allThreads.find((thread) => thread.tid === tid);
   }
 
-  addProcess(pid: number, group: Group, parent?: Process): Thread {
-    const process = new Process(pid, group, this.#randomStreamOf(this.#createdCount++), parent);
+  /** Like `find`, for the id that programs see. */
+  findById(id: number): Thread | undefined {
+    return this.allThreads.find((thread) => thread.id === id);
+  }
+
+  /** `id` is given for a process that an earlier run has started. */
+  addProcess(pid: number, group: Group, parent?: Process, id?: number): Thread {
+    const ids = [pid, this.ids.add(pid, id)] as const;
+    const process = new Process(ids, group, this.#randomStreamOf(this.#createdCount++), parent);
     this.processes.set(pid, process);
-    return this.#add(pid, process);
+    return this.#add(ids, process);
   }
 
   /** Registers a thread that `process` already has. */
-  addThread(tid: number, process: Process): Thread {
-    return this.#add(tid, process);
+  addThread(tid: number, process: Process, id?: number): Thread {
+    return this.#add([tid, this.ids.add(tid, id)], process);
   }
 
   /** Registers the thread or process that `parent` has just created. */
@@ -71,8 +88,14 @@ export class Threads {
     this.#stopWaiter.nextStatus(tid);
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
-    const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
-    if (!isThread && parent.sharesMemoryWithChild(process.memory)) child.process.memoryId = process.memoryId;
+    const child = isThread ? this.addThread(tid, process) : this.addProcess(tid, process.group, process);
+    const { sharesMemory, parentTid, childTid } = parent.readCreation(process.memory);
+    if (!isThread && sharesMemory) child.process.memoryId = process.memoryId;
+    if (child.id !== tid) {
+      parent.pendingResult = child.id;
+      if (parentTid !== undefined) parent.memory.write(parentTid, encodeInts(child.id));
+      if (childTid !== undefined) child.memory.write(childTid, encodeInts(child.id));
+    }
     parent.hasCreatedThread ||= isThread;
     child.affinity = parent.affinity;
     child.priority = inheritedPriority(parent.priority);
@@ -93,6 +116,7 @@ export class Threads {
       this.#remove(other);
     }
     thread.tid = process.pid;
+    thread.id = process.id;
     if (process.memory.tid !== process.pid) process.descriptors.useThread(process.pid);
     process.memory.tid = process.pid;
     process.dumpable = 1;
@@ -127,6 +151,7 @@ export class Threads {
 
   /** Returns when the process is gone, so that the moment of its end does not depend on the machine. */
   kill(process: Process): void {
+    prepareRobustLocks(process.threads);
     sys.kill(process.pid, signals.SIGKILL);
     this.#reap(process, undefined);
   }
@@ -158,8 +183,8 @@ export class Threads {
     this.notify(PROCESS_CHANGED);
   }
 
-  #add(tid: number, process: Process): Thread {
-    const thread = new Thread(tid, process, this.#stopWaiter, this.#queue, this.#threadCount++);
+  #add(ids: IdPair, process: Process): Thread {
+    const thread = new Thread(ids, process, this.#stopWaiter, this.#queue, this.#threadCount++);
     process.threads.add(thread);
     this.allThreads.push(thread);
     thread.requeue();

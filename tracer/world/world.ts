@@ -18,6 +18,8 @@ import { Futexes } from './futexes.ts';
 import { JobControl } from './jobs.ts';
 import { KernelSignals } from './kernel-signals.ts';
 import { Network } from './network/network.ts';
+import type { Mounts } from './mounts.ts';
+import type { IdNumbering } from './process-ids.ts';
 import { Processors } from './processors.ts';
 import { Refusals } from './refusals.ts';
 import { onSignalSent } from './signals.ts';
@@ -43,6 +45,8 @@ export interface WorldOptions {
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
   readonly isolation: Isolation;
+  readonly numbering: IdNumbering;
+  readonly mounts: Mounts;
   readonly stops: ThreadStopWaiter;
   readonly queue: ThreadQueue;
   readonly log: StepLog;
@@ -55,6 +59,7 @@ export interface WorldOptions {
 export class World {
   /** What the machine allows. The tracer emulates the rest. */
   readonly isolation: Isolation;
+  readonly mounts: Mounts;
   readonly clock: Clock;
   readonly timers = new Timers();
   readonly futexes = new Futexes();
@@ -90,6 +95,7 @@ export class World {
   constructor(options: WorldOptions) {
     const { seed, branches, cpus, startedAt, stops, queue, log, folder, externalInodes } = options;
     this.isolation = options.isolation;
+    this.mounts = options.mounts;
     this.log = log;
     this.folder = folder;
     this.externalInodes = externalInodes;
@@ -97,15 +103,21 @@ export class World {
     this.branching = createBranching(branches, () => this.clock.now / MILLISECOND);
     this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
-    if (this.isolation.mounts) this.processors.mount();
+    this.processors.mount(this.mounts);
     this.fileStatus = new FileStatus(this.clock, startedAt);
     this.network = new Network(this.clock, this.timers, this.streams.links);
     const bytesOf = (process: number): Random =>
       createRandom(subSeed(seed, `bytes/${process}`), this.branching);
-    this.threads = new Threads(stops, queue, bytesOf, {
-      onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
-      onProcessEnd: (process, status) => this.#processEnded(process, status),
-    });
+    this.threads = new Threads(
+      stops,
+      queue,
+      bytesOf,
+      {
+        onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
+        onProcessEnd: (process, status) => this.#processEnded(process, status),
+      },
+      options.numbering,
+    );
     this.disks = new Disks(this.clock, this.timers, this.threads);
     this.cpu = new CpuTime(this.clock, this.threads);
     this.jobs = new JobControl(this.threads);

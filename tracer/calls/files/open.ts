@@ -31,7 +31,8 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
       if (thread.process.awaitsCpuidTrap) return trapCpuidFirst(thread);
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
-      if (path === SDK_OUTPUT_PATH && (flags & O_CREAT) !== 0) setSdkOutputAside(world.folder);
+      if (path === world.mounts.realPath(SDK_OUTPUT_PATH) && (flags & O_CREAT) !== 0)
+        setSdkOutputAside(world.folder);
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0
           ? emulateSystemFile(normalizePath(path, thread), thread, world)

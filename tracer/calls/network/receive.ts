@@ -24,6 +24,7 @@ import {
   passedDescriptors,
   readOnBehalfOf,
   RECVMSG,
+  SCM_CREDENTIALS,
   singleBuffer,
   transferMessageRemainder,
   type MessageHeader,
@@ -141,11 +142,13 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
   );
 }
 
-/** Replaces the kernel's timestamps with the virtual time, and recognizes the timers that the message has passed. */
+/** Replaces the kernel's timestamps and process ids, and recognizes the timers that the message has passed. */
 function rewriteControlMessages(thread: Thread, world: World, envelope: MessageHeader): void {
   const messages = controlMessages(thread, envelope);
   const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
   for (const { type, address, data } of messages) {
+    if (type === SCM_CREDENTIALS && data.length >= 4)
+      thread.memory.store(address, encodeInts(world.threads.ids.shown(data.readInt32LE())));
     const unit = TIMESTAMP_UNITS[type];
     if (unit !== undefined && data.length >= 16 && readLong(data) !== 0)
       thread.memory.store(address, encodeLongs(seconds, Math.floor(ns / unit)));

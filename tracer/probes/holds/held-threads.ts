@@ -126,5 +126,5 @@ export class HeldThreads {
 }
 
 function identifyThread({ process, number }: Thread): ThreadName {
-  return { pid: process.pid, thread: number };
+  return { pid: process.id, thread: number };
 }

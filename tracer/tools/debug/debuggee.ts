@@ -146,13 +146,13 @@ export class Debuggee implements ThreadResumingTool {
     const order = this.#debugCommand;
     if (order.kind !== 'resume') return this.#navigator?.wantedEvents ?? NO_EVENTS;
     if (!this.#mayStop(thread)) return NO_EVENTS;
-    return order.stepped === thread.tid ? { ...this.#traps, isStepping: true } : this.#traps;
+    return order.stepped === thread.id ? { ...this.#traps, isStepping: true } : this.#traps;
   }
 
-  #mayStop({ tid }: Thread): boolean {
+  #mayStop({ id }: Thread): boolean {
     const onlyThread = this.#debugCommand.kind === 'resume' ? this.#debugCommand.only : undefined;
     return (
-      onlyThread === undefined || onlyThread === tid || this.#world.threads.find(onlyThread) === undefined
+      onlyThread === undefined || onlyThread === id || this.#world.threads.findById(onlyThread) === undefined
     );
   }
 
@@ -190,8 +190,8 @@ export class Debuggee implements ThreadResumingTool {
       reason,
       ...details,
       position: reason === 'end' ? END_POSITION : this.#positionTracker.position,
-      pid: thread.process.pid,
-      tid: thread.tid,
+      pid: thread.process.id,
+      tid: thread.id,
       executable: this.#programs.executable!,
       time: clock.now / MILLISECOND,
       steps: log.steps,

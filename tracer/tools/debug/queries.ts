@@ -21,14 +21,14 @@ export function createQueries(
   const ifAlive =
     <Args extends unknown[], Answer>(query: (thread: Thread, ...args: Args) => Answer | undefined) =>
     (tid: number, ...args: Args): Answer | null => {
-      const thread = threads.find(tid);
+      const thread = threads.findById(tid);
       return (thread && query(thread, ...args)) ?? null;
     };
   return {
     threads: () =>
       programs.threads.map((thread) => ({
-        pid: thread.process.pid,
-        tid: thread.tid,
+        pid: thread.process.id,
+        tid: thread.id,
         thread: thread.number,
         name: readFileSync(`/proc/${thread.tid}/comm`, 'utf8').trim(),
         call:

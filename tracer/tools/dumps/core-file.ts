@@ -53,10 +53,11 @@ export function writeCore(
   isWhole: boolean,
 ): void {
   const { process, memory } = threads[0]!;
-  const stopped = threads.flatMap(({ tid }, index) => {
+  const stopped = threads.flatMap(({ id, tid }, index) => {
     const registers = generalRegisters(tid);
     if (registers === undefined) return [];
     return {
+      id,
       tid,
       registers:
         isGoPanic && index === 0
@@ -67,14 +68,14 @@ export function writeCore(
   const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.sp * 8));
   const image = isWhole ? undefined : new StackImage(memory, mappings, stacks);
   const notes = Buffer.concat([
-    processNote(process.pid, memory.tid),
+    processNote(process, memory.tid),
     encodeNote(NOTE_TYPES.auxiliary, readFileSync(`/proc/${memory.tid}/auxv`)),
     filesNote(mappings),
-    ...stopped.flatMap(({ tid, registers }, index) => {
+    ...stopped.flatMap(({ id, tid, registers }, index) => {
       const threadSignal = index === 0 ? signal : 0;
       return image === undefined
-        ? [statusNote(tid, registers, threadSignal), ...dataNotes(tid, threadSignal)]
-        : statusNote(tid, image.addressesIn(registers), threadSignal);
+        ? [statusNote(id, registers, threadSignal), ...dataNotes(tid, threadSignal)]
+        : statusNote(id, image.addressesIn(registers), threadSignal);
     }),
   ]);
   const segments = (image?.segments ?? segmentsOf(memory.tid, mappings, stacks)).slice(-MAX_SEGMENTS);
@@ -132,10 +133,10 @@ function dataNotes(tid: number, signal: number): Buffer[] {
   ];
 }
 
-function processNote(pid: number, tid: number): Buffer {
+function processNote({ id, pid }: Thread['process'], tid: number): Buffer {
   const info = Buffer.alloc(PRPSINFO_LAYOUT.size);
   const [program = ''] = readFileSync(`/proc/${tid}/cmdline`, 'utf8').split('\0');
-  info.writeInt32LE(pid, PRPSINFO_LAYOUT.pid);
+  info.writeInt32LE(id, PRPSINFO_LAYOUT.pid);
   info.write(readFileSync(`/proc/${pid}/comm`, 'utf8').trim(), PRPSINFO_LAYOUT.name, 15);
   // The arguments may hold a password.
   info.write(program, PRPSINFO_LAYOUT.command, 79);

@@ -149,7 +149,7 @@ export class Dumps implements Observer {
       event: reason.event,
       signal: reason.signal,
       node,
-      pid,
+      pid: process.id,
       executable,
       time: this.#world.clock.now / MILLISECOND,
       step: this.#world.log.steps + Number(culprit !== undefined),
@@ -157,7 +157,7 @@ export class Dumps implements Observer {
       copies: copyIfTransient(memory.tid, paths, join(this.#folder, copies)) ? copies : undefined,
       code,
       threads: threads.map((thread) => ({
-        tid: thread.tid,
+        tid: thread.id,
         thread: thread.number,
         name: readFileSync(`/proc/${pid}/task/${thread.tid}/comm`, 'utf8').trim(),
         call: thread.task === undefined ? undefined : syscallName(thread.syscall),

@@ -70,8 +70,8 @@ export class Timeline implements ThreadResumingTool {
     this.#currentCaller = {
       node: this.#tracesNodes ? process.group.name : undefined,
       program,
-      pid: process.pid,
-      tid,
+      pid: process.id,
+      tid: thread.id,
       thread: number,
     };
     this.#callsInStretch = 0;

@@ -40,6 +40,7 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
 ])[] = [
   [`${PROCESS_FOLDER}/stat`, processStat],
   [`${PROCESS_FOLDER}/status`, processStatus],
+  [`${PROCESS_FOLDER}/children`, (request) => showIds(request, readRealFile(request.path))],
   [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
   [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
@@ -115,6 +116,8 @@ function processStat(request: SystemFileRequest): string {
   const end = stat.lastIndexOf(')') + 2;
   const fields = stat.slice(end).split(' ');
   fields[0] = stateLetterOf(request, fields[0]!);
+  // The parent, the process group, the session, and the foreground group of the terminal.
+  for (const index of [1, 2, 3, 5]) fields[index] = showIds(request, fields[index]!);
   fields.fill('0', 7, 15);
   fields.splice(15, 2, '20', '0');
   fields.splice(
@@ -126,7 +129,11 @@ function processStat(request: SystemFileRequest): string {
   );
   fields.fill('0', 36, 42);
   fields[36] = String(request.world.processors.getCurrentCpu(threadOfProcPath(request)));
-  return stat.slice(0, end) + fields.join(' ');
+  return stat.slice(0, end).replace(/^\d+/, (id) => showIds(request, id)) + fields.join(' ');
+}
+
+function showIds({ world }: SystemFileRequest, text: string): string {
+  return text.replace(/(?<!-)\b\d+/g, (id) => String(world.threads.ids.shown(Number(id))));
 }
 
 /** Returns the thread that a file in `/proc` describes, or the reader if that thread has ended. */
@@ -143,6 +150,7 @@ function processStatus(request: SystemFileRequest): string {
     .replace(/^(TracerPid:|\w*ctxt_switches:).*$/gm, '$1\t0')
     .replace(/^Cpus_allowed:.*$/m, `Cpus_allowed:\t${cpuMask(allowed)}`)
     .replace(/^Cpus_allowed_list:.*$/m, `Cpus_allowed_list:\t${cpuList(allowed)}`)
+    .replace(/^(NS\w+|Tgid|Pid|PPid):.*$/gm, (line) => showIds(request, line))
     .replace(/^SigQ:.*$/m, 'SigQ:\t0/1024');
 }
 
