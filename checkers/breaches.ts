@@ -21,6 +21,11 @@ export type BreachDetails = {
 
 /** Returns the invalid result for a non-empty list, with the earliest breach first. */
 export function resultForBreaches(checker: string, breaches: readonly RuleViolation[]): CheckResult {
+  return { checker, ...judgementOfBreaches(breaches) };
+}
+
+/** Like `resultForBreaches`, for one key. */
+export function judgementOfBreaches(breaches: readonly RuleViolation[]): Omit<CheckResult, 'checker'> {
   const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
   const { kind, what } = sorted[0]!;
   const earliest = new Map<string, RuleViolation>();
@@ -35,7 +40,6 @@ export function resultForBreaches(checker: string, breaches: readonly RuleViolat
     summary: `${one.kind}: ${one.what}`,
   }));
   return {
-    checker,
     verdict: 'invalid',
     summary: `${kind}: ${what}${moreSuffix}${otherKindsSuffix}`,
     anomalies,

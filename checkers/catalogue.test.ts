@@ -20,6 +20,8 @@ const FUNCTION_NAMES = [
   'enqueue',
   'dequeue',
   'drain',
+  'receive',
+  'ack',
   'generate',
   'write',
   'cas',

@@ -2,6 +2,9 @@
 import type { Model, ModelOptions } from 'porcupine-ts';
 import { JEPSEN_LOGS_FUNCTIONS, JepsenLogsChecker } from './objects/jepsen-logs.ts';
 import type { Json } from '../history/op.ts';
+import { ACKED_QUEUE_FUNCTIONS, createAckedQueueChecker } from './objects/acked-queue.ts';
+import { REGULAR_REGISTER_FUNCTIONS, createRegularRegisterChecker } from './objects/regular-register.ts';
+import { createRegularSetChecker } from './objects/regular-set.ts';
 import { BANK_FUNCTIONS, createBankChecker } from './objects/bank.ts';
 import {
   COUNTER_FUNCTIONS,
@@ -132,6 +135,18 @@ const checkerDefinitions = {
     functions: SET_FUNCTIONS,
     make: () => new ConvergenceChecker(),
   },
+  'regular-register': {
+    name: 'regular-register',
+    summary: 'read-after-write: each read returns the latest acknowledged write, or a concurrent one',
+    functions: REGULAR_REGISTER_FUNCTIONS,
+    make: ({ modelOptions }) => createRegularRegisterChecker(modelOptions?.initial as Json | undefined),
+  },
+  'regular-set': {
+    name: 'regular-set',
+    summary: 'read-after-write: each read contains every element that was acknowledged before it began',
+    functions: SET_FUNCTIONS,
+    make: createRegularSetChecker,
+  },
   echo: {
     name: 'echo',
     anomaly: 'wrong echo',
@@ -144,6 +159,18 @@ const checkerDefinitions = {
     summary: 'every enqueued element is dequeued, and nothing else is',
     functions: QUEUE_FUNCTIONS,
     make: createTotalQueueChecker,
+  },
+  'acked-queue': {
+    name: 'acked-queue',
+    summary: 'every enqueued message is delivered until a consumer acknowledges it, and nothing else is',
+    functions: ACKED_QUEUE_FUNCTIONS,
+    make: () => createAckedQueueChecker(false),
+  },
+  'acked-queue-strict': {
+    name: 'acked-queue-strict',
+    summary: 'like acked-queue, and no message is delivered after its ack has succeeded',
+    functions: ACKED_QUEUE_FUNCTIONS,
+    make: () => createAckedQueueChecker(true),
   },
   counter: {
     name: 'counter',

@@ -30,6 +30,10 @@ import type { CheckResult } from './types.ts';
 
 /** The details of one object, for the checkers that judge each key separately. */
 interface ObjectDetailsByChecker {
+  'acked-queue': BreachDetails;
+  'acked-queue-strict': BreachDetails;
+  'regular-register': BreachDetails;
+  'regular-set': BreachDetails;
   bank: BankDetails;
   counter: CounterDetails;
   echo: EchoDetails;

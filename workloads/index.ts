@@ -3,6 +3,7 @@ import { gfsAppend } from './gfs/gfs-append.ts';
 import { gfsFile } from './gfs/gfs-file.ts';
 import { gfsNamespace } from './gfs/gfs-namespace.ts';
 import { gfsSnapshot } from './gfs/gfs-snapshot.ts';
+import { ackedQueue } from './acked-queue.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';
 import { draw } from './draw.ts';
@@ -41,6 +42,7 @@ export const workloads: Record<string, Workload> = {
   kafka,
   'txn-list-append': txnListAppend,
   'txn-rw-register': txnRwRegister,
+  'acked-queue': ackedQueue,
   bank,
   counter,
   draw,

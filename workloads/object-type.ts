@@ -27,6 +27,7 @@ const TYPE_BY_CHECK: { readonly [check: string]: string } = {
   'final-sum': 'counter',
   set: 'set',
   'set-full': 'set',
+  'regular-set': 'set',
   everywhere: 'set',
   'total-queue': 'queue',
 };

@@ -2,7 +2,7 @@
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../checkers/catalogue.ts';
 import type { HistoryCheck } from '../checkers/workload-check.ts';
-import type { Invocation, Completion } from '../systems/contract.ts';
+import type { Client, Invocation, Completion } from '../systems/contract.ts';
 
 /** The workload's own seeded stream of uniform random numbers. */
 export interface Random {
@@ -44,6 +44,12 @@ export interface Generator {
 /** The functions that translate invocations to a client's format and completions back. */
 export type ClientTranslation = Pick<Workload, 'toClient' | 'fromClient'>;
 
+/** Stands between a run's load and its clients. */
+export interface ClientWrapper {
+  /** `connect` creates a client of the system, and may be called again to replace it. */
+  wrap(connect: () => Client): Client;
+}
+
 export interface Workload {
   readonly name: string;
   readonly about: string;
@@ -59,6 +65,10 @@ export interface Workload {
   generator(options: WorkloadOptions, random: Random): Generator;
   /** The checkers to use if the plan specifies none. */
   readonly checks: readonly CheckerName[];
+  /** The default of the plan's `settle`, in ms. */
+  readonly settle?: number;
+  /** Called once for each run, by a workload whose clients keep state between operations. */
+  readonly clientWrapper?: () => ClientWrapper;
   /** Translates an invocation for the system's client. `fromClient` translates the completion back. */
   toClient(invocation: Invocation): Invocation;
   fromClient(invocation: Invocation, completion: Completion): Completion;

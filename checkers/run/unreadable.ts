@@ -168,7 +168,7 @@ export class UnreadableKeysChecker implements Checker {
 /** A final operation can also be a write, such as the `acquire` of a lock, whose failure says nothing about stored data. */
 function isFinalRead(invocation: Op): boolean {
   if (invocation.f === 'txn') return listAccessedKeys(invocation, true).length === 0;
-  return ['get', 'read', 'dequeue', 'drain'].includes(invocation.f);
+  return ['get', 'read', 'dequeue', 'drain', 'receive'].includes(invocation.f);
 }
 
 /** Returns the key of an operation, or the keys of a transaction's steps. */

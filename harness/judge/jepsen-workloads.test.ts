@@ -251,7 +251,7 @@ describe('an error suggests an option that fits', () => {
     [
       'sets',
       ['0 broadcast 1', '0 read nil -> [1]'],
-      /with --model set, --checker set, --checker set-full or --checker everywhere$/,
+      /with --model set, --checker set, --checker set-full, --checker everywhere or --checker regular-set$/,
     ],
     [
       'counters',

@@ -60,7 +60,7 @@ export function refuseUnusedOptions(
     const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
-    if (!takesInteger && !acceptsInitialValue(name))
+    if (!takesInteger && !acceptsInitialValue(name) && !checks.includes('regular-register'))
       refuse('--init', `${subject} has no initial value to set`);
   }
   for (const option of ['algorithm', 'witness', 'counterexample'] as const) {

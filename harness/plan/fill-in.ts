@@ -44,6 +44,7 @@ export function fillInDefaults(
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
   const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
   return {
+    ...(workload.settle !== undefined && { settle: workload.settle }),
     ...rest,
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,

@@ -77,5 +77,5 @@ system:
       ok: { 200: '/<Key>[^<]*?(\d+)</g' }
       next: /<NextMarker>(.*?)</
 workload: { name: set, clients: 3, rate: 10/s }
-checks: [set]
+checks: [regular-set]
 time: 10s

@@ -13,6 +13,7 @@ export type OpConversion = (op: Op) => Op;
 const CONVERSION_BY_CHECK: { readonly [name: string]: OpConversion } = {
   set: convertResults('read', (value) => unwrapSet(value)),
   'set-full': convertResults('read', (value) => unwrapSet(value ?? [])),
+  'regular-set': convertResults('read', (value) => unwrapSet(value ?? [])),
   everywhere: convertResults('read', (value) => unwrapSet(value ?? [])),
   'total-queue': convertResults('drain', (value) => unwrapSet(value ?? [])),
   bank: convertResults('read', balancesOf),

@@ -9,6 +9,8 @@ import type { HistoryProfile } from './history-profile.ts';
 const READ_SHAPES: { readonly [name: string]: Shape } = {
   set: 'list',
   'set-full': 'list',
+  'regular-set': 'list',
+  'regular-register': 'plain',
   everywhere: 'list',
   counter: 'plain',
   'final-sum': 'plain',
@@ -34,6 +36,7 @@ export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new
     if (typeof functions !== 'object' || (hasKeys && KEYLESS_CHECKS.includes(check))) return false;
     if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
     if (check === 'watch' && !names.includes('open')) return false;
+    if (check.startsWith('acked-queue') && !names.includes('receive')) return false;
     if (check === 'lease' && !names.includes('renew')) return false;
     if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
     return (

@@ -65,7 +65,15 @@ export interface ProgramShape {
 
 export type WorkloadEntry = Pick<
   Workload,
-  'functions' | 'defaultKeys' | 'needs' | 'words' | 'checks' | 'inTransactions' | 'object' | 'check'
+  | 'functions'
+  | 'defaultKeys'
+  | 'needs'
+  | 'words'
+  | 'checks'
+  | 'inTransactions'
+  | 'object'
+  | 'check'
+  | 'settle'
 > & {
   readonly hasModel: boolean;
   /** The operations used to read the final state. */

@@ -135,7 +135,12 @@ function checkRequests(client: unknown): Diagnostic[] {
   const hasKey = (value: unknown): boolean => findPlaceholders(JSON.stringify(value ?? null)).includes('key');
   return requests
     .filter(
-      ([, request]) => request !== undefined && !hasKey(request) && !hasKey(ownProperty(client, 'headers')),
+      ([[name], request]) =>
+        request !== undefined &&
+        name !== 'ack' &&
+        name !== 'nack' &&
+        !hasKey(request) &&
+        !hasKey(ownProperty(client, 'headers')),
     )
     .flatMap(([path]) =>
       diagnosticAt(

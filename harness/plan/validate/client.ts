@@ -92,10 +92,13 @@ function checkHttpClient(client: unknown, words: readonly string[]): Diagnostic[
   ) as readonly string[];
   const others = mappingEntries(ownProperty(client, 'requests'));
   const listed = ownProperty(client, 'operations');
+  const receipt = [ownProperty(client, 'receive')].flat().flatMap(takenNames);
+  const wordsOf = (name: string): readonly string[] =>
+    name === 'ack' || name === 'nack' ? [...words, ...receipt] : words;
   return [
     ...checkHeaders([...CLIENT_FIELD_PATH, 'headers'], ownProperty(client, 'headers')),
     ...direct.flatMap((name) =>
-      checkOperation([...CLIENT_FIELD_PATH, name], ownProperty(client, name), words),
+      checkOperation([...CLIENT_FIELD_PATH, name], ownProperty(client, name), wordsOf(name)),
     ),
     ...others.flatMap(([name, request]): Diagnostic[] => {
       const path = [...CLIENT_FIELD_PATH, 'requests', name];
@@ -136,7 +139,7 @@ function checkOperation(path: Path, operation: unknown, words: readonly string[]
     return [
       ...checkRequest(place, step, stepWords),
       ...checkTake([place, step], stepWords, [...REQUEST_PLACEHOLDERS, 'next']),
-      ...(isLast ? misuse('take', '`take` has no effect in the last step') : []),
+      ...(isLast && path.at(-1) !== 'receive' ? misuse('take', '`take` has no effect in the last step') : []),
       ...(isLast || path.at(-1) !== 'cas'
         ? misuse('compare', '`compare` belongs in a step of `cas` before the one that writes')
         : []),

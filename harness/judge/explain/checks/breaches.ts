@@ -1,5 +1,6 @@
-/** Explains a violation found by the `watch` or `lease` check. */
-import { detailsOf } from '../../../../checkers/details.ts';
+/** Explains a violation found by a check that lists the breaches of its rules. */
+import type { RuleViolation } from '../../../../checkers/breaches.ts';
+import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
@@ -27,7 +28,17 @@ const RULE_TEXTS: { readonly [kind: string]: string } = {
   'lock without a lease': 'An acquire must fail if its lease ended while it waited for the lock.',
   'lost update':
     'A holder cannot know that its lease has ended, so a resource is safe only if it refuses old tokens.',
+  'stale read':
+    'A read must show every write that was acknowledged before it began, or a write that is not older.',
+  'lost element': 'A read must contain every element that was acknowledged before it began.',
+  'dirty read': 'A write that failed must have no effect.',
+  'phantom value': 'Every value must come from a write that began before the read ended.',
+  'phantom element': 'Every element must come from a write that began before it was returned.',
+  'lost message': 'A queue must deliver a message again until a consumer acknowledges it.',
+  'redelivery after ack': 'Once an ack has succeeded, the queue must not deliver its message again.',
 };
+
+const PER_KEY_CHECKS = ['regular-register', 'regular-set', 'acked-queue', 'acked-queue-strict'] as const;
 
 const OUTCOME_PHRASES = {
   ok: 'was answered',
@@ -37,8 +48,7 @@ const OUTCOME_PHRASES = {
 };
 
 export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
-  const { kind, what, ops } = (detailsOf([check], 'watch') ?? detailsOf([check], 'lease'))!.breaches
-    .first[0]!;
+  const { kind, what, ops } = firstBreachOf(check);
   return {
     retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
     explain: (citedOperations) => ({
@@ -49,8 +59,14 @@ export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
         RULE_TEXTS[kind]!,
       ],
       citedOperations,
+      isLoss: kind === 'lost element' || kind === 'lost message',
     }),
   };
+}
+
+function firstBreachOf(check: CheckResult): RuleViolation {
+  const ofKey = PER_KEY_CHECKS.flatMap((name) => worstObjectOf([check], name)?.details ?? [])[0];
+  return (ofKey ?? detailsOf([check], 'watch') ?? detailsOf([check], 'lease'))!.breaches.first[0]!;
 }
 
 function describeWithOrigin(operation: ObservedOperation): string {

@@ -32,6 +32,10 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) =
   draws: drawsCheckExplainer,
   watch: ruleViolationExplainer,
   lease: ruleViolationExplainer,
+  'regular-register': ruleViolationExplainer,
+  'regular-set': ruleViolationExplainer,
+  'acked-queue': ruleViolationExplainer,
+  'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
 };
 

@@ -2,7 +2,7 @@
  * The adapter for a plan's HTTP mapping. An operation is a request or a list of them, each sent at most once and all to
  * the same node. Once a step may have taken effect, no later refusal or mismatch makes the operation a `fail`.
  */
-import { isList } from '../../../../history/json.ts';
+import { isList, isObject } from '../../../../history/json.ts';
 import type { Invocation, Json } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
@@ -46,6 +46,7 @@ export class HttpAdapter implements Adapter {
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
     const resultStep = steps.findLast(({ ok }) => isStatusMapping(ok)) ?? steps.at(-1);
     let vars = { ...this.#preparedValues, ...placeholdersOf(invocation) };
+    let receipt: TemplateVars = {};
     let result: Outcome = { kind: 'ok' };
     let hasCompared = false;
     for (const step of steps) {
@@ -60,9 +61,13 @@ export class HttpAdapter implements Adapter {
       if (step === resultStep) result = outcome;
       if (hasResult && hasNothingToReturn(step, response, outcome)) return outcome;
       hasCompared ||= step.compare !== undefined;
-      vars = { ...vars, ...takeValues(step.take, response, vars) };
+      const taken = takeValues(step.take, response, vars);
+      vars = { ...vars, ...taken };
+      receipt = { ...receipt, ...taken };
     }
-    return result;
+    return invocation.f === 'receive'
+      ? { ...result, value: { value: result.value ?? null, receipt } }
+      : result;
   }
 
   close(): void {
@@ -114,8 +119,11 @@ function findMismatch(
   return isEqual ? undefined : { kind: 'declined', error: DECLINED_ERRORS.cas };
 }
 
-function placeholdersOf({ key = '', value = null }: Invocation): TemplateVars {
+/** `ack` and `nack` get the result of `receive`, whose receipt has the values that its steps took. */
+function placeholdersOf({ f, key = '', value = null }: Invocation): TemplateVars {
   const part = (name: string): Json => memberAt(value, [name]) ?? null;
+  const receipt = part('receipt');
+  if ((f === 'ack' || f === 'nack') && isObject(receipt)) return { ...receipt, key, value: part('value') };
   return {
     key,
     value,

@@ -14,7 +14,7 @@ import type { TemplateVars } from '../template-vars.ts';
 import { hasNoResult } from './results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */
-const OPERATIONS_RETURNING_BODY = ['get', 'read', 'dequeue', 'generate', 'txn'];
+const OPERATIONS_RETURNING_BODY = ['get', 'read', 'dequeue', 'receive', 'generate', 'txn'];
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
 /** The result of a read for which `ok` gives null. */

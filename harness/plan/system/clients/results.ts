@@ -1,7 +1,7 @@
 /** Classifies and validates the results of custom clients' operations. */
 import type { Invocation } from '../../../../systems/contract.ts';
 
-const FUNCTIONS_WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];
+const FUNCTIONS_WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer', 'ack', 'nack'];
 
 /** Whether the operation is an unconditional write that returns nothing. Writes to logs and streams return a position. */
 export function hasNoResult({ f, object }: Invocation): boolean {

@@ -104,6 +104,15 @@ test('the step that maps its statuses gives the result, and ends the operation i
   });
 });
 
+test('what `receive` takes is its receipt, which `ack` uses as placeholders', async () => {
+  const receive = [{ do: 'POST /{key}', ok: { 200: 'json.body' }, take: { handle: 'json.handle' } }];
+  const { completion } = await invoke({ f: 'receive' }, receive, [200, '{"body":4,"handle":"h"}']);
+  const ack = [{ do: 'DELETE /{handle}/{value}', ok: 200 }];
+  expect((await invoke({ f: 'ack', value: completion.value! }, ack, [200])).requests).toEqual([
+    'DELETE /h/4',
+  ]);
+});
+
 test('a read with `next` returns all pages, or fails', async () => {
   const steps = [{ do: 'GET /?after={next}', ok: { 200: 'json.items' }, next: 'json.cursor' }];
   const first: Reply = [200, '{"items":[1],"cursor":"c"}'];

@@ -16,6 +16,7 @@ const MAX_PAUSE_MS = 1000;
 const READ_ONLY_FUNCTIONS = [
   'open',
   'poll',
+  'receive',
   'poll-all',
   'close',
   'assign',

@@ -8,6 +8,7 @@ import { extendObject } from '../../../../history/extend-object.ts';
 import type { Client, Completion, Invocation } from '../../../../systems/contract.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { objectTypeResolver } from '../../../../workloads/object-type.ts';
+import type { ClientWrapper } from '../../../../workloads/types.ts';
 import { ClientHolds } from './client-holds.ts';
 import type { LoadOptions } from './load-options.ts';
 
@@ -48,6 +49,7 @@ export class WorkerPool {
   readonly #listener: PoolListener;
   /** Returns the object type of an invocation. Undefined unless the system is an external program. */
   readonly #objectTypeOf: ((invocation: Invocation) => string | undefined) | undefined;
+  readonly #wrapper: ClientWrapper | undefined;
   #idleWorkers: Worker[];
   /** Workers without an operation that a fault has suspended. */
   #suspendedWorkers: Worker[] = [];
@@ -57,6 +59,7 @@ export class WorkerPool {
     this.#options = options;
     this.#listener = listener;
     this.#objectTypeOf = isProgram(options.system) ? objectTypeResolver(options.workload) : undefined;
+    this.#wrapper = options.workload.clientWrapper?.();
     this.holds = new ClientHolds(options.clients, () => this.#applyHolds());
     this.#nextProcess = options.clients;
     this.workers = Array.from({ length: options.clients }, (_, process) => ({
@@ -114,8 +117,9 @@ export class WorkerPool {
   #newClient(process: number, client: number): Client {
     const { system, config, clientEnv } = this.#options;
     const env = clientEnv(process, client);
-    if (!isProgram(system)) return system.createClient(env, config);
-    return system.createClient({ ...env, abort: this.#listener.onError }, config);
+    const connect = (): Client =>
+      system.createClient(isProgram(system) ? { ...env, abort: this.#listener.onError } : env, config);
+    return this.#wrapper?.wrap(connect) ?? connect();
   }
 
   #applyHolds(): void {

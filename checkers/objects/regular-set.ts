@@ -1,0 +1,89 @@
+/**
+ * Checks read-after-write for grow-only sets: a read contains every element that was acknowledged before it began, and
+ * only elements whose addition began before it ended and did not fail. An element whose addition is in progress or has
+ * an unknown outcome may come and go, as it does in a quorum store.
+ *
+ * Functions: `add` takes the element, and `read` returns a list. `details`: `BreachDetails` for each invalid key.
+ */
+import { isList } from '../../history/json.ts';
+import { formatValue } from '../../history/notation.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount } from '../listed.ts';
+import { Additions } from './additions.ts';
+import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { SET_FUNCTIONS } from './set.ts';
+
+export function createRegularSetChecker(): PerObjectChecker {
+  return new PerObjectChecker({
+    name: 'regular-set',
+    functions: SET_FUNCTIONS,
+    judge: () => new RegularSetJudge(),
+  });
+}
+
+interface AcknowledgedElement {
+  readonly element: Json;
+  /** The indices of the invocation and the completion of its addition. */
+  readonly start: number;
+  readonly end: number;
+  /** The invocation of the first read that should have contained the element and did not. */
+  firstMiss?: number;
+  /** The invocation of the last read so far, if it missed the element too. */
+  lastMiss?: number | undefined;
+}
+
+class RegularSetJudge implements ObjectJudge {
+  readonly #additions = new Additions();
+  /** In the order of acknowledgement. */
+  readonly #acknowledged = new Map<string | number, AcknowledgedElement>();
+  #readCount = 0;
+
+  onInvocation(invocation: Op): void {
+    if (invocation.f === 'add') this.#additions.onInvocation(invocation);
+  }
+
+  onCompletion(invocation: Op, completion: Op): void {
+    if (invocation.f === 'read')
+      return completion.type === 'ok' ? this.#onRead(invocation, completion) : undefined;
+    this.#additions.onCompletion(invocation, completion);
+    const element = invocation.value!;
+    if (completion.type === 'ok' && !this.#acknowledged.has(identityKey(element)))
+      this.#acknowledged.set(identityKey(element), {
+        element,
+        start: invocation.index,
+        end: completion.index,
+      });
+  }
+
+  finish(finalReads = Infinity): Judgement {
+    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details: null };
+    const misses = [...this.#acknowledged.values()].flatMap(
+      ({ element, start, firstMiss, lastMiss = -1 }): RuleViolation[] => {
+        if (firstMiss === undefined) return [];
+        const isLost = lastMiss > finalReads;
+        const read = isLost ? lastMiss : firstMiss;
+        const what = `the ${isLost ? 'final ' : ''}read in op ${read} lacks ${formatValue(element)}, whose addition had been acknowledged (op ${start})`;
+        return [{ kind: isLost ? 'lost element' : 'stale read', what, ops: [start, read] }];
+      },
+    );
+    const breaches = [...misses, ...this.#additions.breaches()];
+    if (breaches.length > 0) return judgementOfBreaches(breaches);
+    const summary = `${formatCount(this.#readCount, 'read')} of ${formatCount(this.#acknowledged.size, 'acknowledged element')} missed none that came before`;
+    return { verdict: 'valid', summary, details: null };
+  }
+
+  #onRead(invocation: Op, completion: Op): void {
+    const elements = completion.value ?? [];
+    if (!isList(elements)) throw new MalformedOpError(completion, 'expected a list of elements');
+    this.#readCount++;
+    for (const element of elements) this.#additions.onResult(element, invocation);
+    const present = new Set(elements.map(identityKey));
+    for (const [identity, acknowledged] of this.#acknowledged) {
+      if (acknowledged.end > invocation.index) break;
+      acknowledged.lastMiss = present.has(identity) ? undefined : invocation.index;
+      if (!present.has(identity)) acknowledged.firstMiss ??= invocation.index;
+    }
+  }
+}
