@@ -111,6 +111,18 @@ export interface ProgramStatus {
   /** The term of the entry at `commit`, and a hash of that entry or of the log up to it. */
   readonly commitTerm?: number;
   readonly commitHash?: string;
+  /** The last position that the node's snapshot covers, and the term of the entry at `logEnd`. */
+  readonly snapshot?: number;
+  readonly lastTerm?: number;
+  /** The candidate for which the node voted in `term`. */
+  readonly vote?: string;
+  /** A hash of the state after the entry at `applied`. */
+  readonly stateHash?: string;
+  /** On a leader, by peer: the last position that the peer is known to have, and the next one to send to it. */
+  readonly matchIndex?: { readonly [peer: string]: number };
+  readonly nextIndex?: { readonly [peer: string]: number };
+  /** The fields above whose numbers are rounded, with each wide integer as `{"#int": "…"}`. */
+  readonly exact?: { readonly [field: string]: Json };
   /** The replica group that the status is about, in a system that has several. */
   readonly group?: string;
   /**
@@ -151,6 +163,8 @@ export interface NodeSample<Facts = Json> {
   readonly incarnation?: number;
   /** True if the node printed the status, instead of responding to a request. */
   readonly isPrinted?: boolean;
+  /** True once a fault or an action may have changed the members of the cluster. */
+  readonly isReconfigured?: boolean;
   /** Undefined if the node did not respond. */
   readonly status: (Omit<ProgramStatus, 'facts'> & { readonly facts?: Facts }) | undefined;
 }

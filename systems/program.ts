@@ -145,7 +145,12 @@ export interface Action {
 }
 
 /** A status in a line of output, which may have only some fields. */
-export type PrintedStatus = Partial<ProgramStatus>;
+export type PrintedStatus = Partial<ReportedStatus>;
+
+export interface ReportedStatus extends ProgramStatus {
+  /** Set if the role was read from a number that may be a flag or the leader's ID. The host decides if it can be both. */
+  readonly leaderNumber?: { readonly field: string; readonly value: string };
+}
 
 /** How to run the nodes of one kind. Define either `command` or `processes`. */
 export interface NodeProgram {

@@ -7,9 +7,12 @@
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
+import { mayChangeMembers } from '../run/membership.ts';
 import { parseNodeSample } from './samples.ts';
+import { toExactJson } from './status/exact-numbers.ts';
 
 export type MakeInvariant = () => Invariant;
 
@@ -31,6 +34,7 @@ export interface InvariantState {
 export class InvariantViolationTracker {
   readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #statusCountByNode = new Map<string, number>();
+  #isReconfigured = false;
 
   constructor(invariants: readonly MakeInvariant[]) {
     this.#invariantStates = invariants.map((make) => ({
@@ -51,8 +55,15 @@ export class InvariantViolationTracker {
 
   /** Takes the next op of the history and returns any new violations. */
   push(op: Op): readonly InvariantViolation[] {
+    if (typeof op.process === 'number') return [];
+    if (op.type === 'invoke' && op.f.endsWith('.start'))
+      this.#isReconfigured ||= mayChangeMembers(
+        op.f.slice(0, -'.start'.length),
+        getOwnProperty(op.value, 'run'),
+      );
     const sample = parseNodeSample(op);
-    return sample === undefined ? [] : this.#observeSample(sample);
+    if (sample === undefined) return [];
+    return this.#observeSample(this.#isReconfigured ? { ...sample, isReconfigured: true } : sample);
   }
 
   #observeSample(sample: NodeSample): readonly InvariantViolation[] {
@@ -95,7 +106,7 @@ function parseViolation(returned: unknown): Broken | undefined {
     throw new TypeError(`observe returned ${resultText}; expected undefined or { what, nodes, evidence }`);
   }
   // The evidence is written to a file, so convert it to JSON now, or throw if that fails.
-  return { what, nodes: nodes.map(String), evidence: JSON.parse(JSON.stringify(evidence)) as Json };
+  return { what, nodes: nodes.map(String), evidence: toExactJson(evidence) };
 }
 
 /** Matches the first stack frame that has a file path. */

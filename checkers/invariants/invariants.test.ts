@@ -132,7 +132,7 @@ describe('a buggy invariant', () => {
     ['returns a string', () => 'broken', /returned "broken"; expected/],
     ['returns a boolean', () => true, /returned true; expected/],
     ['returns null', () => null, /returned null; expected/],
-    ['returns evidence that is not JSON', () => ({ what: 'x', nodes: [], evidence: 1n }), /BigInt/],
+    ['returns evidence that is not JSON', () => ({ what: 'x', nodes: [], evidence: globalThis }), /circular/],
     [
       'modifies its input',
       ({ status }: { status: { facts: { led: number[] } } }) => void status.facts.led.push(1),

@@ -13,6 +13,8 @@ import type { Checker, CheckResult } from '../types.ts';
 import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
 
+const MAX_LISTED_NAMES = 10;
+
 export interface SystemInvariants {
   /** The system's name. */
   readonly system: string;
@@ -98,9 +100,13 @@ export class InvariantsChecker implements Checker {
       .map(({ invariant: { name } }) => name)
       .filter((name) => !untested.has(name));
     const nodes = `${responseCounts.size} ${responseCounts.size === 1 ? 'node' : 'nodes'}`;
+    const names =
+      satisfiedNames.length > MAX_LISTED_NAMES
+        ? `${satisfiedNames.length} invariants`
+        : satisfiedNames.join(', ');
     const summary =
       satisfiedNames.length > 0
-        ? `${satisfiedNames.join(', ')}: held in ${samples} status samples from ${nodes}`
+        ? `${names}: held in ${samples} status samples from ${nodes}`
         : 'nothing to check';
     const warnings = [
       ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),

@@ -2,13 +2,14 @@
 import { getOwnProperty } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { NodeSample } from '../../systems/contract.ts';
+import { conventionalFieldsOf } from './status/fields.ts';
 
 /** Returns undefined for any other op. */
 export function parseNodeSample({ process, f, node, value, time, index }: Op): NodeSample | undefined {
   if (process !== 'host' || f !== 'node.status' || node === undefined) return undefined;
-  const state = getOwnProperty(value, 'state');
+  const [state, incarnation] = [getOwnProperty(value, 'state'), getOwnProperty(value, 'incarnation')];
   return {
-    ...pickNumericFields(value, ['incarnation']),
+    ...(typeof incarnation === 'number' && { incarnation }),
     ...(getOwnProperty(value, 'isPrinted') === true && { isPrinted: true }),
     node,
     time,
@@ -24,25 +25,10 @@ function statusOf(value: Json | undefined): NodeSample['status'] {
   if (typeof role !== 'string') return undefined;
   const leader = getOwnProperty(value, 'leader');
   const facts = getOwnProperty(value, 'facts');
-  const [commitHash, group] = [getOwnProperty(value, 'commitHash'), getOwnProperty(value, 'group')];
   return {
     role,
     leader: typeof leader === 'string' ? leader : null,
-    ...pickNumericFields(value, ['term', 'logEnd', 'commit', 'applied', 'commitTerm']),
-    ...(typeof commitHash === 'string' && { commitHash }),
-    ...(typeof group === 'string' && { group }),
+    ...conventionalFieldsOf(value),
     ...(facts !== undefined && { facts }),
   };
-}
-
-function pickNumericFields<Name extends string>(
-  value: Json | undefined,
-  names: readonly Name[],
-): { [N in Name]?: number } {
-  const numbers: { [N in Name]?: number } = {};
-  for (const name of names) {
-    const number = getOwnProperty(value, name);
-    if (typeof number === 'number') numbers[name] = number;
-  }
-  return numbers;
 }

@@ -50,6 +50,8 @@ export interface HostOptions {
   readonly position?: () => PastPoint['position'];
   /** Called if the host loses control of a node, such as its connection to the node's machine. The run must end. */
   readonly onLost?: (reason: string) => void;
+  /** Called with a mistake of the plan that shows only after the start. The run must end with it. */
+  readonly onSetupError?: (error: Error) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
   /** Runs `work`, a phase of the start of a program, and may inject faults meanwhile. */

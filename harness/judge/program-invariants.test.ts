@@ -3,102 +3,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { InvariantsChecker } from '../../checkers/invariants/invariants.ts';
-import type { CheckResult } from '../../checkers/types.ts';
-import type { Json, Op } from '../../history/op.ts';
 import { CheckExplainer } from './explain/checks/index.ts';
-import { PrintedStatuses } from '../hosts/programs/nodes/printed-statuses.ts';
-import { loadCatalogue } from '../plan/catalogue/load-catalogue.ts';
-import type { Plan } from '../plan/plan.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { stringifyPlan } from '../plan/stringify.ts';
-import { pathsReadByRules } from '../plan/system/fields/invariant-fields.ts';
-import { createStatusLineParser } from '../plan/system/status-lines.ts';
-import { parseStatus } from '../plan/system/status.ts';
 import { programInvariants } from './program-invariants.ts';
+import {
+  anomalyKindsOf,
+  componentCatalogue,
+  plansIn,
+  POLLED_STATUS,
+  polledStep,
+  PRINTED_STATUS,
+  printedStep,
+  repeatTwice,
+  type Step,
+} from './testing/statuses.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-const componentCatalogue = await loadCatalogue();
-
-const RAFT_FIELDS = { role: 'role', term: 'term', commit: 'commit' };
-const POLLED_STATUS = { http: 'GET :80/status', ...RAFT_FIELDS };
-const PRINTED_STATUS = { log: '^STATUS', ...RAFT_FIELDS };
-const CLIENT = {
-  http: 80,
-  get: { do: 'GET /{key}', ok: { 200: 'text' } },
-  put: { do: 'PUT /{key}', ok: 200 },
-};
-
-function resolveSystem(system: object, rest: object = {}) {
-  const text = JSON.stringify({
-    system: { command: 'server', client: CLIENT, ...system },
-    workload: { name: 'kv' },
-    ...rest,
-  });
-  return resolvePlan(text, join(folder, 'plan.yaml'), {}, componentCatalogue);
-}
-
-function planOf(system: object, rest?: object): Plan {
-  const result = resolveSystem(system, rest);
-  if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  return result.plan;
-}
-
-/** A node's response, a line that it prints, or `restart`. Steps are 250 ms apart. */
-type Step = readonly [node: string, event: object | string];
-
-const polledStep = (node: string, role: string, term: number, commit = 1, overrides: object = {}): Step => [
-  node,
-  { role, term, commit, ...overrides },
-];
-const printedStep = (...args: Parameters<typeof polledStep>): Step => [
-  args[0],
-  `STATUS ${JSON.stringify(polledStep(...args)[1])}`,
-];
-const repeatTwice = (step: Step): Step[] => [step, step];
-
-async function checkInvariants(system: object, steps: readonly Step[]): Promise<CheckResult> {
-  const plan = planOf(system);
-  const { status = {}, invariants } = plan.system.described!;
-  const checker = new InvariantsChecker(await programInvariants(plan));
-  let index = 0;
-  const record = (node: string, value: object): void =>
-    checker.push({
-      index,
-      time: index * 250e6,
-      process: 'host',
-      type: 'info',
-      f: 'node.status',
-      node,
-      value: value as Json,
-    } satisfies Op);
-  const lines = new PrintedStatuses(record);
-  lines.start();
-  const incarnations = new Map<string, number>();
-  for (const [node, event] of steps) {
-    index++;
-    const incarnation = incarnations.get(node) ?? 1;
-    const context = {
-      node,
-      leaderRole: 'leader',
-      plainRole: 'up',
-      nodeAt: () => undefined,
-      factPaths: pathsReadByRules(invariants),
-    };
-    if (event === 'restart') incarnations.set(node, incarnation + 1);
-    else if (typeof event === 'object')
-      record(node, { ...parseStatus(JSON.stringify(event), status, context), incarnation });
-    else {
-      const read = createStatusLineParser(status)(event, () => context);
-      if (read !== undefined) lines.add(node, read, incarnation);
-    }
-  }
-  return checker.finish();
-}
-
-const anomalyKindsOf = ({ verdict, anomalies = [] }: CheckResult): string =>
-  anomalies.map(({ kind }) => kind).join() || verdict;
+const { checkInvariants, planOf, resolveSystem } = plansIn(folder);
 
 describe('the consensus invariants', () => {
   const polled = { status: POLLED_STATUS };
@@ -432,5 +355,74 @@ describe('a declared rule', () => {
   ])('an invalid status invariant in a plan is rejected (%#)', (system, message) => {
     const result = resolveSystem(system);
     expect('problems' in result && JSON.stringify(result.problems)).toContain(message);
+  });
+});
+
+describe('an integer beyond 2^53', () => {
+  const WIDE = 2n ** 62n;
+  writeFileSync(
+    join(folder, 'wide.mjs'),
+    `export default (now, before) => (now.x < before?.x ? 'x fell by ' + (before.x - now.x) : undefined);`,
+  );
+  const x = (node: string, value: unknown): Step => polledStep(node, 'follower', 1, 1, { x: value });
+  const withRule = (rule: object) => ({ status: POLLED_STATUS, invariants: { mine: rule } });
+  const text = { status: { log: '(?<role>\\w+) (?<term>\\w+)' } };
+
+  test.each<[string, object, readonly Step[], string]>([
+    [
+      'equal',
+      withRule({ equal: 'x' }),
+      [x('n1', WIDE), x('n2', WIDE + 1n)],
+      `x ${WIDE}, and n2 ${WIDE + 1n}`,
+    ],
+    ['equal with a string', withRule({ equal: 'x' }), [x('n1', [WIDE]), x('n2', [String(WIDE)])], 'held'],
+    ['unique', withRule({ unique: 'x' }), [x('n1', WIDE), x('n2', WIDE + 1n)], 'held'],
+    [
+      'neverDecreases',
+      withRule({ neverDecreases: 'x' }),
+      [x('n1', { a: WIDE + 1n }), x('n1', { a: WIDE })],
+      `x.a of n1 fell from ${WIDE + 1n} to ${WIDE}`,
+    ],
+    ['a module', withRule({ module: './wide.mjs' }), [x('n1', WIDE + 1n), x('n1', WIDE)], 'x fell by 1'],
+    [
+      'different terms in text',
+      text,
+      [
+        ['n1', `leader ${WIDE}`],
+        ['n2', `leader ${WIDE + 1n}`],
+      ],
+      'held',
+    ],
+    [
+      'one term in text',
+      text,
+      [
+        ['n1', `leader ${WIDE + 1n}`],
+        ['n2', 'leader 0x4000000000000001'],
+      ],
+      `both led term ${WIDE + 1n}`,
+    ],
+    [
+      'IDs',
+      { status: { http: 'GET :80/', leads: 'l', id: 'id', term: 'term', commit: 'commit' } },
+      [1n, 2n].flatMap((n) => repeatTwice([`n${n}`, { l: WIDE + 1n, id: WIDE + n, term: 3, commit: 1 }])),
+      'held',
+    ],
+  ])('a wide integer stays exact in a rule (%s)', async (_, system, steps, expected) => {
+    expect((await checkInvariants(system, steps)).summary).toContain(expected);
+  });
+
+  test('an explanation shows all digits of a wide integer', async () => {
+    const result = await checkInvariants(
+      { status: PRINTED_STATUS },
+      [1n, 0n].map((n) => printedStep('n1', 'follower', 1, 0, { commit: WIDE + n })),
+    );
+    expect(new CheckExplainer(result).finish().sentences[1]).toContain(`commit ${WIDE + 1n} `);
+  });
+
+  test('a plan is rejected if YAML would round a number in `when`', () => {
+    expect(JSON.stringify(resolveSystem(withRule({ unique: 'x', when: { y: 2 ** 62 } })))).toContain(
+      'put it in quotes',
+    );
   });
 });

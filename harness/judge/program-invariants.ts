@@ -1,7 +1,7 @@
-/** Builds the invariants of an external program from its plan. They are checked after the run. */
+/** Builds the invariants of an external program from its plan. */
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
-import { CONSENSUS_RULES } from '../../checkers/invariants/status/consensus.ts';
+import { CONSENSUS_RULES } from '../../checkers/invariants/consensus/rules.ts';
 import { EqualRule, NeverDecreases, UniqueRule } from '../../checkers/invariants/status/declared.ts';
 import { PerGroupInvariant } from '../../checkers/invariants/status/in-groups.ts';
 import type { Observation, GroupRule } from '../../checkers/invariants/status/observation.ts';
@@ -40,7 +40,7 @@ export async function programInvariants(
       () =>
         new PerGroupInvariant({
           name,
-          createRule: () => CONSENSUS_RULES[name](leaderRole),
+          createRule: () => CONSENSUS_RULES[name].create(leaderRole),
           groupOf: (observation) => groups.groupOf(observation, name),
           isDefault: fields.invariants?.[name] !== true,
         }),
@@ -68,6 +68,11 @@ export async function programInvariants(
     warnings: groups.warnings(),
     ...(loadProblem !== undefined && { loadProblem }),
   };
+}
+
+/** Returns undefined unless the plan checks the invariants of a program. */
+export async function onlineProgramInvariants(plan: Plan): Promise<readonly MakeInvariant[] | undefined> {
+  return plan.checks.includes('invariants') ? (await programInvariants(plan))?.invariants : undefined;
 }
 
 function createRuleFromFields({

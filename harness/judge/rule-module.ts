@@ -2,7 +2,8 @@
 import { resolve } from 'node:path';
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import { FunctionRule, type StatusFunction } from '../../checkers/invariants/status/function-rule.ts';
-import type { GroupRule } from '../../checkers/invariants/status/observation.ts';
+import { withBigintFacts, type GroupRule } from '../../checkers/invariants/status/observation.ts';
+import type { Invariant, NodeSample } from '../../systems/contract.ts';
 import { systems } from '../../systems/index.ts';
 import { ownProperty } from '../plan/fields/diagnostic.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
@@ -26,7 +27,7 @@ export async function loadRuleFromModule(
     exported['invariants'] ?? ownProperty(exported['system'], 'invariants') ?? [],
   ].flat() as MakeInvariant[];
   const names = invariantNames(listed, module);
-  if (names.includes(name)) return listed[names.indexOf(name)]!;
+  if (names.includes(name)) return () => asGroupRule(listed[names.indexOf(name)]!());
   const identifier = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
   const check = exported[identifier] ?? exported[name] ?? exported['default'];
   if (typeof check === 'function')
@@ -35,6 +36,17 @@ export async function loadRuleFromModule(
   throw new SetupError(
     `${module} has no function \`${identifier}\` and no invariant \`${name}\`; it has ${others.join(', ') || 'none'}`,
   );
+}
+
+/** The invariant gets bigints where its type promises numbers, but only for integers that a number would round. */
+function asGroupRule(invariant: Invariant): GroupRule {
+  return {
+    about: invariant.about,
+    get compared() {
+      return invariant.compared;
+    },
+    observe: (observation) => invariant.observe(withBigintFacts(observation) as NodeSample),
+  };
 }
 
 function invariantNames(invariants: readonly MakeInvariant[], module: string): readonly string[] {

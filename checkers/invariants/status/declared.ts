@@ -1,12 +1,14 @@
 /** The rules that a plan declares over the fields of a program's status. */
+import { parseInteger } from '../../../history/numbers.ts';
 import { isObject, valueAt } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
+import { parseNumber, toExactJson, type ExactNumber } from './exact-numbers.ts';
+import { NUMBER_FIELDS, PEER_FIELDS, TEXT_FIELDS } from './fields.ts';
 import {
   citeObservation,
   createViolation,
-  parseNumber,
   describeSource,
   type CitedObservation,
   type Observation,
@@ -14,7 +16,7 @@ import {
 } from './observation.ts';
 
 /** The fields that the plan's `status` translates. Any other name is a path in the response or line. */
-const STATUS_FIELDS = ['role', 'leader', 'term', 'commit', 'commitTerm', 'commitHash', 'group'] as const;
+const STATUS_FIELDS = ['role', 'leader', ...NUMBER_FIELDS, ...TEXT_FIELDS, ...PEER_FIELDS] as const;
 
 /** Which observations a rule compares. */
 export interface RuleScope {
@@ -27,12 +29,17 @@ export interface RuleScope {
 /** Returns undefined for a field that is missing or null. */
 function getStatusField({ status }: Observation, name: string): Json | undefined {
   const statusField = STATUS_FIELDS.find((field) => field === name);
-  return (statusField && status[statusField]) ?? valueAt(status.facts, name) ?? undefined;
+  const translated = statusField && status[statusField];
+  return (
+    (translated === undefined ? null : toExactJson(translated)) ?? valueAt(status.facts, name) ?? undefined
+  );
 }
 
 /** Returns the same text for `7` and `"7"`, and for objects that differ only in the order of their members. */
 function canonicalizeValue(value: Json): string {
   if (typeof value !== 'object' || value === null) return String(value);
+  const wide = parseInteger(value);
+  if (wide !== undefined) return String(wide);
   if (!isObject(value)) return `[${value.map(canonicalizeValue).join(', ')}]`;
   const members = Object.entries(value).map(([name, member]) => `${name}: ${canonicalizeValue(member)}`);
   return `{ ${members.sort().join(', ')} }`;
@@ -98,18 +105,21 @@ abstract class FieldRule implements GroupRule {
 }
 
 /** Returns the numbers in a value by their paths, such as `.n2` in a mapping of peers to indexes. */
-function numbersByPath(value: Json, path = ''): readonly (readonly [string, number])[] {
-  if (typeof value === 'object' && value !== null)
+function numbersByPath(value: Json, path = ''): readonly (readonly [string, ExactNumber])[] {
+  const number = parseNumber(value);
+  if (number === undefined && typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([name, member]) =>
       numbersByPath(member as Json, `${path}.${name}`),
     );
-  const number = parseNumber(value);
   return number === undefined ? [] : [[path, number]];
 }
 
 export class NeverDecreases extends FieldRule {
   readonly #isDurable: boolean;
-  readonly #lastValues = new Map<string, { readonly number: number; readonly claim: CitedObservation }>();
+  readonly #lastValues = new Map<
+    string,
+    { readonly number: ExactNumber; readonly claim: CitedObservation }
+  >();
 
   /** A durable field is also compared across restarts. */
   constructor(field: string, scope: RuleScope, isDurable: boolean) {

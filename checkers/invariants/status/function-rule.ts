@@ -1,16 +1,16 @@
 /** A rule that is a function of the user's: it judges one status, or the step from the node's previous one. */
 import { isObject } from '../../../history/json.ts';
-import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
 import {
   citeObservation,
   createViolation,
   describeSource,
+  withBigintFacts,
   type Observation,
   type GroupRule,
 } from './observation.ts';
 
-type StatusFields = { readonly [name: string]: Json };
+type StatusFields = { readonly [name: string]: unknown };
 
 /** Returns a description of the violation, or nothing. `previous` is undefined after the node has started. */
 export type StatusFunction = (
@@ -53,7 +53,7 @@ export class FunctionRule implements GroupRule {
 
 function fieldsOf(observation: Observation): StatusFields {
   const { leader } = observation.status;
-  return { ...reportedFieldsOf(observation), ...(leader !== null && { leader }) };
+  return { ...reportedFieldsOf(withBigintFacts(observation)), ...(leader !== null && { leader }) };
 }
 
 /** Leaves out the `leader` that the harness has derived, which evidence must not attribute to the node. */

@@ -1,6 +1,6 @@
 /** Turns a rule into an invariant that compares only the nodes of one replica group. */
 import type { Broken, Invariant, NodeSample } from '../../../systems/contract.ts';
-import { isObservation, type Observation, type GroupRule } from './observation.ts';
+import { observationOf, type Observation, type GroupRule } from './observation.ts';
 
 export interface GroupedRule {
   readonly name: string;
@@ -26,11 +26,11 @@ export class PerGroupInvariant implements Invariant {
   }
 
   observe(sample: NodeSample): Broken | undefined {
-    if (!isObservation(sample)) return undefined;
-    const group = this.#rule.groupOf(sample);
-    if (group === undefined) return undefined;
+    const observation = observationOf(sample);
+    const group = observation && this.#rule.groupOf(observation);
+    if (observation === undefined || group === undefined) return undefined;
     if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.createRule());
-    return this.#groups.get(group)!.observe(sample);
+    return this.#groups.get(group)!.observe(observation);
   }
 
   /** Returns why the rule was tested in no group, or undefined if it was. */

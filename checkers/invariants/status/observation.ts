@@ -4,15 +4,22 @@
  * they belong to one series.
  */
 import type { Json } from '../../../history/op.ts';
-import type { Broken, Invariant, NodeSample } from '../../../systems/contract.ts';
+import type { Broken, Invariant, NodeSample, ProgramStatus } from '../../../systems/contract.ts';
+import { mapWideIntegers, toExactJson, type ExactNumber } from './exact-numbers.ts';
+import type { NumberField, PeerField } from './fields.ts';
 
-export interface Observation extends NodeSample {
-  readonly status: NonNullable<NodeSample['status']>;
+type ExactStatus = Omit<ProgramStatus, NumberField | PeerField | 'exact'> & {
+  readonly [Field in NumberField]?: ExactNumber;
+} & { readonly [Field in PeerField]?: { readonly [peer: string]: ExactNumber } };
+
+export interface Observation extends Omit<NodeSample, 'status'> {
+  readonly status: ExactStatus;
   readonly incarnation: number;
 }
 
 /** An invariant over the observations of one replica group. */
-export interface GroupRule extends Pick<Invariant, 'about' | 'compared'> {
+export interface GroupRule extends Pick<Invariant, 'about'> {
+  readonly compared?: Invariant['compared'] | undefined;
   observe(observation: Observation): Broken | undefined;
   /** Returns what the statuses lacked, if the rule has had nothing to check. */
   missingEvidence?(): string | undefined;
@@ -29,9 +36,20 @@ export type CitedObservation = {
   readonly fields: { readonly [name: string]: Json };
 };
 
-/** Returns false if the node did not respond, or if the host does not know which start of the node responded. */
-export function isObservation(sample: NodeSample): sample is Observation {
-  return sample.status !== undefined && sample.incarnation !== undefined;
+/** Returns undefined if the node did not respond, or if the host does not know which start of the node responded. */
+export function observationOf(sample: NodeSample): Observation | undefined {
+  const { status, incarnation } = sample;
+  if (status === undefined || incarnation === undefined) return undefined;
+  const { exact, ...rounded } = status;
+  const wide = exact && (mapWideIntegers(exact, BigInt) as Partial<ExactStatus>);
+  return { ...sample, incarnation, status: { ...rounded, ...wide } };
+}
+
+/** Returns the observation as a user's module gets it, with the wide integers of its facts as bigints too. */
+export function withBigintFacts(observation: Observation): Observation {
+  const { status } = observation;
+  if (status.facts === undefined || !JSON.stringify(status.facts).includes('"#int"')) return observation;
+  return { ...observation, status: { ...status, facts: mapWideIntegers(status.facts, BigInt) as Json } };
 }
 
 /** Names the node's responses, or its printed lines. */
@@ -41,17 +59,31 @@ export function describeSource({ node, isPrinted }: Observation): string {
 
 export function citeObservation(
   { node, time, index, incarnation, isPrinted = false }: Observation,
-  fields: { readonly [name: string]: Json | undefined },
+  fields: { readonly [name: string]: unknown },
 ): CitedObservation {
-  const present = Object.entries(fields).filter(([, value]) => value !== undefined);
   return {
     node,
     time,
     index,
     incarnation,
     isPrinted,
-    fields: Object.fromEntries(present) as CitedObservation['fields'],
+    fields: toExactJson(fields) as CitedObservation['fields'],
   };
+}
+
+/** Reports a violation that cites the role, the term and the given fields of each observation. */
+export function violationWithFields(
+  description: string,
+  names: readonly (keyof ExactStatus)[],
+  ...observations: readonly Observation[]
+): Broken {
+  const cited = [...new Set(observations)].map((one) =>
+    citeObservation(
+      one,
+      Object.fromEntries((['role', 'term', ...names] as const).map((name) => [name, one.status[name]])),
+    ),
+  );
+  return createViolation(description, ...cited);
 }
 
 export function createViolation(description: string, ...observations: readonly CitedObservation[]): Broken {
@@ -60,10 +92,4 @@ export function createViolation(description: string, ...observations: readonly C
     nodes: [...new Set(observations.map(({ node }) => node))],
     evidence: { observations },
   };
-}
-
-/** Some programs report numbers as strings. */
-export function parseNumber(json: Json | undefined): number | undefined {
-  const number = typeof json === 'string' && json.trim() !== '' ? Number(json) : json;
-  return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
 }

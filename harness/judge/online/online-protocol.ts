@@ -4,6 +4,7 @@ import type { RequestedLevel } from '../../../checkers/transactions/levels.ts';
 import type { FoundViolation, OnlineProgress } from '../../../checkers/linearizable/online.ts';
 import type { AppendedRange } from '../../../history/history-file.ts';
 import type { OwnWorkload } from '../../../workloads/own.ts';
+import type { Plan } from '../../plan/plan.ts';
 import type { Explanation } from '../explain/index.ts';
 
 export interface OnlineThreadOptions {
@@ -13,6 +14,8 @@ export interface OnlineThreadOptions {
   readonly workload: { readonly name: string; readonly own?: OwnWorkload | undefined };
   /** The name of the system that supplies the invariants. */
   readonly system: string;
+  /** Supplies the invariants instead, if it describes or extends a program. */
+  readonly plan?: Plan;
   readonly checks: readonly CheckerName[];
   /** The expected isolation level. */
   readonly isolation?: RequestedLevel | undefined;

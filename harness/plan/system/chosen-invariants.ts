@@ -1,5 +1,5 @@
 /** Decides which consensus invariants apply to a program. `system` is the plan's section, parsed or raw. */
-import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
+import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 
 export type ConsensusName = keyof typeof CONSENSUS_RULES;
@@ -39,13 +39,27 @@ function isConsensusStatus(status: unknown): boolean {
 export function invariantApplies(name: ConsensusName, status: unknown, system: unknown): boolean {
   const choice = ownProperty(ownProperty(system, 'invariants'), name);
   if (choice !== undefined) return choice === true;
-  if (!isConsensusStatus(status)) return false;
-  if (name === 'commit-never-decreases') return statusHasField(status, 'commit');
-  return (
-    name !== 'committed-entries-survive' ||
-    statusHasField(status, 'commitTerm') ||
-    statusHasField(status, 'commitHash')
-  );
+  return isConsensusStatus(status) && lackedFields(name, status).length === 0;
+}
+
+/** Returns the fields that `status` must add to turn the invariant on. */
+function lackedFields(name: ConsensusName, status: unknown): readonly string[] {
+  const needs = CONSENSUS_RULES[name].needs.map((fields) => [fields].flat());
+  return needs
+    .filter((fields) => !fields.some((one) => statusHasField(status, one)))
+    .map(([first]) => first!);
+}
+
+/** Returns the consensus invariants that are off only because no status has their fields, with those fields. */
+export function invariantsLackingFields(
+  system: unknown,
+): readonly { readonly name: string; readonly fields: readonly string[] }[] {
+  const [status] = statusSettingsOf(system).filter(isConsensusStatus);
+  if (status === undefined) return [];
+  const chosen = consensusInvariantsOf(system);
+  return CONSENSUS_NAMES.filter(
+    (name) => !chosen.includes(name) && ownProperty(ownProperty(system, 'invariants'), name) === undefined,
+  ).map((name) => ({ name, fields: lackedFields(name, status) }));
 }
 
 export function consensusInvariantsOf(system: unknown): readonly ConsensusName[] {

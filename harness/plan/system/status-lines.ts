@@ -1,7 +1,7 @@
 /** Reads a node's status from a line of its output, as a plan's `status.log` describes. */
+import { parseExactJson } from '../../../checkers/invariants/status/exact-numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { PrintedStatus } from '../../../systems/program.ts';
-import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './fields/probe-fields.ts';
 import { statusFromJson, type StatusContext } from './status.ts';
 
@@ -28,5 +28,8 @@ function matchedGroups(groups: { readonly [name: string]: string | undefined }):
 /** Returns the object that ends the line and starts after `from`, or else the object that contains `from`. */
 function findJsonObject(line: string, from: number): Json | undefined {
   const starts = [line.indexOf('{', from), line.indexOf('{')].filter((start) => start >= 0);
-  return starts.reduce<Json | undefined>((json, start) => json ?? tryParseJson(line.slice(start)), undefined);
+  return starts.reduce<Json | undefined>(
+    (json, start) => json ?? parseExactJson(line.slice(start)),
+    undefined,
+  );
 }

@@ -1,14 +1,27 @@
 /** Reads a node's status from its response to a plan's `status` probe. */
-import { parseNumber } from '../../../checkers/invariants/status/observation.ts';
+import {
+  parseExactJson,
+  parseNumber,
+  toExactJson,
+  type ExactNumber,
+} from '../../../checkers/invariants/status/exact-numbers.ts';
+import {
+  conventionalFieldsOf,
+  NUMBER_FIELDS,
+  PEER_FIELDS,
+  TEXT_FIELDS,
+  type ConventionalField,
+} from '../../../checkers/invariants/status/fields.ts';
+import { jsonText } from '../../../history/numbers.ts';
 import { valueAt } from '../../../history/json.ts';
-import type { Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
-import type { PrintedStatus, ProgramEnv } from '../../../systems/program.ts';
+import type { Json, NodeId } from '../../../systems/contract.ts';
+import type { PrintedStatus, ProgramEnv, ReportedStatus } from '../../../systems/program.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
-import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './fields/probe-fields.ts';
+import { statusHasField } from './chosen-invariants.ts';
 import { sendProbe, compileProbePattern, type ProbeTarget } from './probes.ts';
 
-type StatusField = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
+type StatusField = 'role' | 'leads' | 'id' | ConventionalField;
 
 export interface StatusContext {
   readonly node: NodeId;
@@ -48,7 +61,7 @@ export async function fetchStatus(
   fields: StatusFields,
   probeTarget: ProbeTarget,
   statusSettings: StatusSettings,
-): Promise<ProgramStatus> {
+): Promise<ReportedStatus> {
   const answer = await sendProbe(
     fields,
     probeTarget,
@@ -58,13 +71,15 @@ export async function fetchStatus(
 }
 
 /** Parses a node's status from its response. Throws if the response lacks the role. */
-export function parseStatus(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
+export function parseStatus(answer: string, fields: StatusFields, context: StatusContext): ReportedStatus {
   const { node, plainRole, factPaths = [] } = context;
-  const isRead = (fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) !== undefined;
+  const isRead = (['role', 'leads', 'match', ...NUMBER_FIELDS] as const).some(
+    (name) => fields[name] !== undefined,
+  );
   if (!isRead && factPaths.length === 0) return { role: plainRole, leader: null };
   const unreadable = (problem: string): Error =>
     new Error(`the status of ${node} ${problem}: ${elideMiddle(JSON.stringify(answer))}`);
-  const json = fields.match === undefined ? tryParseJson(answer) : matchStatusFields(answer, fields.match);
+  const json = fields.match === undefined ? parseExactJson(answer) : matchStatusFields(answer, fields.match);
   if (json === undefined)
     throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
   // With `log`, the paths may be meant for the lines alone.
@@ -90,18 +105,25 @@ export function statusFromJson(
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
   const [reported, leads] = [read('role'), read('leads')];
-  const leader = resolveLeader(leads, read('id'), context);
+  const [leadsText, id] = [leads, read('id')].map(nonEmptyText);
+  const hasIds = id !== undefined || statusHasField(fields, 'id');
+  const leader = resolveLeader(leadsText, hasIds ? (id ?? '') : undefined, context);
+  const isBareNumber = !hasIds && /^\d+$/.test(leadsText ?? '') && context.nodeAt(leadsText!) === undefined;
+  const isOwn = (peer: string): boolean => peer === id || nodeNamedBy(peer, context) === node;
   const namedRole = reported === undefined ? undefined : normalizeRole(reported, fields, leaderRole);
   const role = leader === node ? leaderRole : (namedRole ?? (leads === undefined ? undefined : 'follower'));
-  const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(parseNumber);
-  const [commitHash, group] = [read('commitHash'), read('group')].map(nonEmptyText);
+  const conventional = Object.fromEntries([
+    ...NUMBER_FIELDS.map((name) => [name, parseNumber(read(name))]),
+    ...TEXT_FIELDS.map((name) => [name, nonEmptyText(read(name))]),
+    ...PEER_FIELDS.map((name) => [
+      name,
+      numbersByPeer(read(name), fields[name]?.includes('*') === true, isOwn),
+    ]),
+  ]) as unknown;
   return {
     ...(role !== undefined && { role, leader: role === leaderRole ? node : leader }),
-    ...(term !== undefined && { term }),
-    ...(commit !== undefined && { commit }),
-    ...(commitTerm !== undefined && { commitTerm }),
-    ...(commitHash !== undefined && { commitHash }),
-    ...(group !== undefined && { group }),
+    ...conventionalFieldsOf(toExactJson(conventional)),
+    ...(isBareNumber && { leaderNumber: { field: fields.leads ?? 'leads', value: leadsText! } }),
     ...(factPaths.length > 0 && { facts: factPaths === 'all' ? json : pickValuesByPath(json, factPaths) }),
   };
 }
@@ -113,11 +135,11 @@ function pickValuesByPath(json: Json, paths: readonly string[]): Json {
 
 function nonEmptyText(json: Json | undefined): string | undefined {
   if (json === undefined || json === null || json === '') return undefined;
-  return typeof json === 'string' ? json : JSON.stringify(json);
+  return typeof json === 'string' ? json : jsonText(json);
 }
 
 function normalizeRole(reported: Json, { roles = {} }: StatusFields, leaderRole: string): string {
-  const text = String(reported);
+  const text = typeof reported === 'string' ? reported : jsonText(reported);
   if (Object.hasOwn(roles, text)) return roles[text]!;
   if (typeof reported === 'boolean') return reported ? leaderRole : 'follower';
   return text.toLowerCase() === leaderRole.toLowerCase() ? leaderRole : text.toLowerCase();
@@ -125,15 +147,37 @@ function normalizeRole(reported: Json, { roles = {} }: StatusFields, leaderRole:
 
 /** `leads` is a flag, an ID to compare with `id`, or a name, address or URL such as `rabbit@n2` or `http://n2:80/`. */
 function resolveLeader(
-  leads: Json | undefined,
-  id: Json | undefined,
-  { node, nodeAt }: StatusContext,
+  leads: string | undefined,
+  id: string | undefined,
+  context: StatusContext,
 ): NodeId | null {
-  if (leads === undefined || leads === null) return null;
-  const text = String(leads);
-  if (id !== undefined) return text === String(id) ? node : null;
-  const host = /^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?([\w.-]+)/i.exec(text)?.[1] ?? '';
-  return nodeAt(host) ?? (/^(true|yes|on|t|1)$/i.test(text) ? node : null);
+  if (leads === undefined) return null;
+  if (id !== undefined) return leads === id ? context.node : null;
+  return nodeNamedBy(leads, context) ?? (/^(true|yes|on|t|1)$/i.test(leads) ? context.node : null);
+}
+
+function nodeNamedBy(address: string, { nodeAt }: StatusContext): NodeId | undefined {
+  return nodeAt(/^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?([\w.-]+)/i.exec(address)?.[1] ?? '');
+}
+
+/**
+ * Reads a mapping or a list, without the node's own entry. The matches of a wildcard may come in any order, so they are
+ * sorted: the highest, the second highest and so on obey the same rules as the peers themselves.
+ */
+function numbersByPeer(
+  json: Json | undefined,
+  isUnordered: boolean,
+  isOwn: (peer: string) => boolean,
+): Record<string, ExactNumber> | undefined {
+  const members = typeof json === 'string' ? parseExactJson(json) : json;
+  if (typeof members !== 'object' || members === null) return undefined;
+  const entries = Object.entries(members).flatMap(([peer, member]) => {
+    const number = parseNumber(member as Json);
+    return number === undefined || (!Array.isArray(members) && isOwn(peer)) ? [] : [[peer, number] as const];
+  });
+  if (!isUnordered) return Object.fromEntries(entries);
+  const sorted = entries.map(([, number]) => number).sort((a, b) => Number(a < b) - Number(a > b));
+  return Object.fromEntries(sorted.map((number, rank) => [`#${rank + 1}`, number]));
 }
 
 function hasCaptureGroups(match: string | undefined): boolean {

@@ -41,6 +41,18 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
         : `${forms.map(inBackticks).join(' and ')} are mutually exclusive`;
     return [{ path, at: 'value', message, expected: 'neverDecreases, unique, equal or module' }];
   }
+  const rounded = mappingEntries(rule['when']).find(
+    ([, value]) => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER,
+  );
+  if (rounded !== undefined)
+    return [
+      {
+        path: [...path, 'when', rounded[0]],
+        at: 'value',
+        message: 'this number is too large to stay exact',
+        hint: 'put it in quotes',
+      },
+    ];
   const unused = [
     ...(forms[0] === 'module' ? ['per', 'when'] : []),
     ...(forms[0] === 'neverDecreases' ? [] : ['durable']),

@@ -118,6 +118,8 @@ export function checkStatus(path: Path, status: unknown): Diagnostic[] {
       : checkPattern([...path, 'log'], log)),
     ...requireCompanionField(path, status, 'roles', ['role', 'match', 'log']),
     ...requireCompanionField(path, status, 'id', ['leads', 'match', 'log']),
+    ...requireCompanionField(path, status, 'stateHash', ['applied', 'match', 'log']),
+    ...requireCompanionField(path, status, 'nextIndex', ['matchIndex', 'match', 'log']),
     ...['commitTerm', 'commitHash'].flatMap((field) =>
       requireCompanionField(path, status, field, ['commit', 'match', 'log']),
     ),

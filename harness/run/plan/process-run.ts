@@ -27,6 +27,7 @@ import { RealTime } from './real-time.ts';
 import { recordMark } from './recorders/reached.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
 import { deriveStreamSeed } from './seeds.ts';
+import { onlineProgramInvariants } from '../../judge/program-invariants.ts';
 import { OnlineThread } from '../../judge/online/online-thread.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
@@ -76,13 +77,8 @@ export async function runInRealTime(
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);
-  // A program's invariants are checked after the run, so that a frequent violation hides neither others nor its effects.
-  const isOnline = (check: string): boolean => check !== 'invariants' || system.invariants !== undefined;
-  const onlineOptions = {
-    checks: plan.checks.filter(isOnline),
-    system: plan.system.name,
-    isolation: plan.isolation,
-  };
+  const invariants = (await onlineProgramInvariants(plan)) ?? system.invariants;
+  const onlineOptions = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
   const onViolation = (violation: SeenViolation): void => {
     seenViolation = violation;
     onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
@@ -90,7 +86,7 @@ export async function runInRealTime(
     if (liveControl?.mayEnd === undefined) stop.abort();
     else void liveControl.mayEnd(violation).then((ends) => ends && stop.abort(), fail);
   };
-  const checks = onlineChecks({ ...onlineOptions, model, invariants: system.invariants });
+  const checks = onlineChecks({ ...onlineOptions, model, invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
   const history = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
   const watch =
@@ -100,6 +96,7 @@ export async function runInRealTime(
             ...onlineOptions,
             file: folder.history,
             workload: plan.workload,
+            plan,
             tells: liveControl !== undefined,
             leaderRole: system.leaderRole,
           },
@@ -148,6 +145,7 @@ export async function runInRealTime(
         history.record({ process: 'host', type: 'info', f: 'lost', error: reason });
         stop.abort();
       },
+      onSetupError: fail,
       onForeignConnection: () => strangers++,
       now: ms,
       runStartupPhase: plan.startup && startupFaults(plan, { timeline, history, onEvent }),

@@ -1,5 +1,7 @@
 /** Formats a recovery failure: the unanswered keys and the last status of each node. */
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
+import { jsonText } from '../../../history/numbers.ts';
+import type { Json } from '../../../history/op.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 
 export function stuckSystemLines({ stuck, unanswered }: RecoveryDetails): readonly string[] {
@@ -18,6 +20,10 @@ function statusText(status: unknown): string {
   if (typeof status !== 'object' || status === null) return String(status);
   return Object.entries(status)
     .filter(([name]) => name !== 'facts') // the facts are too long to print, and are in the history
-    .map(([name, value]) => (name === 'state' ? String(value) : `${name} ${String(value)}`))
+    .map(([name, value]) =>
+      name === 'state'
+        ? String(value)
+        : `${name} ${typeof value === 'string' ? value : jsonText(value as Json)}`,
+    )
     .join(' · ');
 }

@@ -43,6 +43,8 @@ async function fetchMemberStatus(env: ProgramEnv, node: NodeId): Promise<MemberS
 function parseStatusResponse(node: NodeId, status: Json): MemberStatus {
   const ownId = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
   const leader = String(fieldOf(status, 'leader'));
+  // etcd reports the commit index as `raftIndex`, and not the end of its log.
+  const commit = Number(fieldOf(status, 'raftIndex'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
   nodesById().set(ownId, node);
   return {
@@ -51,7 +53,8 @@ function parseStatusResponse(node: NodeId, status: Json): MemberStatus {
       role: leader === ownId ? 'leader' : 'follower',
       leader: nodesById().get(leader) ?? null,
       term: Number(fieldOf(status, 'raftTerm')),
-      logEnd: Number(fieldOf(status, 'raftIndex')),
+      logEnd: commit,
+      ...(commit > 0 && { commit }),
       ...(applied > 0 && { applied }),
     },
   };

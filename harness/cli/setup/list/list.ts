@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../../checkers/catalogue.ts';
-import { CONSENSUS_RULES } from '../../../../checkers/invariants/status/consensus.ts';
+import { CONSENSUS_RULES } from '../../../../checkers/invariants/consensus/rules.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { systemProblemText } from '../../../hosts/system-shape.ts';
 import { loadSystem } from '../../../hosts/system.ts';
@@ -107,9 +107,9 @@ async function loadItemsByKind(
           return { name, about: `${system}: ${about}` };
         }),
       ),
-      ...Object.entries(CONSENSUS_RULES).map(([name, make]) => ({
+      ...Object.entries(CONSENSUS_RULES).map(([name, { create }]) => ({
         name,
-        about: `programs: ${make('leader').about}`,
+        about: `programs: ${create('leader').about}`,
       })),
     ],
     models: Object.values(models).map(({ name, summary, functions }) => ({

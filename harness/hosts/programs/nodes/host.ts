@@ -19,7 +19,7 @@ import {
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
-import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import type { PrintedStatus, Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { withTimeout } from '../../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../topology.ts';
 import type { Host, HostStatus } from '../../host.ts';
@@ -36,6 +36,7 @@ import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
 import { holdFirstNodeAtMoment } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
+import { LeaderNumbers } from './leader-numbers.ts';
 import { PrintedStatuses } from './printed-statuses.ts';
 import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
@@ -60,6 +61,7 @@ class ProgramHost implements Host {
   readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
+  readonly #leaderNumbers = new LeaderNumbers();
   /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
   readonly #restartingNodes = new Set<NodeId>();
@@ -112,7 +114,8 @@ class ProgramHost implements Host {
         this.#marks.matchLine(line, id);
         if (incarnation === undefined || this.#stopController.signal.aborted) return;
         const status = this.#node(id).program.statusIn?.(line, env, id);
-        if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
+        if (status !== undefined)
+          this.#printedStatuses.add(id, this.#unambiguous(id, status, true), incarnation);
       },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
@@ -293,7 +296,7 @@ class ProgramHost implements Host {
         .then(
           (status) =>
             status && {
-              ...status,
+              ...this.#unambiguous(node.id, status, false),
               ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
             },
         )
@@ -302,6 +305,21 @@ class ProgramHost implements Host {
       this.#pendingStatuses.set(node.id, question);
     }
     return withTimeout(timeout, question);
+  }
+
+  /** Ends the run if the plan's `status` can be read in two ways. */
+  #unambiguous<Status extends PrintedStatus>(
+    id: NodeId,
+    status: Status,
+    isPrinted: boolean,
+  ): Omit<Status, 'leaderNumber'> {
+    const { leaderNumber, ...rest } = status;
+    // Until the cluster is up, each node may lead a cluster of its own.
+    if (leaderNumber === undefined || !this.#isUp) return rest;
+    const replicas = this.nodes.filter((other) => this.#node(other).kind === this.#node(id).kind);
+    const problem = this.#leaderNumbers.problemWith(id, status, replicas, isPrinted);
+    if (problem !== undefined) this.#options.onSetupError?.(new SetupError(problem));
+    return rest;
   }
 
   async act(node: NodeId, name: string): Promise<Json> {

@@ -1,7 +1,8 @@
 /** Explains a broken invariant of a program by the observations that contradict each other. */
+import { jsonText } from '../../../../history/numbers.ts';
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
-import { CONSENSUS_RULES } from '../../../../checkers/invariants/status/consensus.ts';
+import { CONSENSUS_RULES } from '../../../../checkers/invariants/consensus/rules.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { listAt } from '../../../../history/json.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
@@ -41,7 +42,7 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
 
 function observationSentence({ node, time, index, isPrinted, fields }: CitedObservation): string {
   const fieldTexts = Object.entries(fields).map(
-    ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    ([name, value]) => `${name} ${typeof value === 'string' ? value : jsonText(value)}`,
   );
   const text = elideMiddle(fieldTexts.join(', '), MAX_FIELDS_TEXT_LENGTH);
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;

@@ -125,6 +125,20 @@ export const statusSchema = strictObjectSchema({
   commitHash: responseFieldSchema.describe(
     'Field that holds a hash of the entry at the commit position, or of the log up to it.',
   ),
+  applied: responseFieldSchema.describe('Field that holds the last position that the node has applied.'),
+  stateHash: responseFieldSchema.describe(
+    'Field that holds a hash of the state after the entry at `applied`.',
+  ),
+  logEnd: responseFieldSchema.describe("Field that holds the last index of the node's log, synced or not."),
+  lastTerm: responseFieldSchema.describe('Field that holds the term of the entry at `logEnd`.'),
+  snapshot: responseFieldSchema.describe("Field that holds the last index that the node's snapshot covers."),
+  vote: responseFieldSchema.describe('Field that holds the candidate for which the node voted in its term.'),
+  matchIndex: responseFieldSchema.describe(
+    "Field that holds a leader's match index for each peer, as a mapping or list.",
+  ),
+  nextIndex: responseFieldSchema.describe(
+    "Field that holds a leader's next index for each peer, as a mapping or list.",
+  ),
   group: responseFieldSchema.describe(
     'Field that names the replica group or shard that the status is about.',
   ),

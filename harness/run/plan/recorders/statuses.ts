@@ -45,7 +45,8 @@ export async function recordStatuses(
 }
 
 export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatus | undefined): Entry {
-  return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...status } };
+  const { exact, ...rounded } = status ?? {};
+  return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...rounded, ...exact } };
 }
 
 export function shouldRecordStatuses({ checks, traceStatus }: Plan): boolean {

@@ -3,7 +3,8 @@
  * servers read the role and the term at different instants, and some report the term of their last applied entry: a new
  * leader then seems to lead the term of its predecessor.
  */
-import type { Observation } from './observation.ts';
+import type { ExactNumber } from '../status/exact-numbers.ts';
+import type { Observation } from '../status/observation.ts';
 
 /** How long a node must claim a term in which it was a follower, in ns. */
 const MIN_LEADER_CLAIM_NS = 2e9;
@@ -25,10 +26,10 @@ export class LeadershipTracker {
   }
 
   /** Takes each observation in order. Returns the term if the node is now known to have led it. */
-  observeLeaderTerm(observation: Observation): number | undefined {
+  observeLeaderTerm(observation: Observation): ExactNumber | undefined {
     const { node, status, incarnation, isPrinted } = observation;
     const { term, role } = status;
-    if (term === undefined || term < 0 || !Number.isSafeInteger(term)) return undefined;
+    if (term === undefined || term < 0 || !Number.isInteger(Number(term))) return undefined;
     const leads = role === this.#leaderRole;
     if (isPrinted === true) return leads ? term : undefined;
     const before = this.#responses.get(node);

@@ -1,8 +1,7 @@
-/** The invariants that hold for any leader-based consensus protocol, checked against a program's statuses. */
+/** The fields that only grow while a node runs. */
 import type { Broken } from '../../../systems/contract.ts';
-import { FirstReports } from '../../../systems/kit/first-reports.ts';
-import { CommittedEntries } from './committed-entries.ts';
-import { LeadershipTracker } from './leaderships.ts';
+import { type ExactNumber } from '../status/exact-numbers.ts';
+import type { NumberField } from '../status/fields.ts';
 import {
   citeObservation,
   createViolation,
@@ -10,44 +9,20 @@ import {
   type CitedObservation,
   type Observation,
   type GroupRule,
-} from './observation.ts';
+} from '../status/observation.ts';
+import { LeadershipTracker } from './leaderships.ts';
 
 /** A node in a pre-vote may report the term that it asks for, and then return to its own. */
 const PRE_VOTE_PATTERN = /pre.?(vote|candidate)/i;
 
-class OneLeaderPerTerm implements GroupRule {
-  readonly about = 'each term has at most one leader';
-  readonly #leaderships: LeadershipTracker;
-  readonly #leaders = new FirstReports<number, CitedObservation>();
-  #hasLeader = false;
-
-  constructor(leaderRole: string) {
-    this.#leaderships = new LeadershipTracker(leaderRole);
-  }
-
-  observe(observation: Observation): Broken | undefined {
-    const term = this.#leaderships.observeLeaderTerm(observation);
-    if (term === undefined) return undefined;
-    this.#hasLeader = true;
-    const claim = citeObservation(observation, { role: observation.status.role, term });
-    const first = this.#leaders.earlierReport(term, claim.node, claim);
-    if (first === undefined || first.node === claim.node) return undefined;
-    return createViolation(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
-  }
-
-  missingEvidence(): string | undefined {
-    return this.#hasLeader ? undefined : 'no status showed a leader with its term';
-  }
-}
-
 /** Compares only within one start of a node, which may lose its commit index and a term that it has not synced. */
-class NeverDecreasesUntilRestart implements GroupRule {
+export class NeverDecreasesUntilRestart implements GroupRule {
   readonly about: string;
-  readonly #field: 'term' | 'commit';
+  readonly #field: NumberField;
   readonly #fieldNoun: string;
   readonly #lastByNode = new Map<string, Observation>();
 
-  constructor(field: 'term' | 'commit', noun: string) {
+  constructor(field: NumberField, noun: string) {
     this.about = `a node’s ${noun} does not decrease while the node runs`;
     this.#field = field;
     this.#fieldNoun = noun;
@@ -74,12 +49,15 @@ class NeverDecreasesUntilRestart implements GroupRule {
 }
 
 /** Also compares the terms that a node led across restarts: a majority synced such a term before it voted. */
-class TermNeverDecreases extends NeverDecreasesUntilRestart {
+export class TermNeverDecreases extends NeverDecreasesUntilRestart {
   override readonly about =
     'a node’s term does not decrease while the node runs, and after a restart it leads no term older than one that it led';
   readonly #leaderships: LeadershipTracker;
   readonly #nodes = new Set<string>();
-  readonly #leaderClaims = new Map<string, { readonly term: number; readonly claim: CitedObservation }>();
+  readonly #leaderClaims = new Map<
+    string,
+    { readonly term: ExactNumber; readonly claim: CitedObservation }
+  >();
 
   constructor(leaderRole: string) {
     super('term', 'term');
@@ -102,11 +80,3 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     return createViolation(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
   }
 }
-
-/** The names that `raft-kv` also has mean the same there. */
-export const CONSENSUS_RULES = {
-  'one-leader-a-term': (leaderRole: string): GroupRule => new OneLeaderPerTerm(leaderRole),
-  'term-never-decreases': (leaderRole: string): GroupRule => new TermNeverDecreases(leaderRole),
-  'commit-never-decreases': (): GroupRule => new NeverDecreasesUntilRestart('commit', 'commit index'),
-  'committed-entries-survive': (): GroupRule => new CommittedEntries(),
-};

@@ -4,23 +4,24 @@
  */
 import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
+import type { ExactNumber } from '../status/exact-numbers.ts';
 import {
   citeObservation,
   createViolation,
   type CitedObservation,
   type Observation,
   type GroupRule,
-} from './observation.ts';
+} from '../status/observation.ts';
 
 interface CommittedEntry {
-  readonly index: number;
-  readonly term: number;
+  readonly index: ExactNumber;
+  readonly term: ExactNumber;
   readonly claim: CitedObservation;
 }
 
 export class CommittedEntries implements GroupRule {
   readonly about = 'no two nodes commit different entries at the same index';
-  readonly #hashes = new FirstReports<number, CitedObservation>();
+  readonly #hashes = new FirstReports<ExactNumber, CitedObservation>();
   /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
   readonly #terms: { firstEntry: CommittedEntry; lastEntry: CommittedEntry }[] = [];
   #hasSeenTermOrHash = false;
@@ -44,7 +45,7 @@ export class CommittedEntries implements GroupRule {
       : 'no status had a `commit` with a `commitTerm` or `commitHash`';
   }
 
-  #checkHash(index: number, claim: CitedObservation): Broken | undefined {
+  #checkHash(index: ExactNumber, claim: CitedObservation): Broken | undefined {
     const first = this.#hashes.earlierReport(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
     const subject = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
