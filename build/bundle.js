@@ -2,6 +2,7 @@
  * The last step of the build: bundles the exports, child processes and worker threads together into `dist/bundled/`,
  * which is the code of the package. Does nothing if the compiler has changed no file since the last run.
  */
+import { createHash } from 'node:crypto';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundlePage } from './page.js';
@@ -55,6 +56,9 @@ async function bundle() {
       codeSplitting,
     },
   });
+  const digest = createHash('sha256');
+  for (const { type, code, fileName } of output) if (type === 'chunk' && !fileName.includes('/')) digest.update(code);
+  writeFileSync(join(BUNDLED, 'digest.txt'), digest.digest('hex').slice(0, 8));
   // Written last, because its time stands for the whole build.
   writeFileSync(MANIFEST, JSON.stringify(precompiledManifest(output)));
 }

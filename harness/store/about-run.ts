@@ -1,6 +1,6 @@
 /**
- * `run.json` records the format version of a run folder and the location of its system. It is written first, so even a
- * run without a verdict has one. Folders from release 0.1.0 lack the file and are read as format 1.
+ * `run.json` records the format version of a run folder, the build of Faultline and the location of its system. It is written first, so even a
+ * run without a verdict has one. The oldest folders lack the file and are read as format 1.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -16,12 +16,19 @@ const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 interface RunMetadata {
   readonly format: number;
+  /** The version, with the digest of the build since 0.2.0. */
+  readonly faultline: string | undefined;
   /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
   readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
 }
 
 export function metadataText(faultline: string, module: RunMetadata['module']): string {
   return `${JSON.stringify({ format: FORMAT_VERSION, faultline, module }, null, 2)}\n`;
+}
+
+/** Returns the build of Faultline that recorded the run, if the folder says. */
+export function recordedBuildOf(folder: string): string | undefined {
+  return readRunMetadata(folder)?.faultline;
 }
 
 /** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
@@ -70,5 +77,6 @@ function parseRunMetadata(metadata: Json): RunMetadata | undefined {
     getOwnProperty(module, 'fromProject'),
   ];
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
-  return { format, module: hasModule ? { fromFolder, fromProject } : undefined };
+  const faultline = getOwnProperty(metadata, 'faultline');
+  return { format, faultline: typeof faultline === 'string' ? faultline : undefined, module: hasModule ? { fromFolder, fromProject } : undefined };
 }

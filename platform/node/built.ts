@@ -42,6 +42,16 @@ export function codeFolder(): string {
   return fileURLToPath(new URL(bundledFile('start.js') === undefined ? '.' : 'bundled/', distFolder));
 }
 
+/** Returns a digest of Faultline's code, which distinguishes builds of one version. */
+export function codeDigest(): string {
+  const { readFileSync } = process.getBuiltinModule('node:fs');
+  const written = bundledFile('digest.txt');
+  if (written !== undefined) return readFileSync(written, 'utf8');
+  // The compiler's record has a hash of every source file.
+  const record = readFileSync(new URL('.tsbuildinfo', distFolder));
+  return process.getBuiltinModule('node:crypto').createHash('sha256').update(record).digest('hex').slice(0, 8);
+}
+
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
 function bundledFile(name: string): URL | undefined {
   const file = new URL(`bundled/${name}`, distFolder);

@@ -1,6 +1,6 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
 import { resolveExecutionMode } from '../../hosts/execution.ts';
-import { revalidate } from '../../plan/revalidate.ts';
+import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { isExpected } from '../../judge/findings/expectation.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
@@ -65,7 +65,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const system = systemEntryOf(plan, catalogue);
   const keptRuns = new KeptRuns(options.keepFolder);
   const run = (candidate: Plan): Promise<TrialRun> =>
-    trial.run(candidate, { signal, ...keptRuns.prepareNextRun() });
+    trial.run(withStoredWeights(candidate, catalogue), { signal, ...keptRuns.prepareNextRun() });
   let result: FailingRun | undefined;
   try {
     const failing = prepareForShrinking(plan, resolveExecutionMode(plan).ordersMessages);
@@ -104,7 +104,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const targetSignature = expectedSignature ?? signatureOf(finding);
     return {
       ...found,
-      smallestRun: result,
+      smallestRun: { ...result, plan: withStoredWeights(result.plan, catalogue) },
       start,
       violation: findingIn(result.run) ?? finding,
       targetSignature,

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { arch, availableParallelism, release, totalmem, type } from 'node:os';
 import type { ProgramVersion } from '../../../systems/program.ts';
-import { packagePath } from '../../../platform/node/built.ts';
+import { codeDigest, packagePath } from '../../../platform/node/built.ts';
 
 /** Returns the version in Faultline's `package.json`. */
 export function packageVersion(): string {
@@ -11,6 +11,11 @@ export function packageVersion(): string {
   } catch {
     return 'unknown';
   }
+}
+
+/** Returns the version with a digest of the code, such as `0.2.0 (3f2a9c41)`. Only the same build repeats a run exactly. */
+export function faultlineBuild(): string {
+  return `${packageVersion()} (${codeDigest()})`;
 }
 
 export function describeEnvironment(programs: readonly ProgramVersion[] = []): Record<string, string> {

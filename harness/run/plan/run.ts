@@ -16,7 +16,7 @@ import { metadataText } from '../../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../../store/run-folder.ts';
 import { followUpCommands } from '../../store/follow-up-commands.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { describeEnvironment, packageVersion } from './environment.ts';
+import { describeEnvironment, faultlineBuild } from './environment.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { dropIrrelevantDumps, unwindRunStacks } from './sandbox/dumps.ts';
 import { recordInputs } from './sandbox/inputs.ts';
@@ -133,7 +133,7 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
-  folder.write(folder.metadata, metadataText(packageVersion(), module));
+  folder.write(folder.metadata, metadataText(faultlineBuild(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);

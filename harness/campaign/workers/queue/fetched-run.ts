@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { isSystemPath, systemDisplayPath, systemPathFor } from '../../../hosts/system-path.ts';
 import { stringifyPlan, type Plan } from '../../../plan/index.ts';
-import { packageVersion } from '../../../run/plan/environment.ts';
+import { faultlineBuild } from '../../../run/plan/environment.ts';
 import type { RunOutcome } from '../../../run/plan/run.ts';
 import { metadataText } from '../../../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../../../store/run-folder.ts';
@@ -41,7 +41,7 @@ export function saveFetchedRun(
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
-  folder.write(folder.metadata, metadataText(packageVersion(), module));
+  folder.write(folder.metadata, metadataText(faultlineBuild(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const verdict = {
     ...readFolderVerdict(folder),
