@@ -15,7 +15,14 @@ const RAFT_FIXTURE = fileURLToPath(new URL('../../harness/run/go/fixtures/lab/ra
 
 const [path = RAFT_FIXTURE, seeds = '20'] = process.argv.slice(2);
 const scratchFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));
-const options = { pattern: '', jobs: 1, settings: { timeout: 180_000, limit: 5000 }, scratch: scratchFolder };
+const options = {
+  pattern: '',
+  jobs: 1,
+  settings: { timeout: 180_000, limit: 5000 },
+  scratch: scratchFolder,
+  folder: scratchFolder,
+  sources: '',
+};
 const cpuAtStart = process.cpuUsage();
 try {
   const engine = await wasmEngine(await openPackage(path, scratchFolder), options);

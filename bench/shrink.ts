@@ -17,7 +17,7 @@ import { simulate } from '../harness/run/plan/run-in-memory.ts';
 import { measurePlanSize, type FailingRun, type PlanSize } from '../harness/diagnose/shrink/failing.ts';
 import { shrinkRun } from '../harness/diagnose/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
-import { violationText } from '../harness/diagnose/shrink/violation.ts';
+import { violationText } from '../harness/diagnose/recording/same-failure.ts';
 
 const MAX_SEEDS = 200;
 

@@ -8,12 +8,12 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { openPlanRun } from '../harness/cli/shared/recording.ts';
+import { openRecording } from '../harness/diagnose/recording/open.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 import type { WhyReport } from '../harness/store/why.ts';
 import { analyze } from '../harness/diagnose/why/analysis.ts';
-import { startedFaults } from '../harness/diagnose/why/fault-factors.ts';
-import { planSubject } from '../harness/diagnose/why/plan-subject.ts';
+import { startedFaults } from '../harness/diagnose/recording/events.ts';
+import { withTarget } from '../harness/diagnose/why/targets.ts';
 import { readHistory } from '../history/reader.ts';
 
 /** For each plan, the fault that its comment names as the trigger. The cause is the last such fault before the failure. */
@@ -50,10 +50,11 @@ function recordFirstFailingSeed(bug: string, fault: string): { run: RunFolder; s
 
 /** Runs only the search for the interval, to its end, so that the result does not depend on the machine. */
 async function searchTimeline(run: RunFolder): Promise<WhyReport> {
-  const opened = (await openPlanRun(run.path, {}))!;
-  const subject = await planSubject({ ...opened, verdict: opened.verdict!, finding: opened.findings[0]! });
+  const recording = await openRecording(run.path);
   const options = { budget: 1e9, signal: new AbortController().signal };
-  return (await analyze({ ...subject, reducers: [], settings: [] }, options).finally(subject.close))!;
+  return (await withTarget(recording, recording.findings[0]!, (target) =>
+    analyze({ ...target, reducers: [], settings: [] }, options),
+  ).finally(recording.close))!;
 }
 
 try {

@@ -57,7 +57,8 @@ async function bundle() {
     },
   });
   const digest = createHash('sha256');
-  for (const { type, code, fileName } of output) if (type === 'chunk' && !fileName.includes('/')) digest.update(code);
+  for (const { type, code, fileName } of output)
+    if (type === 'chunk' && !fileName.includes('/')) digest.update(code);
   writeFileSync(join(BUNDLED, 'digest.txt'), digest.digest('hex').slice(0, 8));
   // Written last, because its time stands for the whole build.
   writeFileSync(MANIFEST, JSON.stringify(precompiledManifest(output)));

@@ -14,7 +14,7 @@ export type { PlanOperation } from './schema/operation-fields.ts';
 export type { Overrides } from './overrides.ts';
 export type { CheckName, Choice, Exploration, Plan, PlanSystem, SeedName } from './plan.ts';
 export { planNames } from './catalogue/plan-names.ts';
-export type { PlanProblem } from './problem.ts';
+export { InvalidPlanError, type PlanProblem } from './problem.ts';
 export { resolvePlan, type ResolveResult } from './resolve.ts';
 export { isPlanName } from './schema/schema.ts';
 export { normalizeScheduledFault } from './schema/schedule-fields.ts';

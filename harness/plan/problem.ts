@@ -20,3 +20,14 @@ export interface PlanProblem {
   /** The command-line option that caused the error, such as `--set workload.rate=5`. */
   readonly option?: string;
 }
+
+/** For code that needs a valid plan and cannot print. */
+export class InvalidPlanError extends Error {
+  override readonly name = 'InvalidPlanError';
+  readonly problems: readonly PlanProblem[];
+
+  constructor(problems: readonly PlanProblem[]) {
+    super(problems.map(({ message }) => message).join('; '));
+    this.problems = problems;
+  }
+}

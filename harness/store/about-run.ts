@@ -78,5 +78,9 @@ function parseRunMetadata(metadata: Json): RunMetadata | undefined {
   ];
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
   const faultline = getOwnProperty(metadata, 'faultline');
-  return { format, faultline: typeof faultline === 'string' ? faultline : undefined, module: hasModule ? { fromFolder, fromProject } : undefined };
+  return {
+    format,
+    faultline: typeof faultline === 'string' ? faultline : undefined,
+    module: hasModule ? { fromFolder, fromProject } : undefined,
+  };
 }

@@ -21,6 +21,16 @@ const OPTIONS_BY_VERB = new Map([
   ['run', ['--set', '--time', '--host', '--bin', '--seed']],
 ]);
 
+/** Returns a path as a word of a command that is typed in the current directory. */
+export function formatPathArgument(path: string): string {
+  const relativePath = relative(process.cwd(), path) || '.';
+  return shellWord(relativePath.startsWith('-') ? `./${relativePath}` : relativePath);
+}
+
+export function replayCommandFor(folder: string): string {
+  return `faultline replay ${formatPathArgument(folder)}`;
+}
+
 /** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */
 export function followUpCommands(run: RunFolder, written: readonly string[]): readonly string[] {
   const commands = written.flatMap((command) => parseCommand(command) ?? []);

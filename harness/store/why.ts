@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isSafeFile } from './run-files.ts';
+import { isSafeFile, replaceFileAtomically } from './run-files.ts';
 
 export const WHY_FILE = 'why.json';
 
@@ -41,6 +41,8 @@ const timelineSchema = spanSchema.extend({
    * pair. `events` are those of this interval.
    */
   interval: z.object({ from: pointSchema, to: pointSchema }).nullable(),
+  /** Whether the time ran out before the interval was found or narrowed. */
+  isCutShort: z.boolean().optional(),
   /** Earlier spans in which the failure became significantly more likely. */
   rises: z.array(spanSchema.extend({ from: pointSchema, to: pointSchema })).optional(),
 });
@@ -119,6 +121,34 @@ export function functionsByTime({
     earlier: failureOnlyFunctions.filter((func) => !isLater(func)),
     later: failureOnlyFunctions.filter(isLater),
   };
+}
+
+/** Fewer failures in a row do not count as inevitable. */
+export const MIN_INEVITABLE_RUNS = 5;
+
+/** Returns the runs that were drawn anew from the start, if no interval was found because nearly all of them failed. */
+export function failingStartOf(timeline: WhyTimeline | undefined): WhyPoint | undefined {
+  const [start] = timeline?.interval === null ? timeline.points : [];
+  return start?.at === 0 && start.runs >= MIN_INEVITABLE_RUNS && start.failed >= start.runs * 0.75
+    ? start
+    : undefined;
+}
+
+/** Returns whether the runs support any statement. */
+export function isDecided({ timeline, factors }: WhyReport): boolean {
+  const start = failingStartOf(timeline);
+  return (
+    Boolean(timeline?.interval) ||
+    (start !== undefined && start.failed === start.runs) ||
+    factors.some(({ conclusion }) => conclusion !== 'undecided')
+  );
+}
+
+/** An interrupted analysis does not replace a complete one. Returns whether it was saved. Throws file system errors. */
+export function saveWhy(folder: string, report: WhyReport): boolean {
+  if (report.interrupted && readWhy(folder)?.interrupted === false) return false;
+  replaceFileAtomically(join(folder, WHY_FILE), `${JSON.stringify(report, null, 2)}\n`);
+  return true;
 }
 
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */

@@ -49,7 +49,12 @@ export function codeDigest(): string {
   if (written !== undefined) return readFileSync(written, 'utf8');
   // The compiler's record has a hash of every source file.
   const record = readFileSync(new URL('.tsbuildinfo', distFolder));
-  return process.getBuiltinModule('node:crypto').createHash('sha256').update(record).digest('hex').slice(0, 8);
+  return process
+    .getBuiltinModule('node:crypto')
+    .createHash('sha256')
+    .update(record)
+    .digest('hex')
+    .slice(0, 8);
 }
 
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */

@@ -32,7 +32,8 @@ func faultlineSeed() uint64
 //go:wasmimport faultline throttles
 func faultlineThrottles() uint32
 
-// faultlineReportStep returns 1 if the host wants the stack of the next goroutine instead of running it.
+// faultlineReportStep returns what the host wants: 0 to run the next goroutine, 1 its stack, 2 new random numbers from
+// now on, or 3 the stacks of all goroutines.
 //
 //go:wasmimport faultline step
 func faultlineReportStep(now float64) uint32
@@ -246,9 +247,19 @@ func faultlineStartStep(entry faultlineEntry) {
 	if faultlineWallStart == 0 {
 		faultlineWallStart = faultlineEpoch + int64(faultlineScheduleStream.next()%(365*86400e9))
 	}
-	if faultlineReportStep(float64(faultlineNow)) == 1 {
+	switch faultlineReportStep(float64(faultlineNow)) {
+	case 1:
 		print("\nfaultline: this goroutine did not block again after it resumed here:\n")
 		traceback(^uintptr(0), ^uintptr(0), 0, entry.g.ptr())
+		exit(2)
+	case 2:
+		faultlineScheduleStream, faultlineProgramStream = 0, 0
+		faultlineRuntimeStream = faultlineStream(faultlineScheduleStream.next())
+	case 3:
+		print("\nfaultline: the goroutines, starting with the one that runs next:\n")
+		goroutineheader(entry.g.ptr())
+		traceback(^uintptr(0), ^uintptr(0), 0, entry.g.ptr())
+		tracebackothers(entry.g.ptr())
 		exit(2)
 	}
 	faultlineReleased = entry.g

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { compareRuns, readDumps, type Dump } from '../../../tracer/index.ts';
 import { unwindRunStacks } from '../../run/plan/sandbox/dumps.ts';
-import type { Recording } from './recording.ts';
+import type { Recording } from '../recording/recording.ts';
 
 export interface CoreRequest {
   /** The first core file. Further ones get the suffixes `.2`, `.3` and so on. */
@@ -38,7 +38,7 @@ export async function writeCoreFiles(
   const targets = wanted.map((_, index) => (index === 0 ? file : `${file}.${index + 1}`));
   for (const target of targets) checkTarget(target, recording.folder);
   const replay = (): Promise<WrittenCores | undefined> =>
-    recording.replay({ dumps: true, cores: true }, signal, async (folder) => {
+    recording.examine({ dumps: true, cores: true }, signal, async (folder) => {
       signal.throwIfAborted();
       const isExact = compareRuns(recording.folder, folder)?.isExact === true;
       if (!isExact && recording.useOwnVariables()) return undefined;

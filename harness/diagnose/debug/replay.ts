@@ -12,7 +12,7 @@ import {
   type Target,
 } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import type { Recording } from './recording.ts';
+import type { Recording } from '../recording/recording.ts';
 
 /** The replay was closed while the debugger waited for it. */
 export class ReplayClosed extends Error {
@@ -34,7 +34,7 @@ export class Replay {
       const connected = once(server, 'connection') as Promise<[Socket]>;
       // Closing the socket ends the run, also in the middle of a step.
       const { signal } = new AbortController();
-      const comparison = recording.replay({ debugSocket: path }, signal, (folder) =>
+      const comparison = recording.examine({ debugSocket: path }, signal, (folder) =>
         compareRuns(recording.folder, folder),
       );
       const [socket] = (await Promise.race([connected, comparison.then(() => undefined)])) ?? [];

@@ -16,7 +16,7 @@ import {
   type TracerEnd,
 } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import type { Recording } from './recording.ts';
+import type { Recording } from '../recording/recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';
 
 export const START_MOMENT: Moment = { step: 0 };

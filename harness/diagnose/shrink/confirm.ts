@@ -5,7 +5,7 @@ import { defaultHost } from '../../plan/host-of.ts';
 import type { Catalogue } from '../../plan/index.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
 import type { ShrinkResult } from './shrink.ts';
-import { matchingFinding } from './violation.ts';
+import { matchingFinding } from '../recording/same-failure.ts';
 
 export interface RealTimeConfirmation {
   readonly host: string;

@@ -14,7 +14,7 @@ import { selectTrialRunner } from '../../run/plan/trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
 import { buildShrinkReport, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
-import { matchingFinding, violationText } from './violation.ts';
+import { matchingFinding, violationText } from '../recording/same-failure.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */

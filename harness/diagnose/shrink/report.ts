@@ -5,7 +5,7 @@ import type { RealTimeConfirmation } from './confirm.ts';
 import { measurePlanSize, type PlanSize } from './failing.ts';
 import type { ShrinkStep } from './search.ts';
 import type { ShrinkResult } from './shrink.ts';
-import { violationText } from './violation.ts';
+import { violationText } from '../recording/same-failure.ts';
 
 export interface ShrinkReport {
   readonly format: 1;

@@ -14,7 +14,7 @@ import {
   planOf,
   fakeSimulationResult,
 } from './testing/oracle.ts';
-import { findingBySignature } from './violation.ts';
+import { findingBySignature } from '../recording/same-failure.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
   findingBySignature(run, 'linearizable: no order explains it') !== undefined;

@@ -14,7 +14,7 @@ import type { Plan } from '../../plan/index.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
 import { measurePlanSize, type FailingRun, type Pass, type PlanSize } from './failing.ts';
-import { crashesOf } from './violation.ts';
+import { crashesOf } from '../recording/same-failure.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
 const EXTRA_SEEDS = [0, 2, 8, 24];

@@ -9,7 +9,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { measurePlanSize } from './failing.ts';
 import { recordShrunkRun } from './record.ts';
 import { shrinkRun } from './shrink.ts';
-import { findingBySignature } from './violation.ts';
+import { findingBySignature } from '../recording/same-failure.ts';
 
 const componentCatalogue = await loadCatalogue();
 const HOUR = 3_600_000;

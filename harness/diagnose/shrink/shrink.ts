@@ -16,7 +16,7 @@ import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
-import { matchingFinding, findingBySignature } from './violation.ts';
+import { matchingFinding, findingBySignature } from '../recording/same-failure.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
 export const FINDING_SHRINK_LIMITS = {

@@ -1,11 +1,13 @@
 /** The analysis of made-up failures whose causes are known. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createRandom, subSeed } from '../../../nemesis/random.ts';
-import type { WhyReport } from '../../store/why.ts';
+import { isDecided, type WhyReport } from '../../store/why.ts';
 import { analyze } from './analysis.ts';
 import { minimizeFactors } from './reducers.ts';
 import { excessFailuresPValue } from './significance.ts';
-import type { BranchableCase, Factor, Observation, Subject } from './subject.ts';
+import type { Factor, Observation, Target } from './target.ts';
+import type { BranchableCase } from '../recording/recording.ts';
+import { whyLines } from '../../views/terminal/why-lines.ts';
 
 interface Case extends BranchableCase {
   readonly parts: readonly string[];
@@ -64,7 +66,7 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
     at: partStartTime,
     remove: (baseCase) => ({ ...baseCase, parts: baseCase.parts.filter((other) => other !== name) }),
   }));
-  const subject: Subject<Case> = {
+  const target: Target<Case> = {
     finding: { checker: 'set', kind: 'lost element', summary: '' },
     isDeterministic: true,
     isCheap,
@@ -81,10 +83,8 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
       return { ...observe(run), ...(model.isUndecided?.(run) === true && { outcome: 'undecided' }) };
     },
     events: async () => [],
-    useOwnVariables: async () => undefined,
-    close: async () => undefined,
   };
-  return (await analyze(subject, { budget: model.runs ?? 1e9, signal: new AbortController().signal }))!;
+  return (await analyze(target, { budget: model.runs ?? 1e9, signal: new AbortController().signal }))!;
 }
 
 const conclusionsOf = ({ factors }: WhyReport): object =>
@@ -122,6 +122,15 @@ test.each([
     expect(to.at - from.at).toBeLessThanOrEqual(width);
   },
 );
+
+test('`why` says that a run always fails, even if runs are costly, and asks for no larger budget', async () => {
+  const report = await analyzeModel({ isCheap: false, runs: 30, failureProbability: () => 1 });
+  expect(isDecided(report)).toBe(true);
+  expect(whyLines(report).join('\n')).toContain(
+    'It fails whatever the schedule: drawn anew from the start, 8 of 8 runs failed.',
+  );
+  expect(whyLines(report).join('\n')).not.toContain('--budget');
+});
 
 test('`why` reports an earlier rise in failure probability separately from the interval in which failure becomes certain', async () => {
   const { timeline } = await analyzeModel({

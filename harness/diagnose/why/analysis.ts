@@ -3,21 +3,22 @@ import { signatureOf } from '../../judge/findings/finding.ts';
 import type { WhyReport, WhySpan, WhyTimeline } from '../../store/why.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { FailureCurve, DivergedError } from './curve.ts';
-import { buildEventSpan } from './events.ts';
+import { buildEventSpan } from '../recording/events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
 import { necessaryFactors } from './necessity.ts';
-import type { BranchableCase, Failure, Subject } from './subject.ts';
+import type { Failure, Target } from './target.ts';
+import type { BranchableCase } from '../recording/recording.ts';
 import { TimelineSearch, type Interval } from './timeline.ts';
 
 /** Resolves with undefined if a deterministic run does not replay exactly, because no experiment would then be about it. */
 export async function analyze<Case extends BranchableCase>(
-  subject: Subject<Case>,
+  target: Target<Case>,
   options: ExperimentOptions,
 ): Promise<WhyReport | undefined> {
-  const experiments = new Experiments(subject, options);
-  const { finding, isDeterministic, end } = subject;
-  const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(subject);
+  const experiments = new Experiments(target, options);
+  const { finding, isDeterministic, end } = target;
+  const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(target);
   if (original === undefined) return undefined;
   const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
@@ -43,7 +44,7 @@ export async function analyze<Case extends BranchableCase>(
   // The neighbours of the failing run branch at the start of the interval, so they wait for it.
   const isPostponed = search.isUnfinished;
   if (!isPostponed) await compareFunctions(0.25);
-  if (isExact && search.interval !== undefined && subject.isCheap)
+  if (isExact && search.interval !== undefined && target.isCheap)
     await whileExact('finding when the failure became likely', 0.35, async () => {
       rises = await search.findFailureRateRises(search.interval!.from.at);
     });
@@ -58,12 +59,13 @@ export async function analyze<Case extends BranchableCase>(
     experiments.notes.add('A larger --budget may narrow the interval.');
 
   const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
-    buildEventSpan(await subject.events(from.at, to.at), from.at);
+    buildEventSpan(await target.events(from.at, to.at), from.at);
   const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
     end,
     ...(curve.failureCutoffTime < Infinity && { horizon: curve.failureCutoffTime }),
     points: [...curve.points],
     interval: interval ?? null,
+    isCutShort: search.isUnfinished,
     ...(interval === undefined ? { events: [], omitted: 0 } : await spanIn(interval)),
     rises: await Promise.all(rises.map(async (rise) => ({ ...rise, ...(await spanIn(rise)) }))),
   });
@@ -86,12 +88,11 @@ export async function analyze<Case extends BranchableCase>(
 async function replayFailure<Case extends BranchableCase>(
   experiments: Experiments<Case>,
 ): Promise<Failure<Case> | undefined> {
-  const { subject, signal } = experiments;
+  const { target, signal } = experiments;
   experiments.beginPhase('replaying the run', 1);
-  const failure =
-    (await subject.replay(signal)) ?? (await subject.useOwnVariables().then(() => subject.replay(signal)));
+  const failure = await target.replay(signal);
   experiments.runs++;
-  const short = failure && subject.shortenedCase?.();
+  const short = failure && target.shortenedCase?.();
   const observation = short && (await experiments.run(short.case));
   if (
     observation?.outcome !== 'failed' ||
@@ -104,6 +105,6 @@ async function replayFailure<Case extends BranchableCase>(
   return { case: short!.case, observation };
 }
 
-function recordedFailure<Case extends BranchableCase>({ recordedCase, end }: Subject<Case>): Failure<Case> {
+function recordedFailure<Case extends BranchableCase>({ recordedCase, end }: Target<Case>): Failure<Case> {
   return { case: recordedCase, observation: { outcome: 'failed', end, prefixUntil: () => '', held: [] } };
 }

@@ -6,7 +6,8 @@ import { addBranch } from '../../../nemesis/branching.ts';
 import type { WhyPoint } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, NO_RUNS } from './significance.ts';
-import type { BranchableCase, Failure } from './subject.ts';
+import type { Failure } from './target.ts';
+import type { BranchableCase } from '../recording/recording.ts';
 
 /** A point is given up when so many more of its runs decided nothing than did. */
 const MAX_EXCESS_UNDECIDED_RUNS = 4;
@@ -46,7 +47,7 @@ export class FailureCurve<Case extends BranchableCase> {
   /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `DivergedError` if a run does not keep the prefix. */
   async sample(at: number, runs: number, isEnough?: (point: WhyPoint) => boolean): Promise<WhyPoint> {
     const experiments = this.#experiments;
-    const kept = experiments.subject.withoutLaterHolds(this.#originalFailure, at);
+    const kept = experiments.target.withoutLaterHolds(this.#originalFailure, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
     while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
       const run = await experiments.run(addBranch(kept, { at, seed: experiments.newSeed(), faults: false }));

@@ -1,6 +1,7 @@
 /** Runs the cases of one analysis. It counts them, gives each a new seed, and keeps each phase to its share of the time. */
 import { setImmediate } from 'node:timers/promises';
-import type { BranchableCase, Observation, Subject } from './subject.ts';
+import type { Observation, Target } from './target.ts';
+import type { BranchableCase } from '../recording/recording.ts';
 
 export interface Progress {
   readonly phase: string;
@@ -15,7 +16,7 @@ export interface ExperimentOptions {
 }
 
 export class Experiments<Case extends BranchableCase> {
-  readonly subject: Subject<Case>;
+  readonly target: Target<Case>;
   readonly signal: AbortSignal;
   readonly notes = new Set<string>();
   runs = 0;
@@ -28,8 +29,8 @@ export class Experiments<Case extends BranchableCase> {
   #phase = '';
   #seed = 0;
 
-  constructor(subject: Subject<Case>, options: ExperimentOptions) {
-    [this.subject, this.signal, this.#options] = [subject, options.signal, options];
+  constructor(target: Target<Case>, options: ExperimentOptions) {
+    [this.target, this.signal, this.#options] = [target, options.signal, options];
     this.#deadline = this.#phaseGroupDeadline = options.budget;
   }
 
@@ -70,7 +71,7 @@ export class Experiments<Case extends BranchableCase> {
     const { signal } = this;
     // A simulation never waits, so signals would not be handled otherwise.
     await setImmediate();
-    const observation = await this.subject
+    const observation = await this.target
       .run(candidate, { signal, wantsFunctions })
       .catch((error: unknown) => {
         if (!signal.aborted) throw error;

@@ -8,30 +8,8 @@ import { fitFaultToPlan } from '../shrink/explicit.ts';
 import { hasValidTimes, type Fault } from '../shrink/change.ts';
 import { formatMilliseconds, formatRunTime } from '../../../platform/text/text.ts';
 import { minimizeFactors } from './reducers.ts';
-import type { Factor, Reducer } from './subject.ts';
-
-/** A fault of a history that took effect. */
-export interface StartedFault {
-  readonly lane: string;
-  /** The time of its invocation, in ms. */
-  readonly at: number;
-  /** The op that reports its start. */
-  readonly op: Op;
-  /** The index of its invocation. */
-  readonly invocation: number;
-}
-
-export function startedFaults(history: readonly Op[]): readonly StartedFault[] {
-  const invoked = new Map<Op['process'], Op>();
-  return history.flatMap((op) => {
-    const { process, type, f, value } = op;
-    if (!String(process).startsWith('nemesis-') || !f.endsWith('.start')) return [];
-    if (type === 'invoke') invoked.set(process, op);
-    const hasStarted = type === 'ok' && typeof value === 'object' && value !== null && 'targets' in value;
-    const { time, index } = invoked.get(process) ?? op;
-    return hasStarted ? [{ lane: String(process), at: time / 1e6, op, invocation: index }] : [];
-  });
-}
+import type { Factor, Reducer } from './target.ts';
+import { startedFaults } from '../recording/events.ts';
 
 /** `schedule` and `history` are those of the recording. */
 export function faultReducer(

@@ -1,10 +1,9 @@
 /** Finds the functions that ran in a failing run and in none of its passing neighbours. */
-import { basename } from 'node:path';
 import { addBranch } from '../../../nemesis/branching.ts';
-import type { RunCoverage } from '../../../tracer/index.ts';
 import type { WhyFunctions } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
-import type { BranchableCase, EnteredFunction, Failure } from './subject.ts';
+import type { Failure } from './target.ts';
+import type { BranchableCase, EnteredFunction } from '../recording/recording.ts';
 
 const NEARBY_RUN_COUNTS = { cheap: 20, costly: 6 } as const;
 const ATTEMPTS_PER_NEIGHBOUR = 4;
@@ -15,8 +14,8 @@ export async function failingFunctions<Case extends BranchableCase>(
   original: Failure<Case>,
   from: number,
 ): Promise<WhyFunctions | undefined> {
-  const { subject } = experiments;
-  const runCount = subject.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
+  const { target } = experiments;
+  const runCount = target.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
   const failing = experiments.shouldStop ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
@@ -29,24 +28,11 @@ export async function failingFunctions<Case extends BranchableCase>(
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
     const [at, faults] = [nth % 3 === 2 ? from / 2 : from, nth % 3 !== 1];
     const branch = { at, seed: experiments.newSeed(), faults };
-    const run = await experiments.run(addBranch(subject.withoutLaterHolds(original, at), branch), true);
+    const run = await experiments.run(addBranch(target.withoutLaterHolds(original, at), branch), true);
     if (run?.outcome !== 'passed' || run.functions === undefined) continue;
     const entered = new Set(run.functions.map(keyOf));
     failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
     neighbours++;
   }
   return neighbours === 0 ? undefined : { neighbours, only: [...failureOnlyFunctions] };
-}
-
-/** Returns the functions of traced programs: their own first, and then in order of time. */
-export function enteredFunctions(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
-  return coverage
-    ?.flatMap(({ path, functions }) => functions.map((func) => ({ ...func, file: basename(path) })))
-    .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)
-    .map(({ name, address, file, time, node }) => ({
-      name: name ?? `0x${address.toString(16)}`,
-      file,
-      at: time,
-      ...(node !== undefined && { node }),
-    }));
 }

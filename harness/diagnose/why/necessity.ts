@@ -7,7 +7,8 @@ import { addBranch } from '../../../nemesis/branching.ts';
 import type { FailureTally, WhyFactor } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
-import type { CandidateRunner, BranchableCase, Factor, Failure, Observation } from './subject.ts';
+import type { CandidateRunner, Factor, Failure, Observation } from './target.ts';
+import type { BranchableCase } from '../recording/recording.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
 const RUN_COUNTS = {
@@ -34,7 +35,7 @@ export async function necessaryFactors<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   original: Failure<Case>,
 ): Promise<WhyFactor[]> {
-  const { reducers, settings, isDeterministic } = experiments.subject;
+  const { reducers, settings, isDeterministic } = experiments.target;
   const results: WhyFactor[] = [];
   const testedFactors: Factor<Case>[] = [];
   let failure = original;
@@ -70,7 +71,7 @@ export async function necessaryFactors<Case extends BranchableCase>(
 }
 
 function createAttempt<Case extends BranchableCase>(experiments: Experiments<Case>): CandidateRunner<Case> {
-  const { isCheap, isDeterministic } = experiments.subject;
+  const { isCheap, isDeterministic } = experiments.target;
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, branchTime) => {
     for (let nth = 0; nth < (branchTime === undefined ? 1 : tries) && !experiments.shouldStop; nth++) {
@@ -88,7 +89,7 @@ async function runTests<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   tests: readonly FactorTest<Case>[],
 ): Promise<void> {
-  const { failures, pairs } = experiments.subject.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
+  const { failures, pairs } = experiments.target.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
   const isOpen = (test: FactorTest<Case>): boolean =>
     test.without.failed === 0 &&
     test.pairs < pairs &&

@@ -1,9 +1,10 @@
 /** The reductions that plans and commands share. */
 import { formatHoldLocation, holdText, type Hold } from '../../../tracer/index.ts';
-import { ddmin } from '../../run/command/ddmin.ts';
-import { fewestHolds } from '../../run/command/fewest-holds.ts';
+import { ddmin } from '../shrink/ddmin.ts';
+import { fewestHolds } from '../shrink/fewest-holds.ts';
 import { plural } from '../../../platform/text/text.ts';
-import type { CandidateRunner, Factor, Failure, Reducer, Reduction } from './subject.ts';
+import type { CandidateRunner, Factor, Failure, Reducer, Reduction } from './target.ts';
+import type { HoldListAccessors } from '../recording/recording.ts';
 
 /** Removes as many of `factors` as possible, by delta debugging. */
 export async function minimizeFactors<Case>(
@@ -24,12 +25,6 @@ export async function minimizeFactors<Case>(
     keptFactors: present,
     removedFactors: factors.filter((factor) => !present.includes(factor)),
   };
-}
-
-export interface HoldListAccessors<Case> {
-  /** Returns undefined if the case draws its holds. */
-  listOf(of: Case): readonly Hold[] | undefined;
-  withList(of: Case, list: readonly Hold[]): Case;
 }
 
 const isSameHold = (one: Hold, other: Hold): boolean =>

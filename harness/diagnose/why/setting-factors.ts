@@ -5,7 +5,7 @@ import { formatDuration, formatShare } from '../../plan/fields/units.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import { STATEMENT_OPTIONS } from './statement-factors.ts';
-import type { Factor } from './subject.ts';
+import type { Factor } from './target.ts';
 
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 

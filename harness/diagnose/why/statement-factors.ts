@@ -5,7 +5,7 @@ import { parseStatementNames, PLAN_FORM_NAME, selectForms } from '../../../syste
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import type { Plan } from '../../plan/index.ts';
 import { minimizeFactors } from './reducers.ts';
-import type { Factor, Reducer } from './subject.ts';
+import type { Factor, Reducer } from './target.ts';
 
 /** The options that select the forms. */
 export const STATEMENT_OPTIONS = ['statements', 'subset'];

@@ -1,9 +1,9 @@
 /** Searches a `FailureCurve` for the interval in which a failure became inevitable, and for earlier rises of its probability. */
-import type { WhyPoint } from '../../store/why.ts';
+import { MIN_INEVITABLE_RUNS, type WhyPoint } from '../../store/why.ts';
 import type { FailureCurve } from './curve.ts';
 import type { Experiments } from './experiments.ts';
 import { failsMoreOften, failureRate } from './significance.ts';
-import type { BranchableCase } from './subject.ts';
+import type { BranchableCase } from '../recording/recording.ts';
 
 export interface Interval {
   readonly from: WhyPoint;
@@ -12,8 +12,6 @@ export interface Interval {
 
 /** The runs of a point during the search, and of one on which a statement rests. */
 const RUN_COUNTS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final: 8 } } as const;
-/** Fewer failures in a row do not count as inevitable. */
-const MIN_RUNS = 5;
 /** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
 const FAILURE_RATE_RISE_LIMITS = { least: 0.25, level: 0.001, most: 2 } as const;
 
@@ -32,7 +30,7 @@ export class TimelineSearch<Case extends BranchableCase> {
   #isCutShort = false;
 
   constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
-    const { isCheap, end, faultTimes } = experiments.subject;
+    const { isCheap, end, faultTimes } = experiments.target;
     [this.#experiments, this.#curve, this.#runCounts] = [
       experiments,
       curve,
@@ -50,7 +48,7 @@ export class TimelineSearch<Case extends BranchableCase> {
   get interval(): Interval | undefined {
     const { points } = this.#curve;
     const lastPass = points.findLastIndex(hasPassingRun);
-    const to = points.slice(lastPass + 1).find(({ runs }) => runs >= MIN_RUNS);
+    const to = points.slice(lastPass + 1).find(({ runs }) => runs >= MIN_INEVITABLE_RUNS);
     const from = to && points.slice(0, lastPass + 1).findLast((point) => failsMoreOften(to, point));
     return from && { from, to };
   }
@@ -83,7 +81,9 @@ export class TimelineSearch<Case extends BranchableCase> {
       const isCoarse =
         high === this.#endTime || this.#faultBoundaryTimes.some((at) => at > low.at && at < high);
       const middle =
-        isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
+        isCoarse || experiments.runsLeft > 2 * MIN_INEVITABLE_RUNS
+          ? this.#splitPoint(low.at, high)
+          : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#runsPerSearchPoint(), hasPassingRun);
       else if (
         high <= low.at ||
@@ -111,11 +111,13 @@ export class TimelineSearch<Case extends BranchableCase> {
 
   /** If most runs fail sooner or later, only a failure at about the original's time tells anything about it. */
   async #measureStart(): Promise<void> {
-    const { hasStopped, end } = this.#experiments.subject;
+    const { hasStopped, end } = this.#experiments.target;
     const isLow = (point: WhyPoint): boolean =>
       point.runs >= this.#runsPerSearchPoint() && failureRate(point) <= 0.25;
     const start = await this.#curve.sample(0, Math.max(3, 2 * this.#runsPerSearchPoint()), isLow);
     if (hasStopped && failureRate(start) > 0.25) this.#curve.failureCutoffTime = Math.ceil(end * 1.05 + 50);
+    // That a run always fails is a statement too, and needs as many runs as any other.
+    await this.#curve.sample(0, this.#runCounts.final, hasPassingRun);
   }
 
   /** Goes back from `to` until a point fails significantly less often. */
@@ -155,7 +157,10 @@ export class TimelineSearch<Case extends BranchableCase> {
 
   /** Leaves half of the remaining runs for the start of the interval. */
   #affordableRuns(): number {
-    return Math.max(MIN_RUNS, Math.min(this.#runCounts.final, Math.floor(this.#experiments.runsLeft / 2)));
+    return Math.max(
+      MIN_INEVITABLE_RUNS,
+      Math.min(this.#runCounts.final, Math.floor(this.#experiments.runsLeft / 2)),
+    );
   }
 
   /** Returns the time at which to split a span, or undefined if it is narrow enough. */

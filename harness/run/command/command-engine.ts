@@ -1,11 +1,10 @@
 /** The engine of `faultline exec`: its only test is a command. It keeps the folder of each seed that does not pass. */
 import { createHash } from 'node:crypto';
-import { realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE, compareRuns, dropStackImages, type Comparison } from '../../../tracer/index.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import type { Engine, SeedRun } from './engine.ts';
-import { saveCommand } from './saved-command.ts';
+import { hadSettings, keepSeed, type SavedCommand } from './saved-command.ts';
 import { ShownSeeds } from './shown-seeds.ts';
 import type { HoldDropReason } from './sound-run.ts';
 import {
@@ -14,6 +13,9 @@ import {
   type TracedRunOptions,
   type TracedRuns,
 } from './traced-runs.ts';
+import { folderSeries } from '../../store/seed-folders.ts';
+import { buildTests, needsBuildStep } from '../runners/build/build-tests.ts';
+import { digestOfSources } from './sources.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
@@ -38,11 +40,26 @@ export function commandFolder(argv: readonly string[], resultsFolder: string): s
   return join(resultsFolder, 'exec', `${basename(argv[0]!)}-${id}`);
 }
 
-export function commandEngine(
+export type PreparedCommand = Pick<SavedCommand, 'argv' | 'builtBy' | 'sources'>;
+
+/** Builds the tests into `parent` if the command has a build step, and returns what each seed runs. */
+export async function prepareCommand(
   argv: readonly string[],
+  parent: string,
+  signal: AbortSignal,
+  cwd = process.cwd(),
+): Promise<PreparedCommand> {
+  if (!needsBuildStep(argv)) return { argv };
+  const sources = digestOfSources(cwd);
+  return { argv: await buildTests(argv, join(parent, 'build'), signal, cwd), builtBy: argv, sources };
+}
+
+export function commandEngine(
+  command: PreparedCommand,
   settings: SeedSettings,
   { parent, onOutput }: Pick<TracedRunOptions, 'parent' | 'onOutput'>,
 ): CommandEngine {
+  const { argv } = command;
   const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
   const shownSeeds = new ShownSeeds();
   return {
@@ -51,8 +68,9 @@ export function commandEngine(
     run: ({ test, seed }, signal) =>
       runs.run(argv, seed, signal, (traced) => {
         const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
-        const keptFolder = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
-        const comparisonWithEarlier = compareRuns(keptFolder, folder);
+        const first = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
+        const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
+        const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
         const outcome = determineCommandOutcome(traced, settings.timeout, settings.failOnCrash === true);
         const run = {
           test,
@@ -65,13 +83,10 @@ export function commandEngine(
           holds: holds?.count ?? 0,
           ...(holdDropReason && { holdsDropped: holdDropReason }),
         };
-        rmSync(keptFolder, { recursive: true, force: true });
         if (run.status === 'passed') return run;
         if (!shownSeeds.admit(run)) dropStackImages(folder);
-        saveCommand(folder, { argv, seed, settings });
-        runs.surroundings.save(folder, join(realpathSync(parent), basename(keptFolder)));
-        renameSync(folder, keptFolder);
-        return { ...run, output: join(keptFolder, OUTPUT_FILE) };
+        const saved = { ...command, cwd: process.cwd(), seed, settings };
+        return { ...run, output: join(keepSeed(folder, first, saved, runs.surroundings).path, OUTPUT_FILE) };
       }),
     close: runs.close,
   };

@@ -1,16 +1,38 @@
-/** What the folder of a failing seed of `exec` records, so that other commands can run the seed again. */
+/** What the folder of a failing seed of `exec` or `go-test` records, so that other commands can run the seed again. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
-import { HOLDS_FILE } from '../../../tracer/index.ts';
+import {
+  HOLDS_FILE,
+  INPUTS_FILE,
+  OUTPUT_FILE,
+  SUMMARY_FILE,
+  compareRuns,
+  hashOfFile,
+} from '../../../tracer/index.ts';
 import { locateProject, replaceFolderInPaths } from '../../store/project.ts';
+import { COMMAND_FILE, keepFolder, recordHolderOf, type KeptFolder } from '../../store/seed-folders.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { keepBuild } from '../runners/build/build-store.ts';
+import { faultlineBuild } from '../plan/environment.ts';
+import type { CommandSurroundings } from '../plan/sandbox/surroundings.ts';
 import type { SeedSettings } from './traced-runs.ts';
 
-const COMMAND_FILE = 'command.json';
+const goTestSchema = z.object({
+  /** The package's folder relative to the working directory, and its name among the results. */
+  package: z.string(),
+  name: z.string(),
+  /** The value of `--run`. */
+  pattern: z.string(),
+  test: z.string(),
+  /** The seed as the user knows it. That of the tracer also depends on the test. */
+  seed: z.int(),
+  /** The file of a test that ran as WebAssembly. It is stored relative to the seed's folder. */
+  module: z.string().exactOptional(),
+});
 
 const savedCommandSchema = z.object({
+  faultline: z.string().exactOptional(),
   argv: z.array(z.string()).min(1).readonly(),
   cwd: z.string(),
   seed: z.int(),
@@ -27,39 +49,92 @@ const savedCommandSchema = z.object({
       .readonly()
       .optional(),
   }),
+  builtBy: z.array(z.string()).min(1).readonly().exactOptional(),
+  goTest: goTestSchema.exactOptional(),
+  sources: z.string().exactOptional(),
 });
 
+export type SavedGoTest = Readonly<z.infer<typeof goTestSchema>>;
+
 export interface SavedCommand {
+  /** The build of Faultline that ran the seed. Release 0.1.0 did not record it. */
+  readonly faultline?: string;
   /** The command that ran. For `go test` and `cargo test`, that is a script. */
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly seed: number;
   readonly settings: SeedSettings;
+  /** The user's command, if it built what `argv` runs. */
+  readonly builtBy?: readonly string[];
+  readonly goTest?: SavedGoTest;
+  /** The digest of the sources at the time of the build, if there was one. */
+  readonly sources?: string;
 }
 
-export const isCommandFolder = (folder: string): boolean => existsSync(join(folder, COMMAND_FILE));
-
-export function saveCommand(folder: string, command: Omit<SavedCommand, 'cwd'>, cwd = process.cwd()): void {
-  const saved = savedCommandSchema.parse({ ...command, cwd });
-  keepBuild(saved.argv);
-  writeFileSync(join(folder, COMMAND_FILE), `${JSON.stringify(saved, null, 2)}\n`);
+/** Keeps the finished run in the folder `draft` as a recording, in the series of folders that starts with `first`. */
+export function keepSeed(
+  draft: string,
+  first: string,
+  command: SavedCommand,
+  surroundings: Pick<CommandSurroundings, 'save'>,
+): KeptFolder {
+  const isSameFile = (earlier: string, name: string): boolean =>
+    hashOfFile(join(earlier, name)) === hashOfFile(join(draft, name));
+  keepBuild(command.argv);
+  return keepFolder(
+    {
+      path: draft,
+      complete(destination) {
+        writeFileSync(join(draft, COMMAND_FILE), commandText(command, destination));
+        surroundings.save(draft, destination);
+      },
+      isSameAs: (earlier) =>
+        [COMMAND_FILE, INPUTS_FILE, OUTPUT_FILE].every((name) => isSameFile(earlier, name)) &&
+        (compareRuns(earlier, draft)?.isExact ?? !existsSync(join(draft, SUMMARY_FILE))),
+    },
+    first,
+  );
 }
 
-/**
- * Returns the command with its working directory where the project is now, or undefined if the record is damaged. To run
- * it as it was recorded, pass `folder` as `recording` to `createTracedRuns`.
- */
+function commandText({ settings, goTest, ...command }: SavedCommand, folder: string): string {
+  const saved = savedCommandSchema.parse({
+    ...command,
+    faultline: faultlineBuild(),
+    // The file that listed the holds may go away, but the seed's folder has those that took place.
+    settings: { ...settings, ...(settings.holdsFrom !== undefined && { holdsFrom: HOLDS_FILE }) },
+    ...(goTest && {
+      goTest: { ...goTest, ...(goTest.module && { module: relative(folder, goTest.module) }) },
+    }),
+  });
+  return `${JSON.stringify(saved, null, 2)}\n`;
+}
+
+/** Returns the command with its working directory where the project is now, or undefined if the record is damaged. */
 export function readCommand(folder: string): SavedCommand | undefined {
+  const holder = recordHolderOf(folder);
   try {
-    const saved = savedCommandSchema.parse(JSON.parse(readFileSync(join(folder, COMMAND_FILE), 'utf8')));
-    const project = readSurroundings(folder)?.project;
-    const cwd = project
-      ? replaceFolderInPaths(saved.cwd, project.path, locateProject(project, folder))
-      : saved.cwd;
-    // The file that listed the holds may be gone, but the seed's folder has those that took place.
-    const listed = saved.settings.holdsFrom !== undefined && { holdsFrom: join(folder, HOLDS_FILE) };
-    return { ...saved, cwd, settings: { ...saved.settings, ...listed } };
+    const { cwd, settings, goTest, ...saved } = savedCommandSchema.parse(
+      JSON.parse(readFileSync(join(holder, COMMAND_FILE), 'utf8')),
+    );
+    const project = readSurroundings(holder)?.project;
+    const isListed = settings.holdsFrom !== undefined || holder !== folder;
+    return {
+      ...saved,
+      cwd: project ? replaceFolderInPaths(cwd, project.path, locateProject(project, holder)) : cwd,
+      settings: { ...settings, ...(isListed && { holdsFrom: join(folder, HOLDS_FILE) }) },
+      ...(goTest && {
+        goTest: { ...goTest, ...(goTest.module && { module: resolve(folder, goTest.module) }) },
+      }),
+    };
   } catch {
     return undefined;
   }
+}
+
+/** Returns whether a recorded run had these settings, so that a difference from it needs another explanation. */
+export function hadSettings(folder: string, settings: SeedSettings): boolean {
+  const recorded = readCommand(folder);
+  const textOf = (one: SeedSettings): string =>
+    JSON.stringify(savedCommandSchema.shape.settings.parse({ ...one, holdsFrom: '' }));
+  return recorded?.faultline === faultlineBuild() && textOf(recorded.settings) === textOf(settings);
 }

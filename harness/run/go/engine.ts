@@ -1,7 +1,9 @@
 /** What the two ways of running a Go test have in common: WebAssembly, and natively under the tracer. */
+import { basename, join, relative } from 'node:path';
 import type { Engine, RunSettings, SeedFinding, SeedRun, TestCase } from '../command/engine.ts';
-import type { ExplainOptions, HoldExplanation } from '../command/explain-holds.ts';
 import type { HoldNotes } from '../command/hold-notes.ts';
+import type { SavedCommand } from '../command/saved-command.ts';
+import type { GoPackage } from './go-package.ts';
 
 export interface GoFinding extends SeedFinding {
   /** The test or subtest. */
@@ -23,6 +25,8 @@ export interface TestRun extends SeedRun {
   readonly schedule?: string;
   /** The files that a failed test wrote, by name, such as the course's visualization of a history. */
   readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The recording of a run that did not pass. */
+  readonly folder?: string;
 }
 
 export interface GoEngine extends Engine<TestRun> {
@@ -30,10 +34,7 @@ export interface GoEngine extends Engine<TestRun> {
   /** A hash of the compiled tests, which changes when the code does. */
   readonly build: string;
   /** Defined if the tests run with their threads held. */
-  readonly holds?: {
-    readonly notes: HoldNotes;
-    explain(testCase: TestCase, options: ExplainOptions): Promise<HoldExplanation | undefined>;
-  };
+  readonly holds?: { readonly notes: HoldNotes };
 }
 
 export interface EngineOptions {
@@ -43,6 +44,31 @@ export interface EngineOptions {
   readonly settings: RunSettings;
   /** A temporary directory that outlives the engine. */
   readonly scratch: string;
+  /** Receives the recordings, and the builds that they ran. */
+  readonly folder: string;
+  /** The digest of the sources before the build. */
+  readonly sources: string;
+}
+
+/** Returns the name of a package among the results. */
+export const packageNameOf = ({ root, folder }: GoPackage): string =>
+  relative(root, folder) || basename(folder);
+
+export const isKept = ({ status }: Pick<TestRun, 'status'>): boolean =>
+  status !== 'passed' && status !== 'skipped';
+
+export const seedFolderOf = ({ test, seed }: TestCase, { folder }: EngineOptions): string =>
+  join(folder, test, `seed-${seed}`);
+
+/** Returns what a recording needs to name a test case, and to build it again. */
+export function describeTestCase(
+  { test, seed }: TestCase,
+  goPackage: GoPackage,
+  { pattern, sources }: EngineOptions,
+): Required<Pick<SavedCommand, 'cwd' | 'goTest' | 'sources'>> {
+  const cwd = process.cwd();
+  const place = { package: relative(cwd, goPackage.folder) || '.', name: packageNameOf(goPackage) };
+  return { cwd, goTest: { ...place, pattern, test, seed }, sources };
 }
 
 /** Splits a `-run` pattern into the part for top-level tests and the rest, which is empty or starts with a slash. */
@@ -58,7 +84,10 @@ export const testListingArguments = ({ pattern }: EngineOptions): string[] => [
 export const parseTestList = (output: string): string[] =>
   output.match(/^(Test|Example|Fuzz)[\p{L}\p{N}_]*$/gmu) ?? [];
 
-export function testArguments(test: string, { pattern, settings }: EngineOptions): string[] {
+export function testArguments(
+  test: string,
+  { pattern, settings }: Pick<EngineOptions, 'pattern' | 'settings'>,
+): string[] {
   return [
     `-test.run=^${test}$${splitPattern(pattern)[1]}`,
     '-test.v',

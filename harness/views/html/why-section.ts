@@ -1,5 +1,6 @@
 /** Shows the result of `faultline why`. Each statement carries the counts of the runs behind it. */
 import {
+  failingStartOf,
   functionsByTime,
   type WhyReport,
   type WhyEvent,
@@ -64,6 +65,7 @@ export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
 
 function timelineContent(timeline: WhyTimeline, id: string): Content {
   const { interval, horizon, rises = [] } = timeline;
+  const start = failingStartOf(timeline);
   const method = [
     'Each run repeated the original until it branched, and then drew new random choices, without further faults.',
     interval !== null && ' The interval in which the failure became inevitable is shaded.',
@@ -74,7 +76,7 @@ function timelineContent(timeline: WhyTimeline, id: string): Content {
     chartFrame(id, 'Share of runs that failed, by the time at which they branched'),
     note(method),
     interval === null
-      ? markup`<p>The runs show no interval in which the failure became inevitable.</p>`
+      ? markup`<p>${start === undefined ? 'The runs show no interval in which the failure became inevitable.' : `No moment stands out: of the runs that were drawn anew from the start, ${start.failed} of ${start.runs} failed.`}</p>`
       : [
           rises.map((rise) => renderSpanEvents('more likely', rise, { ...rise, preceding: [] })),
           renderSpanEvents('inevitable', interval, timeline),

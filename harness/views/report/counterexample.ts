@@ -3,14 +3,13 @@
  * each order that linearizes all operations but one.
  */
 import type { Model } from 'porcupine-ts';
-import { violationDetailsOf } from '../../../checkers/details.ts';
-import type { KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { workloadOf } from '../../../workloads/index.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Counterexample } from '../page/data.ts';
 import { buildLinearizationOrders } from './steps.ts';
+import { invalidKeys } from '../../judge/explain/evidence.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
@@ -50,12 +49,6 @@ export function counterexampleOf(
         ? []
         : buildLinearizationOrders(key.counterexample, model),
   };
-}
-
-/** Returns the keys that are not linearizable, in the order in which they failed. */
-export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
-  const keys = violationDetailsOf(checks, 'linearizable')?.keys ?? [];
-  return keys.filter(({ verdict }) => verdict === 'invalid');
 }
 
 /** Returns the model that the run's operations were checked against, according to its plan. */

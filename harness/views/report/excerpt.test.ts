@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { evidenceOf, type Evidence } from './evidence.ts';
+import { evidenceOf, type Evidence } from '../../judge/explain/evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import type { HistoryExcerpt } from '../page/data.ts';
 

@@ -1,7 +1,7 @@
 /** Collects the operations that a violation refers to, and the part of the history around the first of them. */
 import { formatValue } from '../../../history/notation.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
-import type { Evidence } from './evidence.ts';
+import type { Evidence } from '../../judge/explain/evidence.ts';
 import type { HistoryExcerpt, HistoryOperation } from '../page/data.ts';
 
 /** The number of operations to keep on each side of the violation. */

@@ -9,7 +9,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
 import { counterexampleOf, truncateText } from './counterexample.ts';
-import { evidenceOf } from './evidence.ts';
+import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
 import { proofsForHtmlReport } from './page-proofs.ts';

@@ -1,7 +1,7 @@
 /** Selects the operations most relevant to a violation, whose messages are worth showing. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { invalidKeys } from './counterexample.ts';
+import { invalidKeys } from '../../judge/explain/evidence.ts';
 
 const MAX_RELEVANT_OPS = 6;
 

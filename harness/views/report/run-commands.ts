@@ -1,23 +1,19 @@
 /** The commands with which a reader can examine a failing run. */
 import { existsSync, realpathSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { SUMMARY_FILE } from '../../../tracer/index.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
+import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import type { StoredSeed } from '../../run/stored-seed.ts';
 
 export interface RunCommand {
   readonly verb: string;
   /** What the command does, in two or three words. */
   readonly purpose: string;
   readonly line: string;
-}
-
-/** Returns a path as a word of a command that is typed in the current directory. */
-export function formatPathArgument(path: string): string {
-  const relativePath = relative(process.cwd(), path) || '.';
-  return shellWord(relativePath.startsWith('-') ? `./${relativePath}` : relativePath);
 }
 
 /** `signature` selects one of the run's findings. Returns no commands for a run without findings. */
@@ -35,5 +31,20 @@ export function diagnosticCommands(folder: RunFolder, verdict: RunVerdict, signa
     command('why', 'Find the cause', choice),
     command('trace', 'Timeline'),
     ...(existsSync(join(folder.path, SUMMARY_FILE)) ? [command('debug', 'Debug')] : []),
+  ];
+}
+
+export function seedCommands({ folder, findings, held, isShrunk }: StoredSeed): RunCommand[] {
+  const command = (verb: string, purpose: string): RunCommand => ({
+    verb,
+    purpose,
+    line: `faultline ${verb} ${formatPathArgument(folder)}`,
+  });
+  return [
+    command('replay', 'Replay'),
+    ...(findings.length > 0 && held.length > 0 && !isShrunk ? [command('shrink', 'Shrink')] : []),
+    ...(findings.length > 0 ? [command('why', 'Find the cause')] : []),
+    command('trace', 'Timeline'),
+    command('debug', 'Debug'),
   ];
 }

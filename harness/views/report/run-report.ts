@@ -12,7 +12,7 @@ import { readWhy } from '../../store/why.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
 import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
-import { evidenceOf } from './evidence.ts';
+import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
 import { formatUtc } from '../html/components.ts';

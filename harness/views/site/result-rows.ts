@@ -9,10 +9,24 @@ import { NoRunError } from '../report/run-report.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import type { RunLocation } from '../tui/inspect/runs.ts';
+import { isSeedFolder } from '../../store/seed-folders.ts';
+import { readRunState, type RunLocation } from '../tui/inspect/runs.ts';
 
-export function runRow({ path, name, startedAt }: RunLocation, links: Links): ResultRow {
+export function runRow(location: RunLocation, links: Links): ResultRow {
+  const { path, name, startedAt } = location;
   const row = { name, startedAt, files: links.folder(path) };
+  if (isSeedFolder(path)) {
+    const state = readRunState(location);
+    if ('problem' in state) return { ...row, ...missingResultFields(state.problem) };
+    const { verdict, host, pattern } = state.headline;
+    return {
+      ...row,
+      page: links.run(path),
+      status: { text: verdict, tone: verdict },
+      host,
+      findings: pattern === null ? [] : [pattern],
+    };
+  }
   const read = readVerdict(new RunFolder(path).verdict);
   if (!('verdict' in read))
     return { ...row, ...missingResultFields(read.isMissing ? undefined : read.problem) };

@@ -11,10 +11,10 @@ import { pageHtml } from '../html/document.ts';
 import { fileList } from '../html/files-section.ts';
 import { urlPath, type Links } from '../html/links.ts';
 import { resultsPageHtml } from '../html/results-page.ts';
-import { renderRunReport } from '../report/run-report.ts';
+import { findRecording } from '../../diagnose/recording/locate.ts';
+import { renderRecording } from '../report/recording-report.ts';
 import { listFiles } from '../../store/folder-files.ts';
 import { isInside } from '../../store/run-files.ts';
-import { findRunFolder } from '../../store/run-folder.ts';
 import { findRuns, type RunLocation } from '../tui/inspect/runs.ts';
 import { campaignRow, runRow } from './result-rows.ts';
 
@@ -51,8 +51,8 @@ export class ResultsSite {
     if (kind === 'campaigns' && this.#campaigns.includes(path))
       return { page: campaignPageHtml(readCampaign(path), this.links) };
     if (kind !== 'runs') return undefined;
-    const folder = this.#runs.some((run) => run.path === path) ? findRunFolder(path) : undefined;
-    if (folder !== undefined) return { page: await renderRunReport(folder, this.links) };
+    const stored = this.#runs.some((run) => run.path === path) ? findRecording(path) : undefined;
+    if (stored !== undefined) return { page: await renderRecording(stored, this.links) };
     // `/runs/RUN/NODE.log` is a short address of a node's log.
     const [, run, node] = /^(.+)\/([^/]+)\.log$/.exec(name) ?? [];
     return run === undefined

@@ -1,32 +1,15 @@
-/** What `replay` says when the program is not the one that was recorded. */
+/** What the tools say when the program, its sources or Faultline are not the ones that were recorded. */
 import { relative } from 'node:path';
-import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
+import type { AnyRecording } from '../../diagnose/recording/open.ts';
+import { isFromOtherBuild, type Recording } from '../../diagnose/recording/recording.ts';
+import { hasChangedSources } from '../../diagnose/recording/seed-recording.ts';
+import { faultlineBuild } from '../../run/plan/environment.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
 import { isWithin } from '../../store/project.ts';
-import type { Observation } from '../../diagnose/why/subject.ts';
-import { printableLine } from '../../../platform/text/printable.ts';
-import { shellWord } from '../../../platform/text/shell-words.ts';
-import { formatWithCommas } from '../../../platform/text/text.ts';
 
 const MAX_SHOWN_CHANGES = 8;
-const SUGGESTED_RUNS = 20;
-
-export interface ReplayComparison {
-  readonly changed: readonly ChangedInput[];
-  /** The recording's first finding, and whether the replay has it. */
-  readonly finding: { readonly signature: string; readonly outcome: Observation['outcome'] } | null;
-}
-
-export function buildReplayComparison(
-  changedInputs: readonly ChangedInput[],
-  [finding]: readonly Finding[],
-  outcomeOf: (finding: Finding) => Observation['outcome'],
-): ReplayComparison {
-  return {
-    changed: changedInputs,
-    finding: finding ? { signature: signatureOf(finding), outcome: outcomeOf(finding) } : null,
-  };
-}
 
 export function changedInputLines(changedInputs: readonly ChangedInput[]): readonly string[] {
   if (changedInputs.length === 0) return [];
@@ -43,29 +26,18 @@ export function changedInputLines(changedInputs: readonly ChangedInput[]): reado
   return ['These inputs have changed since the recording:', ...lines, ...omissionLines];
 }
 
-/** For a replay that is not identical. `changedInputs` are the changes that were shown before it. */
-export function comparisonResultLines(
-  { changed, finding }: ReplayComparison,
-  changedInputs: readonly ChangedInput[],
-  command: readonly string[],
-): readonly string[] {
-  const furtherLines = changedInputLines(
-    changed.filter(({ path }) => !changedInputs.some((input) => input.path === path)),
-  );
-  const cause = changed.length === 0 ? [] : ['The program has changed, so this is not the recorded run.'];
-  if (finding === null) return [...furtherLines, ...cause];
-  const signature = printableLine(finding.signature);
-  const nearby = `faultline replay ${command.map(shellWord).join(' ')} --nearby ${SUGGESTED_RUNS}`;
-  const outcome = {
-    failed: [`The finding is still there: ${signature}`],
-    passed: [
-      `The finding is gone in this run: ${signature}`,
-      `One passing schedule proves little. To try nearby seeds: ${nearby}`,
-    ],
-    undecided: [
-      `This run was unknown or had another finding, so it does not show whether this one is gone: ${signature}`,
-      `To try nearby seeds: ${nearby}`,
-    ],
-  }[finding.outcome];
-  return [...furtherLines, ...cause, ...outcome];
+/** For a run that did not repeat. */
+export function otherBuildLines(recording: Pick<Recording, 'build'>): readonly string[] {
+  if (!isFromOtherBuild(recording)) return [];
+  return [
+    `The run was recorded by Faultline ${printableLine(recording.build!)} and this is ${faultlineBuild()}. Only the same build is sure to repeat a run exactly.`,
+  ];
+}
+
+/** For the tools that never build. */
+export function recordedBuildLines(recording: AnyRecording): readonly string[] {
+  if (recording.kind === 'plan' || hasChangedSources(recording.seed) !== true) return [];
+  return [
+    'The sources have changed since the recording. This is about the recorded build; "faultline replay" builds them again.',
+  ];
 }

@@ -1,11 +1,14 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
 import type { Comparison, LoggedStep } from '../../../tracer/index.ts';
 import { formatWithCommas, elideMiddle, formatRunTime, plural } from '../../../platform/text/text.ts';
+import type { Recording } from '../../diagnose/recording/recording.ts';
+import { otherBuildLines } from './change-lines.ts';
 
-/** `earlier` names the other run, such as "the recording". */
+/** `earlier` names the other run, such as "the recording". `causes` replace the guess at why the runs differ. */
 export function comparisonLines(
   { isExact, steps, hash, difference, variables }: Comparison,
   earlier: string,
+  causes: readonly string[] = [],
 ): readonly string[] {
   if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (hash ${hash})`];
   const differenceLines =
@@ -16,11 +19,19 @@ export function comparisonLines(
           `  recorded:  ${stepText(difference.recorded)}`,
           `  now:       ${stepText(difference.now)}`,
         ];
-  const cause =
+  const guess =
     variables.length > 0
       ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
       : 'An input differs: a program, a library, a file that it reads, the kernel or the processor.';
-  return [...differenceLines, cause];
+  return [...differenceLines, ...(causes.length > 0 ? causes : [guess])];
+}
+
+/** For a replay. If another build of Faultline made the recording, that is the likeliest cause of a difference. */
+export function divergenceLines(
+  comparison: Comparison,
+  recording: Pick<Recording, 'build'>,
+): readonly string[] {
+  return comparisonLines(comparison, 'the recording', otherBuildLines(recording));
 }
 
 function stepText(step: LoggedStep | null): string {

@@ -11,6 +11,7 @@ import { verdictLines } from './verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from './verbose.ts';
 import { nonCourseFaultLines } from './beyond-course.ts';
+import { formatPathArgument } from '../../store/follow-up-commands.ts';
 
 const COLUMNS = [
   'nodes',
@@ -125,4 +126,8 @@ function alignRows(rows: readonly (readonly string[])[]): readonly string[] {
     const line = `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`;
     return index === 0 ? chalk.dim(line.trimEnd()) : line.trimEnd();
   });
+}
+
+export function interruptedLine(folder: string): string {
+  return `interrupted; to run the smallest plan so far: faultline run ${formatPathArgument(folder)}/plan.yaml`;
 }

@@ -1,6 +1,7 @@
 /** The result of `why` as text. Each statement comes with the runs that support it. */
 import chalk from 'chalk';
 import {
+  failingStartOf,
   functionsByTime,
   type FailureTally,
   type WhyReport,
@@ -54,7 +55,7 @@ function sectionLines(title: string, lines: readonly string[]): readonly string[
 }
 
 function timelineLines(timeline: WhyTimeline): readonly string[] {
-  const { end, horizon, points, interval, rises = [] } = timeline;
+  const { end, horizon, interval, rises = [] } = timeline;
   const time = (ms: number): string => (end < 1000 ? `${ms.toFixed(3)} ms` : `${(ms / 1000).toFixed(4)} s`);
   const describePoint = (point: WhyPoint): string =>
     `kept until ${time(point.at)}, ${formatFailureRatio(point)} runs failed`;
@@ -75,11 +76,11 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
       : [`Many runs fail sooner or later, so only failures until ${time(horizon)} count.`]),
   ];
   if (interval === null) {
-    const [start] = points;
-    const isAlways = start?.at === 0 && start.runs >= 5 && start.failed >= start.runs * 0.75;
-    const verdict = isAlways
-      ? `No moment stands out: drawn anew from the start, ${formatFailureRatio(start)} runs failed.`
-      : 'Undecided: the runs show no interval. A larger --budget may.';
+    const start = failingStartOf(timeline);
+    const verdict =
+      start === undefined
+        ? `Undecided: the runs show no interval.${timeline.isCutShort === true ? ' A larger --budget may.' : ''}`
+        : `${start.failed === start.runs ? 'It fails whatever the schedule' : 'No moment stands out'}: drawn anew from the start, ${formatFailureRatio(start)} runs failed.`;
     return [verdict, ...method.map((line) => chalk.dim(line))];
   }
   return [
@@ -148,7 +149,7 @@ function summarizeFactors(factors: readonly WhyFactor[]): string {
 
 function functionLines(whyReport: WhyReport): readonly string[] {
   if (whyReport.functions === undefined)
-    return ['Not compared: no neighbour with recorded functions passed within the budget.'];
+    return ['Not compared: no similar run passed and recorded its functions.'];
   const others = plural(whyReport.functions.neighbours, 'passing neighbour');
   const { earlier, later } = functionsByTime(whyReport);
   if (earlier.length + later.length === 0)
@@ -177,5 +178,18 @@ function functionLines(whyReport: WhyReport): readonly string[] {
     ...listed(earlier, MAX_FUNCTIONS.earlier),
     'Only afterwards:',
     ...listed(later, MAX_FUNCTIONS.later),
+  ];
+}
+
+/** Returns the commands that show the interval in detail. `path` is the folder as the user named it. */
+export function nextStepLines({ timeline }: WhyReport, path: string, isTraced: boolean): readonly string[] {
+  if (!timeline?.interval) return [];
+  const [{ from, to }, run] = [timeline.interval, shellWord(path)];
+  const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
+  // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
+  const moment = timeline.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
+  return [
+    `timeline:      faultline trace ${run} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
+    ...(isTraced ? [`to debug:      faultline debug ${run}${moment}`] : []),
   ];
 }

@@ -6,7 +6,7 @@ import type { DebugOptions } from './debug.ts';
 
 export function debugCommand(): Command {
   return new Command('debug')
-    .description('replay a lockstep run or a seed of exec to a moment, and open gdb there')
+    .description('replay a lockstep run or a failing seed to a moment, and open gdb there')
     .usage('[run] [options] [-- gdb-arguments...]')
     .argument('[run]', 'run folder, or folder of a failing seed (default: "results/latest")')
     .argument('[gdb-arguments...]', 'passed to gdb, which has already connected when it runs their commands')
@@ -39,6 +39,7 @@ By default, a run stops where its node crashed or at the start of the failing op
 stops before its first instruction. The whole cluster waits while gdb has stopped, and no virtual time passes.
 Breakpoints, watchpoints, "continue", "step" and "reverse-continue" work; changing a variable does not.
 "monitor when" prints the time. After gdb has quit, the run ends and is compared with the recording.
+For a test of go-test that ran as WebAssembly, the stacks of its goroutines are printed instead.
 
 Examples:
   faultline debug results/latest

@@ -9,11 +9,7 @@ const MAX_REPETITIONS = 10_000;
 export function replayCommand(): Command {
   return new Command('replay')
     .description('repeat a recorded run with the same plan, seed and faults')
-    .argument(
-      '[run]',
-      'run folder, or the folder of a seed that failed in "faultline exec"',
-      'results/latest',
-    )
+    .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
     .option(
       '--host <name>',
       'replay on another host, for example to reproduce a simulated failure on real processes',
@@ -55,14 +51,15 @@ A lockstep run of programs or Maelstrom nodes also repeats exactly, and its sche
 are compared too. A replay that diverges reports the first step that differs.
 
 If an executable, a library or a script has changed since the recording, replay names it and says whether
-the finding is gone. One passing schedule proves little, so check a fix with --nearby.
+the finding is gone. Tests of Go and Rust are built again if a source file has changed. One passing
+schedule proves little, so check a fix with --nearby.
 
 Exit codes (the first row that applies):
   --nearby              0 no seed showed the finding, 1 one did, 2 some were unknown or had another finding
   --host                0 the violation occurred at least once, 1 it never occurred
   simulation            0 identical, 255 different, 2 different after a change of the system or of Faultline
   --times               the same as for --host
-  lockstep, exec        0 identical, 2 diverged or the recording has no hash
+  lockstep, a seed      0 identical, 2 diverged or the recording has no hash
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan
 

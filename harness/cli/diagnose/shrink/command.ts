@@ -1,13 +1,13 @@
 /** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
 import { Command, InvalidArgumentError } from 'commander';
 import { binOption } from '../../options/overrides.ts';
-import type { ShrinkCliOptions } from './shrink.ts';
+import { DEFAULT_CONFIRMATIONS, type ShrinkCliOptions } from './options.ts';
 import { verboseOption } from '../../options/verbose-option.ts';
 
 export function shrinkCommand(): Command {
   return new Command('shrink')
     .description('reduce a failing run to a minimal case')
-    .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
+    .argument('[run]', 'folder of a run or a failing seed, plan file or built-in plan name', 'results/latest')
     .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program or Maelstrom nodes')
     .option(
       '--host <name>',
@@ -20,9 +20,8 @@ export function shrinkCommand(): Command {
     .addOption(binOption())
     .option(
       '--confirm <count>',
-      'for an external program, how many times to run the shrunk plan in real time to see how often it fails',
+      `for an external program, how many times to run the shrunk plan in real time to see how often it fails; defaults to ${DEFAULT_CONFIRMATIONS}`,
       parseNonNegativeCount,
-      10,
     )
     .option('--seed <number>', "override the plan's seed")
     .option(
@@ -48,8 +47,8 @@ If an SQL database violated its isolation level, the run is reduced to an SQL sc
 the run's folder. If no script reproduces the anomaly, or if --host or --seed is given, the result is a
 shrunk plan, as for any other run.
 
-For the folder of a seed that failed in "faultline exec", the thread holds are reduced to those that
-the failure needs.
+For a seed that failed in "exec" or "go-test", the thread holds are reduced to those that the failure
+needs. The result is saved in the seed's folder, as shrunk/.
 
 Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
 

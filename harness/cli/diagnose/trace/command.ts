@@ -1,13 +1,13 @@
 /** `faultline trace [RUN]`: prints one timeline of all nodes. */
 import { Command, InvalidArgumentError } from 'commander';
-import { KINDS, type Kind } from '../../../diagnose/debug/timeline/event.ts';
+import { KINDS, type Kind } from '../../../diagnose/trace/event.ts';
 import { parseDuration } from '../../../plan/fields/units.ts';
 import type { TraceOptions } from './trace.ts';
 
 export function traceCommand(): Command {
   return new Command('trace')
     .description("print a run's operations, faults, holds, log lines and system calls as one timeline")
-    .argument('[run]', 'run folder, or folder of a failing seed of exec', 'results/latest')
+    .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
     .option('--node <names>', 'only these nodes, separated by commas', (text, earlier: string[] = []) => [
       ...earlier,
       ...splitList(text),
@@ -24,7 +24,7 @@ export function traceCommand(): Command {
       'after',
       `
 Without --kind, all kinds are listed but status and syscall. System calls, and the times of a command's output,
-come from a replay, so they need a run on host lockstep or a seed of exec. A call is listed when it returns,
+come from a replay, so they need a run on host lockstep or a seed. A call is listed when it returns,
 or with the result ? when its thread ends.
 "faultline debug" can stop at the time, step or op of any line.
 

@@ -5,11 +5,7 @@ import type { WhyOptions } from './why.ts';
 export function whyCommand(): Command {
   return new Command('why')
     .description('find out when a failure became inevitable, and what it needs')
-    .argument(
-      '[run]',
-      'run folder, or the folder of a seed that failed in "faultline exec"',
-      'results/latest',
-    )
+    .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
     .option('--budget <duration>', 'time limit; defaults to 1m, or to 5m if the nodes are processes')
     .option(
       '--finding <signature>',

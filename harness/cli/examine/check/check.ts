@@ -13,6 +13,7 @@ import type { PartialReport } from '../../../judge/check/protocol.ts';
 import { getPerKeyResults, reportAsJson, type Report } from '../../../judge/check/report.ts';
 import { reportLines } from '../../../views/terminal/check-lines.ts';
 import { SupervisedChecks } from '../../../judge/check/supervised.ts';
+import { isSeedFolder } from '../../../store/seed-folders.ts';
 
 export interface CheckCliOptions extends CheckRequest {
   readonly json?: boolean;
@@ -23,6 +24,13 @@ export interface CheckCliOptions extends CheckRequest {
 const NOTICE_DELAY_MS = 250;
 
 export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
+  const seed = paths.find(isSeedFolder);
+  if (seed !== undefined) {
+    printError(
+      `${seed} is a seed of exec or go-test, which has no history; "faultline inspect" shows its findings`,
+    );
+    return EXIT.usage;
+  }
   const reports: Report[] = [];
   const progress = createProgress(stderr);
   let notice: NodeJS.Timeout | undefined;

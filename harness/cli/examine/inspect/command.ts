@@ -7,7 +7,10 @@ import type { InspectCliOptions } from './inspect.ts';
 export function inspectCommand(names: InterpretationNames): Command {
   const command = new Command('inspect')
     .description('browse the verdict, operations, faults and counterexample of a run')
-    .argument('[run]', 'run folder, history file or directory of runs; defaults to the list of all runs')
+    .argument(
+      '[run]',
+      'folder of a run or failing seed, history file or directory of runs; defaults to the list of all runs',
+    )
     .option('--diff <run>', 'compare with another run')
     .option('--messages <op>', 'show the messages or SQL statements of the operation with this index')
     .option('--ops', 'print the operations that match the filters')

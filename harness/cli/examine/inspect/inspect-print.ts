@@ -28,6 +28,7 @@ import { truncatedHistoryWarning } from '../../../views/report/shorter.ts';
 import { verdictLines } from '../../../views/terminal/verdict.ts';
 import { readStatements, findStatementsFile } from '../../../store/statements.ts';
 import { formatStatementResult, statementLine } from '../../../../platform/text/statements.ts';
+import { isSeedFolder } from '../../../store/seed-folders.ts';
 
 /** The width for side-by-side output, since a pipe has no width. */
 const SIDE_BY_SIDE_WIDTH = 120;
@@ -54,7 +55,9 @@ export function printRuns(root: string, json: boolean): void {
       verdictSpan(verdict),
       span(', '),
       expectationSpan(run),
-      span(`  ${plan} seed ${seed} on ${host}, ${formatWithCommas(ops)} operations`),
+      span(
+        `  ${plan} seed ${seed} on ${host}${isSeedFolder(run.folder) ? '' : `, ${formatWithCommas(ops)} operations`}`,
+      ),
       ...(pattern === null ? [] : [span(`  ${pattern}`)]),
       span(folder, 'dim'),
       ...(run.latest ? [span('  latest', 'dim')] : []),

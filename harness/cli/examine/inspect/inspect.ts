@@ -16,6 +16,11 @@ import { BadFilterError, buildFilterExpression, type FilterOptions } from './ins
 import { printComparison, printMessages, printOps, printRun, printRuns } from './inspect-print.ts';
 import { formatCheckArguments } from '../../options/interpretation-options.ts';
 import { stderr, stdout } from '../../output.ts';
+import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
+import { findSeedFolder, isSeedFolder } from '../../../store/seed-folders.ts';
+import { storedSeedLines } from '../../../views/terminal/seed-lines.ts';
+import { describeSeed } from '../../../views/tui/inspect/answer.ts';
+import { seedPane } from '../../../views/tui/inspect/panes/seed-pane.ts';
 
 export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
   readonly keys?: string;
@@ -30,11 +35,16 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
   try {
     const filter = buildFilterExpression(options);
     const isPrinted = options.json === true || options.ops === true || options.messages !== undefined;
+    const seed = chosenSeed(path, filter, options);
     if (isPrinted || !isInteractiveTerminal()) {
-      await printInspection(path, filter, options);
+      if (seed === undefined) await printInspection(path, filter, options);
+      else if (options.json === true) stdout.json(describeSeed(seed));
+      else stdout.lines(storedSeedLines(seed));
       return EXIT.met;
     }
-    const signal = await openInspector((host) => createInitialPane(path, filter, options, host));
+    const signal = await openInspector((host) =>
+      seed ? seedPane(seed) : createInitialPane(path, filter, options, host),
+    );
     return signal === undefined ? EXIT.met : EXIT.interrupted;
   } catch (error) {
     if (!isUsageError(error)) throw error;
@@ -47,6 +57,30 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
 /** Opens the inspector on one run and resolves when the user quits. Throws if the run cannot be opened. */
 export async function inspectRun(folder: string): Promise<void> {
   await openInspector((host) => new RunPane(openRun(folder), host));
+}
+
+/** Returns the seed of `exec` or `go-test` that the command is about, if any. It has no history, so most options are errors. */
+function chosenSeed(
+  path: string | undefined,
+  filter: string,
+  options: InspectCliOptions,
+): StoredSeed | undefined {
+  const { out, ops, messages, diff } = options;
+  const ofHistories = [
+    ops && '--ops',
+    messages && '--messages',
+    diff && '--diff',
+    filter && 'a filter',
+    ...checkArguments(options),
+  ].find(Boolean);
+  if (path === undefined && !ofHistories) return undefined;
+  const folder =
+    findSeedFolder(runPathOrLatest(path, out)) ?? (diff === undefined ? undefined : findSeedFolder(diff));
+  const seed = folder === undefined ? undefined : readStoredSeed(folder);
+  if (seed === undefined || !ofHistories) return seed;
+  throw new NoRunOrHistoryError(
+    `${ofHistories} applies to a history, and a seed of ${seed.madeBy} has none; "faultline trace" lists its events`,
+  );
 }
 
 async function printInspection(
@@ -75,7 +109,8 @@ function createInitialPane(
   if (!isFolderOfRuns(targetPath) && (path !== undefined || filter !== ''))
     return new RunPane(openRun(targetPath, checkArguments(options)), host, filter);
   return new RunsPane(targetPath, findRuns(targetPath), host, {
-    openRun: (run) => host.open(new RunPane(openRun(run), host)),
+    openRun: (run) =>
+      host.open(isSeedFolder(run) ? seedPane(readStoredSeed(run)) : new RunPane(openRun(run), host)),
     compare: (one, other) => host.open(new ComparePane(openRun(one), openRun(other), host)),
   });
 }

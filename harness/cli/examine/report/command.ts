@@ -5,8 +5,12 @@ import type { ReportCliOptions } from './report.ts';
 
 export function reportCommand(names: InterpretationNames): Command {
   const command = new Command('report')
-    .description('write a self-contained HTML report of a run, campaign or history')
-    .argument('[run]', 'folder of a run or campaign, or a history file to check first', 'results/latest')
+    .description('write a self-contained HTML report of a run, seed, campaign or history')
+    .argument(
+      '[run]',
+      'folder of a run, failing seed or campaign, or a history file to check first',
+      'results/latest',
+    )
     .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
   command.option('--open', 'open the report in a browser');
   return addInterpretationOptions(command, names)

@@ -1,6 +1,6 @@
 /** Implements `faultline report`: writes a run, a campaign, or a history after checking it, as one HTML file. */
-import { existsSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../../history/reader.ts';
 import { campaignPageHtml, listLinkedRunFolders } from '../../../views/html/campaign/campaign-page.ts';
 import { campaignFolderAt, readCampaign } from '../../../views/html/campaign/stored-campaign.ts';
@@ -10,13 +10,14 @@ import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../../judge/interpret/operations/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../../views/report/history-report.ts';
 import { REPORT_FILE, linksForSavedPage } from '../../../views/html/links.ts';
-import { NoRunError, renderRunReport } from '../../../views/report/run-report.ts';
+import { NoRunError } from '../../../views/report/run-report.ts';
 import { replaceFileAtomically } from '../../../store/run-files.ts';
-import { findRunFolder, RunFolder } from '../../../store/run-folder.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { formatCheckArguments } from '../../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { printError, stderr, stdout } from '../../output.ts';
+import { findRecording, locateRecording, type StoredRecording } from '../../../diagnose/recording/locate.ts';
+import { renderRecording } from '../../../views/report/recording-report.ts';
 
 export interface ReportCliOptions extends UserOptions {
   readonly out?: string;
@@ -39,13 +40,17 @@ export async function report(
     printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
     return EXIT.usage;
   }
-  const folder = run === '-' ? undefined : findRunFolder(run);
+  const stored = run === '-' || campaign !== undefined ? undefined : findRecording(run);
+  if (stored?.kind === 'seed' && typed.length > 0) {
+    printError(`${typed[0]} applies to a history, and ${run} is a seed of ${stored.seed.madeBy}`);
+    return EXIT.usage;
+  }
   try {
     const file =
       campaign !== undefined
         ? await writeCampaignReport(campaign, out)
-        : folder !== undefined && typed.length === 0
-          ? await writeRunReport(folder, out)
+        : stored !== undefined && typed.length === 0
+          ? await writeRunReport(stored, out ?? join(shownFolderOf(stored, run), REPORT_FILE))
           : await writeHistoryReport(run, out, userOptions, typed);
     stdout.line(relative(process.cwd(), file) || file);
     if (open) await openInBrowser(file);
@@ -61,11 +66,15 @@ export async function report(
   }
 }
 
-async function writeRunReport(
-  folder: RunFolder,
-  outputFile = join(folder.path, REPORT_FILE),
-): Promise<string> {
-  folder.write(outputFile, await renderRunReport(folder, linksForSavedPage(outputFile)));
+/** Keeps a link such as `results/latest` in the path, as the user named it. */
+function shownFolderOf(stored: StoredRecording, named: string): string {
+  const folder = stored.kind === 'plan' ? stored.run.path : stored.seed.folder;
+  return [named, dirname(named)].find((path) => realpathSync(path) === folder) ?? folder;
+}
+
+async function writeRunReport(stored: StoredRecording, outputFile: string): Promise<string> {
+  const real = join(realpathSync(dirname(outputFile)), basename(outputFile));
+  replaceFileAtomically(outputFile, await renderRecording(stored, linksForSavedPage(real)));
   return outputFile;
 }
 
@@ -73,8 +82,9 @@ async function writeRunReport(
 async function writeCampaignReport(path: string, outputFile: string | undefined): Promise<string> {
   const campaign = readCampaign(path);
   for (const run of outputFile === undefined ? listLinkedRunFolders(campaign) : [])
-    await writeRunReport(new RunFolder(run)).catch((error: unknown) =>
-      printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
+    await (async () => writeRunReport(locateRecording(run), join(run, REPORT_FILE)))().catch(
+      (error: unknown) =>
+        printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
     );
   const file = outputFile ?? join(path, REPORT_FILE);
   replaceFileAtomically(file, campaignPageHtml(campaign, linksForSavedPage(file)));

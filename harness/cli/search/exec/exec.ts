@@ -1,25 +1,23 @@
 /** Implements `faultline exec`. */
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { KnownSignatures } from '../../../judge/findings/known.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
-import { holdLines, readHolds, stackLines, unwindDumps, type Dump } from '../../../../tracer/index.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
-import { debugLines } from '../../../views/terminal/debug-lines.ts';
 import {
   commandEngine,
   commandFolder,
+  prepareCommand,
   type CommandEngine,
   type CommandRun,
 } from '../../../run/command/command-engine.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
-import { BuildError, needsBuildStep, buildTests } from '../../../run/runners/build/build-tests.ts';
+import { BuildError, needsBuildStep } from '../../../run/runners/build/build-tests.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
-import { SHRINK_BUDGET_MS, shrunkHoldLines } from '../../shared/hold-shrinking.ts';
 import { runCampaign } from '../../shared/seed-campaign.ts';
 import { type SeedOptions } from '../../options/seed-options.ts';
 import {
@@ -29,7 +27,6 @@ import {
   type TestSubject,
 } from '../../shared/seed-verdict.ts';
 import { formatExecCommand } from './rerun-command.ts';
-import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
 import {
   campaignLines,
   crashNotes,
@@ -39,6 +36,9 @@ import {
   skipNotes,
   type SeedResult,
 } from './summary.ts';
+import { isReproduced, type ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
+import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
+import { examineFailures } from '../examine-failures.ts';
 
 export interface ExecOptions extends SeedOptions {
   readonly failOnCrash?: boolean;
@@ -57,13 +57,10 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   let engine: CommandEngine | undefined;
   try {
     if (needsBuildStep(argv)) output.line('building once, outside the seeds');
-    const tracedCommand = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
+    const command = await prepareCommand(argv, parent, signal);
     const onOutput = options.seeds === undefined ? output.printProgramOutput : undefined;
-    engine = commandEngine(tracedCommand, options, { parent, onOutput });
-    return await runAndReport(
-      { engine, argv, tracedCommand, knownSignatures: prepared.knownSignatures, signal },
-      options,
-    );
+    engine = commandEngine(command, options, { parent, onOutput });
+    return await runAndReport({ engine, argv, knownSignatures: prepared.knownSignatures, signal }, options);
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
@@ -79,8 +76,6 @@ interface Context {
   readonly engine: CommandEngine;
   /** The command as the user gave it. */
   readonly argv: readonly string[];
-  /** What each seed runs. */
-  readonly tracedCommand: readonly string[];
   readonly knownSignatures: KnownSignatures;
   readonly signal: AbortSignal;
 }
@@ -114,8 +109,25 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   };
   output.lines((isCampaign ? campaignLines : perSeedLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);
-  const stacks = first && (await showStacks(dirname(first.output!), options));
-  const shrunk = first && (await explainSeedHolds(first, subject, context, options));
+  const newGroups = campaign.groups.filter(({ isKnown }) => !isKnown);
+  const failedSeeds = [...(first ? [first] : []), ...newGroups.map(({ firstCase }) => firstCase)].map(
+    (run) => ({
+      folder: dirname(subject.outputOf(run)),
+      name: `seed ${run.seed}`,
+      shrinks: run === first && isCampaign && options.shrink === true,
+    }),
+  );
+  const examined = await examineFailures(failedSeeds, options.out, signal);
+  const examinedOf = (outputFile: string | undefined): ExaminedFailure | undefined =>
+    examined.get(dirname(outputFile ?? ''));
+  const { shrunk, dumps = [] } = examinedOf(first?.output) ?? {};
+  const stacks = dumps.length === 0 ? undefined : dumps;
+  if (first !== undefined)
+    output.lines(failedSeedLines(first, examinedOf(first.output)!, subject.rerunCommandFor(first), options));
+  for (const { folder, name } of failedSeeds.filter(
+    (seed, at) => at > 0 && failedSeeds.findIndex((other) => other.folder === seed.folder) === at,
+  ))
+    output.lines(repetitionLines(examined.get(folder)!, name));
   const { ineffectiveOptionError, lines: notes } = engine.runs.notes;
   output.lines(notes);
   if (ineffectiveOptionError !== undefined) printError(ineffectiveOptionError);
@@ -123,9 +135,16 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
     const { verdict, wasInterrupted, elapsedMs } = campaign;
     const failures = results
       .filter(({ status }) => status !== 'passed')
-      .map((run) => ({ ...failureJson(run, subject), ...(run === first && { shrunk, stacks }) }));
+      .map((run) => ({
+        ...failureJson(run, subject),
+        reproduced: isReproduced(examinedOf(run.output)),
+        ...(run === first && { shrunk, stacks }),
+      }));
     const hashes = Object.fromEntries(results.map(({ seed, hash }) => [seed, hash]));
-    const findings = listedFindings(campaign, subject);
+    const findings = listedFindings(campaign, subject).map((finding) => ({
+      ...finding,
+      reproduced: isReproduced(examinedOf(finding.output)),
+    }));
     stdout.json({
       command: argv,
       verdict,
@@ -140,45 +159,6 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   }
   const code = finishCampaign(campaign, subject, options);
   return code === EXIT.met && ineffectiveOptionError !== undefined ? EXIT.usage : code;
-}
-
-/** Prints the stacks of a seed, and returns its dumps if it has any. */
-async function showStacks(folder: string, { json }: ExecOptions): Promise<readonly Dump[] | undefined> {
-  const dumps = await unwindDumps(folder);
-  humanOutput(json).lines(stackLines(dumps, folder));
-  return dumps.length === 0 ? undefined : dumps;
-}
-
-/** Prints the holds of a seed, after shrinking them in a campaign, and how to look into the seed. */
-async function explainSeedHolds(
-  run: CommandRun,
-  subject: TestSubject,
-  { engine, tracedCommand, signal }: Context,
-  options: ExecOptions,
-): Promise<ShrunkSeed | undefined> {
-  const isCampaign = options.seeds !== undefined;
-  const folder = dirname(run.output!);
-  const hasHolds = run.status === 'failed' && run.holds > 0;
-  const shrunk =
-    hasHolds && isCampaign && options.shrink
-      ? await shrinkSeed(
-          engine.runs,
-          { argv: tracedCommand, seed: run.seed, folder },
-          SHRINK_BUDGET_MS,
-          signal,
-        )
-      : undefined;
-  // Only a single seed's holds have their functions and lines without shrinking.
-  const unshrunk = isCampaign ? [] : holdLines(readHolds(folder)?.held ?? [], false);
-  const canShrink = hasHolds && shrunk?.isMinimal !== true && options.holdsFrom === undefined;
-  humanOutput(options.json).lines([
-    ...(shrunk === undefined ? unshrunk : shrunkHoldLines(shrunk)),
-    `output:        ${run.output}`,
-    `to reproduce:  ${subject.rerunCommandFor(run)}`,
-    ...debugLines(folder),
-    ...(canShrink ? [`to shrink:     faultline shrink ${shellWord(folder)}`] : []),
-  ]);
-  return shrunk;
 }
 
 function failureJson(run: CommandRun, subject: TestSubject): object {

@@ -133,7 +133,7 @@ Exit codes:
     .action(async (planArgument: string | undefined, options: ExploreCliOptions & { shrink: boolean }) => {
       const [{ exploreFile }, { shrinkRecordedFailure: shrinkFound }] = await Promise.all([
         import('./explore.ts'),
-        import('../../diagnose/shrink/shrink.ts'),
+        import('../../diagnose/shrink/shrink-plan.ts'),
       ]);
       process.exitCode = await exploreFile(planArgument, options, options.shrink ? shrinkFound : undefined);
     });

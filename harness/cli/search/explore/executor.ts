@@ -8,7 +8,7 @@ import { seedRunner } from '../../../campaign/workers/runners.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../../run/plan/run.ts';
 import type { RunOptions } from '../../../run/plan/executor.ts';
-import { replayCommandFor } from '../../shared/commands.ts';
+import { replayCommandFor } from '../../../store/follow-up-commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 

@@ -26,7 +26,7 @@ import type { RunVerdict } from '../../../store/verdict.ts';
 import { addShrunkRun } from '../../../store/shrunk-runs.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { plural } from '../../../../platform/text/text.ts';
-import { replayCommandFor as replay } from '../../shared/commands.ts';
+import { replayCommandFor as replay } from '../../../store/follow-up-commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../../../views/terminal/shrink-report.ts';

@@ -1,22 +1,20 @@
 /** Implements `faultline go-test`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, relative } from 'node:path';
+import { join } from 'node:path';
 import type { KnownSignatures } from '../../../judge/findings/known.ts';
-import { splitPattern, type SkippedTest } from '../../../run/go/engine.ts';
+import { packageNameOf, splitPattern, type SkippedTest } from '../../../run/go/engine.ts';
 import { openPackage } from '../../../run/go/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../../run/go/kept-failures.ts';
 import { openEngine, type OpenedGoEngine } from '../../../run/go/open-engine.ts';
 import { GoTestError } from '../../../run/go/toolchain.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import { makeCommandsRunnable } from '../../../../platform/text/own-name.ts';
-import type { HoldExplanation } from '../../../run/command/explain-holds.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
-import { SHRINK_BUDGET_MS, withShrinkStatus } from '../../shared/hold-shrinking.ts';
 import { runCampaign } from '../../shared/seed-campaign.ts';
 import { formatRerunCommand, type SeedDefaults, type SeedOptions } from '../../options/seed-options.ts';
 import {
@@ -27,6 +25,9 @@ import {
   type TestSubject,
 } from '../../shared/seed-verdict.ts';
 import { summaryLines, untestedNotes, type Summary } from './summary.ts';
+import { isReproduced } from '../../../diagnose/replay/confirm.ts';
+import { digestOfSources } from '../../../run/command/sources.ts';
+import { examineFailures } from '../examine-failures.ts';
 
 export interface GoTestOptions extends SeedOptions {
   readonly run?: string;
@@ -53,13 +54,18 @@ export async function goTest(
     const goPackage = await openPackage(path, scratch, interrupt.signal);
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
     const { run: pattern = '', jobs } = options;
-    engine = await openEngine(goPackage, { pattern, jobs, settings: options, scratch }, output.line);
+    const folder = join(options.out, 'go-test', packageNameOf(goPackage));
+    const sources = digestOfSources(goPackage.folder);
+    engine = await openEngine(
+      goPackage,
+      { pattern, jobs, settings: options, scratch, folder, sources },
+      output.line,
+    );
     if (engine.tests.length === 0 && engine.excludedFiles.length === 0)
       throw new GoTestError(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,
       );
-    const name = relative(goPackage.root, goPackage.folder) || basename(goPackage.folder);
-    const keptFailures = new KeptFailures(join(options.out, 'go-test', name), engine.build);
+    const keptFailures = new KeptFailures(folder, engine.build);
     const repeat = ({ test, seed }: TestCase): string =>
       formatRerunCommand(
         ['go-test', path, '--run', `^${test}$${splitPattern(pattern)[1]}`],
@@ -101,6 +107,7 @@ async function runAll(
   const { tests, excludedFiles } = engine;
   const output = humanOutput(options.json);
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
+  const folders = new Map<string, string>();
   const skips = new Map<string, SkippedTest & { runs: number }>();
   output.line(`running ${plural(tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`);
   const campaign = await runCampaign(engine, options, {
@@ -112,6 +119,7 @@ async function runAll(
       const now = keptFailures.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
       if (status !== 'passed' && status !== 'skipped') keptFailures.save(run);
+      if (run.folder !== undefined) folders.set(`${test} ${seed}`, run.folder);
       for (const skip of run.skips)
         skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
       if (options.showsOutput) print().printProgramOutput(run.output);
@@ -131,14 +139,17 @@ async function runAll(
   const { verdict, runs, passed, failed, unknown, omitted, wasInterrupted, virtualMs, elapsedMs, groups } =
     campaign;
   const unknownGroups = groups.filter(({ isKnown }) => !isKnown);
-  const shrunk = options.shrink
-    ? await explainFailures(
-        engine,
-        unknownGroups.map(({ firstCase }) => firstCase),
-        signal,
-      )
-    : [];
-  const failures = unknownGroups.map(({ finding, firstCase, seeds }, index) => ({
+  const folderOf = ({ test, seed }: TestCase): string => folders.get(`${test} ${seed}`)!;
+  const examined = await examineFailures(
+    unknownGroups.map(({ firstCase }) => ({
+      folder: folderOf(firstCase),
+      name: `${firstCase.test}, seed ${firstCase.seed}`,
+      shrinks: options.shrink === true,
+    })),
+    options.out,
+    signal,
+  );
+  const failures = unknownGroups.map(({ finding, firstCase, seeds }) => ({
     test: firstCase.test,
     ...(finding.test !== firstCase.test && { subtest: finding.test }),
     message: finding.summary,
@@ -146,7 +157,9 @@ async function runAll(
     seeds,
     output: subject.outputOf(firstCase),
     repeat: repeat(firstCase),
-    ...(shrunk[index] && { shrunk: shrunk[index] }),
+    folder: folderOf(firstCase),
+    reproduced: isReproduced(examined.get(folderOf(firstCase))),
+    shrunk: examined.get(folderOf(firstCase))?.shrunk,
   }));
   const summary: Summary = {
     package: path,
@@ -169,7 +182,7 @@ async function runAll(
     failures,
     earlierFailures,
   };
-  output.lines(summaryLines(summary, campaign, subject));
+  output.lines(summaryLines(summary, campaign, subject, examined));
   if (options.json === true) stdout.json(summary);
   const [code, mistake] = [
     finishCampaign(campaign, subject, options),
@@ -177,23 +190,4 @@ async function runAll(
   ];
   if (mistake !== undefined) printError(mistake);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
-}
-
-/** Shrinks the holds of each failure in turn, while there is time. */
-async function explainFailures(
-  { holds }: OpenedGoEngine,
-  failures: readonly TestCase[],
-  signal: AbortSignal,
-): Promise<readonly (HoldExplanation | undefined)[]> {
-  const deadline = performance.now() + SHRINK_BUDGET_MS;
-  const explained: (HoldExplanation | undefined)[] = [];
-  for (const testCase of failures) {
-    const budget = deadline - performance.now();
-    if (holds === undefined || budget <= 0) break;
-    const name = `${testCase.test}, seed ${testCase.seed}`;
-    explained.push(
-      await withShrinkStatus(name, (onProgress) => holds.explain(testCase, { budget, signal, onProgress })),
-    );
-  }
-  return explained;
 }

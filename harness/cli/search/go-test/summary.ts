@@ -6,10 +6,8 @@ import type { GoEngine, SkippedTest, TestRun } from '../../../run/go/engine.ts';
 import type { Failure } from '../../../run/go/failure.ts';
 import type { Recurrence } from '../../../run/go/kept-failures.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
-import type { HoldExplanation } from '../../../run/command/explain-holds.ts';
 import type { FindingGroup } from '../../../run/command/finding-groups.ts';
 import { formatWithCommas, elideMiddle, plural } from '../../../../platform/text/text.ts';
-import { shrunkHoldLines } from '../../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../../shared/seed-campaign.ts';
 import {
   caveatLines,
@@ -18,6 +16,10 @@ import {
   type ListedFinding,
   type TestSubject,
 } from '../../shared/seed-verdict.ts';
+import type { ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
+import type { ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
+import { formatPathArgument } from '../../../store/follow-up-commands.ts';
+import { repetitionLines, shrunkHoldLines } from '../../../views/terminal/seed-lines.ts';
 
 /** The failures of one test with the same message and place. `message`, `output` and `repeat` are of the lowest seed. */
 interface FailureGroup extends Failure {
@@ -26,8 +28,11 @@ interface FailureGroup extends Failure {
   readonly seeds: readonly number[];
   readonly output: string;
   readonly repeat: string;
+  /** The recording, and whether its seed failed again if it ran a second time. */
+  readonly folder: string;
+  readonly reproduced: boolean | undefined;
   /** With `--holds`, those that the failure needs. */
-  readonly shrunk?: HoldExplanation;
+  readonly shrunk: ShrunkSeed | undefined;
 }
 
 export interface Summary {
@@ -71,13 +76,16 @@ export function summaryLines(
   summary: Summary,
   campaign: Campaign<TestRun>,
   subject: TestSubject,
+  examined: ReadonlyMap<string, ExaminedFailure>,
 ): readonly string[] {
   const { verdict, omitted, wasInterrupted, virtualMs, elapsedMs, groups } = campaign;
   return [
     '',
     ...groups
       .filter(({ isKnown }) => !isKnown)
-      .flatMap((group, index) => formatFindingGroup(group, subject, summary.failures[index]?.shrunk)),
+      .flatMap((group, index) =>
+        formatFindingGroup(group, subject, summary.failures[index]!.folder, examined),
+      ),
     ...recurrenceLines(summary),
     ...(omitted > 0
       ? [`Skipped ${plural(omitted, 'run')} of tests in which a goroutine never blocked.`]
@@ -130,15 +138,22 @@ function verdictText({
 function formatFindingGroup(
   { finding, firstCase, seeds }: FindingGroup<TestRun>,
   subject: TestSubject,
-  shrunk: HoldExplanation | undefined,
+  folder: string,
+  examined: ReadonlyMap<string, ExaminedFailure>,
 ): readonly string[] {
+  const failure = examined.get(folder)!;
+  const details = [
+    ...(failure.shrunk ? shrunkHoldLines(failure.shrunk) : []),
+    ...repetitionLines(failure, `seed ${firstCase.seed}`),
+  ];
   return [
     `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,
     `    ${findingText(finding)}`,
     `    signature: ${quotedSignature(finding)}`,
-    ...(shrunk === undefined ? [] : shrunkHoldLines(shrunk).map((line) => `    ${line}`)),
+    ...details.map((line) => `    ${line}`),
     `    output: ${subject.outputOf(firstCase)}`,
     `    repeat: ${subject.rerunCommandFor(firstCase)}`,
+    ...(failure.repeats === 'exactly' ? [`    explain: faultline why ${formatPathArgument(folder)}`] : []),
     '',
   ];
 }

@@ -1,6 +1,6 @@
 /** Helpers shared by most passes: shorten a list in a plan while the plan still fails. */
 import type { Plan } from '../../../plan/index.ts';
-import { ddmin } from '../../../run/command/ddmin.ts';
+import { ddmin } from '../ddmin.ts';
 import type { CandidateRunner, FailingRun } from '../failing.ts';
 
 /** Maximum number of chunks into which a coarse pass splits a list. */

@@ -2,7 +2,7 @@
 import type { Hold } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { fewestHolds } from '../../../run/command/fewest-holds.ts';
+import { fewestHolds } from '../fewest-holds.ts';
 
 const recordedHolds = ({ run }: FailingRun): readonly Hold[] => run.held?.map(({ hold }) => hold) ?? [];
 

@@ -1,42 +1,96 @@
-/** Builds native tests, and the programs that they start, into a copy of the labs. */
-import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+/** Builds native tests, and the programs that they start, with a script that runs them in a private tree of the labs. */
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
+import { hashOfFile } from '../../../../tracer/index.ts';
+import { isInside } from '../../../store/run-files.ts';
+import { installBuild, removeUnusedBuilds, SCRIPT_FILE, shortHash } from '../../runners/build/build-store.ts';
+import type { EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { runGo } from '../toolchain.ts';
 
-export interface StagedBuild {
-  /** The copy of the package's root directory. */
-  readonly root: string;
-  readonly testBinary: string;
+export interface NativeBuild {
+  /** Runs the test program, with the arguments that are appended. */
+  readonly command: readonly string[];
   /** A hash of everything that was built. */
   readonly build: string;
 }
 
+const TEST_PROGRAM = 'package.test';
+/** In the sandbox's private `/tmp`. */
+const PRIVATE_FOLDER = '/tmp/faultline-go-test';
 const SKIPPED_FILES = /^(\..*|results|node_modules)$/;
-/** Files above this size are not copied, because they are usually old binaries or logs. */
-const MAX_COPIED_BYTES = 4 * 2 ** 20;
+/** Files above this size are left out, because they are usually old binaries or logs. */
+const MAX_FILE_BYTES = 4 * 2 ** 20;
+const MAX_COPIED_BYTES = 2 * 2 ** 20;
 
-export async function stageTests(goPackage: GoPackage, scratch: string): Promise<StagedBuild> {
-  const { root: source, context } = goPackage;
-  const buildFlags = [...goPackage.buildFlags, `-overlay=${singleProcessorOverlay(source, scratch)}`];
-  const root = join(scratch, 'stage');
-  const isCopied = (path: string): boolean => {
-    const stats = statSync(path, { throwIfNoEntry: false });
-    if (path === source) return true;
-    if (stats === undefined || SKIPPED_FILES.test(basename(path)) || path === scratch) return false;
-    return stats.isDirectory() || (stats.isFile() && stats.size <= MAX_COPIED_BYTES);
+/** Keeps the build among the results, where recordings can run it again. The user's files stay out of it. */
+export async function stageTests(
+  goPackage: GoPackage,
+  { scratch, folder }: Pick<EngineOptions, 'scratch' | 'folder'>,
+): Promise<NativeBuild> {
+  const { root, context } = goPackage;
+  const buildFlags = [...goPackage.buildFlags, `-overlay=${singleProcessorOverlay(root, scratch)}`];
+  const helpers = findHelperPrograms(goPackage).map((helper) => ({
+    ...helper,
+    output: join('programs', helper.output),
+  }));
+  await runGo(['test', '-c', '-vet=off', ...buildFlags, '-o', join(scratch, TEST_PROGRAM), '.'], context);
+  for (const { file, output, flags } of helpers)
+    await runGo(['build', ...buildFlags, ...flags, '-o', join(scratch, output), join(root, file)], context);
+  const programs = [TEST_PROGRAM, ...helpers.map(({ output }) => output)];
+  const build = shortHash(programs.map((name) => hashOfFile(join(scratch, name))).join());
+
+  const isResults = (path: string): boolean =>
+    isInside(path, resolve(folder)) && !isInside(path, goPackage.folder);
+  const files = [...filesBelow(root, isResults)];
+  const listOf = (isCopied: boolean): string =>
+    files.flatMap((file) => (file.isCopied === isCopied ? `${file.path}\0` : [])).join('');
+  const texts = {
+    links: listOf(false),
+    copies: listOf(true),
+    [SCRIPT_FILE]: runScript(goPackage, helpers.length > 0),
   };
-  cpSync(source, root, { recursive: true, dereference: true, filter: isCopied });
+  const home = resolve(folder, 'build', shortHash(build + JSON.stringify(texts)));
+  installBuild(
+    home,
+    [
+      ...programs.map((name) => ({ path: join(home, name), source: join(scratch, name) })),
+      ...Object.entries(texts).map(([name, text]) => ({ path: join(home, name), text })),
+    ],
+    [],
+  );
+  removeUnusedBuilds(resolve(folder, 'build'));
+  return { command: ['sh', join(home, SCRIPT_FILE)], build };
+}
 
-  const testBinary = join(scratch, 'package.test');
-  await runGo(['test', '-c', '-vet=off', ...buildFlags, '-o', testBinary, '.'], context);
-  const hash = createHash('sha256').update(readFileSync(testBinary));
-  for (const { file, output, flags } of findHelperPrograms(goPackage)) {
-    await runGo(['build', ...buildFlags, ...flags, '-o', join(root, output), join(source, file)], context);
-    hash.update(readFileSync(join(root, output)));
+/** Sources and large programs become symbolic links. Data files are copies, because tests may change them or look for regular files. */
+function* filesBelow(
+  folder: string,
+  isSkipped: (folder: string) => boolean,
+): Generator<{ readonly path: string; readonly isCopied: boolean }> {
+  for (const name of readdirSync(folder).sort()) {
+    const path = join(folder, name);
+    const stats = SKIPPED_FILES.test(name) ? undefined : statSync(path, { throwIfNoEntry: false });
+    if (stats?.isDirectory() === true && !isSkipped(path)) yield* filesBelow(path, isSkipped);
+    else if (stats?.isFile() === true && stats.size <= MAX_FILE_BYTES)
+      yield { path, isCopied: stats.size < MAX_COPIED_BYTES && !/\.(?:go|so)$/.test(name) };
   }
-  return { root, testBinary, build: hash.digest('hex') };
+}
+
+/** The tree is named `src`, because the test framework of the MIT 6.5840 labs locates its programs through a folder of that name. */
+function runScript({ root, folder }: GoPackage, hasHelpers: boolean): string {
+  const [files, tree] = [`${PRIVATE_FOLDER}/files`, `${PRIVATE_FOLDER}/src`];
+  return [
+    'build=${0%/*}',
+    `mkdir -p ${files}`,
+    `xargs -0r cp -s --parents -t ${files} < "$build/links"`,
+    `xargs -0r cp -L --preserve=mode --parents -t ${files} < "$build/copies"`,
+    `mv ${shellWord(files + root)} ${tree}`,
+    ...(hasHelpers ? [`cp -rs --remove-destination "$build"/programs/* ${tree}`] : []),
+    `cd ${shellWord(join(tree, relative(root, folder)))} && exec "$build/${TEST_PROGRAM}" "$@"`,
+    '',
+  ].join('\n');
 }
 
 /**

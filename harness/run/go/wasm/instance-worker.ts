@@ -1,31 +1,37 @@
 /** Runs one instance of a test binary to its end, in a worker thread. */
-import { createCipheriv, createHash } from 'node:crypto';
 import { parse, relative, sep } from 'node:path';
 import { OutputBuffer } from '../output-buffer.ts';
 import { fileCalls, type WasiCalls } from './file-calls.ts';
 import { FileSystem } from './file-system.ts';
 import { GuestMemory } from './guest-memory.ts';
+import { HostSchedule, type ScheduleOptions } from './host-schedule.ts';
 
-export interface InstanceTask {
+export interface InstanceTask extends ScheduleOptions {
   readonly module: WebAssembly.Module;
   readonly args: readonly string[];
   readonly env: { readonly [name: string]: string | undefined };
   /** The working directory. */
   readonly folder: string;
-  /** Determines all random numbers. */
-  readonly seed: string;
   /** Whether the scheduler slows RPCs down under load. */
   readonly throttles: boolean;
-  /** Shared memory in which the worker counts the scheduler's steps. */
-  readonly steps: Float64Array;
-  /** At this step, print the stack of the goroutine that is about to run, and exit. */
-  readonly stopAt?: number;
+}
+
+/** What one write added to the output. */
+export interface PrintedText {
+  readonly step: number;
+  /** In ns. */
+  readonly time: number;
+  readonly text: string;
 }
 
 export interface InstanceResult {
   readonly exitCode: number;
   readonly output: string;
   readonly virtualNs: number;
+  readonly scheduleHash: number;
+  /** Both are empty unless the task has `recordsTimes`. */
+  readonly stepTimes: readonly number[];
+  readonly printed: readonly PrintedText[];
   /** The output of an Antithesis SDK. */
   readonly assertions: string;
   /** The files that the test wrote. Empty if the exit code is 0. */
@@ -45,27 +51,28 @@ class ProcessExit extends Error {
 }
 
 export default function runInstance(task: InstanceTask): InstanceResult {
-  const { module, args, env, folder, seed, throttles, steps, stopAt } = task;
+  const { module, args, env, folder, throttles, steps } = task;
   const { root } = parse(folder);
   const files = new FileSystem(root);
   const output = new OutputBuffer();
   const memory = new GuestMemory(() => instance.exports['memory'] as WebAssembly.Memory);
-  const keystream = createCipheriv(
-    'aes-256-ctr',
-    createHash('sha256').update(seed).digest(),
-    Buffer.alloc(16),
-  );
-  const random = (length: number): Buffer => keystream.update(Buffer.alloc(length));
+  const schedule = new HostSchedule(task);
+  const random = (length: number): Buffer => schedule.random(length);
   const variables = {
     ...env,
     PWD: `/${relative(root, folder).replaceAll(sep, '/')}`,
     TMPDIR: '/tmp',
     ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT,
   };
-  let virtualNs = 0;
+  const [printed, decoder] = [[] as PrintedText[], new TextDecoder()];
+  const print = (bytes: Uint8Array): void => {
+    output.append(bytes);
+    if (task.recordsTimes === true)
+      printed.push({ step: steps[0]!, time: schedule.now, text: decoder.decode(bytes, { stream: true }) });
+  };
 
   const calls: WasiCalls = {
-    ...fileCalls(memory, files, (bytes) => output.append(bytes)),
+    ...fileCalls(memory, files, print),
     ...stringListCalls(memory, 'args', ['test', ...args]),
     ...stringListCalls(
       memory,
@@ -87,10 +94,7 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     faultline: {
       seed: () => random(8).readBigInt64LE(),
       throttles: () => Number(throttles),
-      step(now: number) {
-        virtualNs = now;
-        return ++steps[0]! === stopAt ? 1 : 0;
-      },
+      step: (now: number) => schedule.step(now),
     },
   });
 
@@ -98,7 +102,7 @@ export default function runInstance(task: InstanceTask): InstanceResult {
   try {
     (instance.exports['_start'] as () => void)();
   } catch (error) {
-    if (!(error instanceof ProcessExit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
+    if (!(error instanceof ProcessExit)) print(Buffer.from(`fatal error: ${trapText(error)}\n`));
     exitCode = error instanceof ProcessExit ? error.code : 2;
   }
   const written = files.writtenFiles();
@@ -106,7 +110,10 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     exitCode,
     assertions: Buffer.from(written.get(SDK_OUTPUT) ?? []).toString(),
     output: output.toString(),
-    virtualNs,
+    virtualNs: schedule.now,
+    scheduleHash: schedule.hash,
+    stepTimes: schedule.stepTimes,
+    printed,
     files: exitCode === 0 ? new Map() : written,
   };
 }

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
-import { saveCommand } from '../../command/saved-command.ts';
+import { keepSeed } from '../../command/saved-command.ts';
 import { buildTests, needsBuildStep } from './build-tests.ts';
 import { THIS_PROCESS } from './process-mark.ts';
 
@@ -98,7 +98,10 @@ grep -rs "$TOKEN" results > seen-during-build; true`;
 
   test('is removed by a later one, unless a recording or a live process uses it', async () => {
     const recorded = await buildSource('echo one');
-    saveCommand(project, { argv: recorded, seed: 1, settings: { timeout: 1, limit: 1 } });
+    const command = { argv: recorded, cwd: project, seed: 1, settings: { timeout: 1, limit: 1 } };
+    keepSeed(mkdtempSync(join(project, 'draft-')), join(project, 'seed-1'), command, {
+      save: () => undefined,
+    });
     const unused = await buildSource(`echo ${SECRET}`);
     const unusedPrograms = readFileSync(join(dirname(unused[1]!), 'outside.txt'), 'utf8');
     expect(existsSync(unusedPrograms)).toBe(true);

@@ -31,9 +31,10 @@ export async function buildTests(
   argv: readonly string[],
   folder: string,
   signal: AbortSignal,
+  cwd = process.cwd(),
 ): Promise<readonly string[]> {
   const command = parseBuildCommand(argv)!;
-  return recordBuild(command, signal, (finished) => {
+  return recordBuild(command, { cwd, signal }, (finished) => {
     const found = command.tool.testPrograms(finished);
     if (found === undefined) throw new BuildError(`the build failed:\n${finished.output}`);
     if (found.length === 0) throw new BuildError(`the command has no tests to run:\n${finished.output}`);

@@ -34,7 +34,7 @@ export interface BuildCommand {
  */
 export async function recordBuild<T>(
   { prefix, argv, tool }: BuildCommand,
-  signal: AbortSignal,
+  { cwd, signal }: { readonly cwd: string; readonly signal: AbortSignal },
   use: (build: FinishedBuild) => T,
 ): Promise<T> {
   removeAbandonedRecords();
@@ -43,7 +43,7 @@ export async function recordBuild<T>(
     const recorder = join(scratch, 'record.sh');
     writeFileSync(recorder, `${RECORDER_FUNCTIONS}${tool.recorder}\n`);
     const [program, ...args] = [...prefix, ...tool.withRecorder(argv, recorder)];
-    const options = { all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
+    const options = { cwd, all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
     const { exitCode, all, shortMessage = '' } = await execa(program!, args, options);
     signal.throwIfAborted();
     const assigned = new Set(prefix.slice(1).map((assignment) => assignment.split('=', 1)[0]!));

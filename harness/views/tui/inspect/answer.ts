@@ -12,6 +12,10 @@ import { findRuns, readRunState, type RunSummary } from './runs.ts';
 import type { FaultWindow } from './windows.ts';
 import { forEachRowMatch } from './history/search.ts';
 import type { Line } from '../spans.ts';
+import { readDumps } from '../../../../tracer/index.ts';
+import { signatureOf } from '../../../judge/findings/finding.ts';
+import type { StoredSeed } from '../../../run/stored-seed.ts';
+import { replayCommandFor } from '../../../store/follow-up-commands.ts';
 
 export interface RunDescription {
   readonly folder: string | null;
@@ -89,4 +93,44 @@ export function rowPrinter(run: Run): (row: Row, at: number) => Line {
   });
   const width = Math.max(4, String(run.history.length).length);
   return (row, at) => table.line(row, at, width, false);
+}
+
+export function describeSeed(stored: StoredSeed): object {
+  const {
+    folder,
+    madeBy,
+    title,
+    seed,
+    isShrunk,
+    status,
+    reason,
+    virtualMs,
+    steps,
+    hash,
+    outputFile,
+    held,
+    command,
+  } = stored;
+  return {
+    folder,
+    command: madeBy,
+    title,
+    seed,
+    shrunk: isShrunk,
+    status,
+    reason,
+    findings: stored.findings.map((finding) => ({
+      signature: signatureOf(finding),
+      summary: finding.summary,
+      place: finding.place,
+    })),
+    virtualMs,
+    steps,
+    hash,
+    output: outputFile,
+    holds: held,
+    stacks: readDumps(folder),
+    faultline: command.faultline ?? null,
+    reproduce: [replayCommandFor(folder)],
+  };
 }

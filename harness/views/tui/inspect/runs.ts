@@ -1,14 +1,16 @@
 /** Finds the runs under a directory and reads a summary of each verdict. */
 import { isRunHistory } from '../../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { unsafeFileReason } from '../../../store/run-files.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { runVerdictSchema } from '../../../store/verdict.ts';
+import { readStoredSeed, verdictOfStatus } from '../../../run/stored-seed.ts';
+import { COMMAND_FILE, isSeedFolder, isShrunkFolder } from '../../../store/seed-folders.ts';
 
-/** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, but a user may have moved them deeper. */
-const MAX_DEPTH = 4;
+/** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, and seeds of a nested Go package deeper. */
+const MAX_DEPTH = 8;
 
 export interface RunLocation {
   /** The absolute path. */
@@ -62,12 +64,15 @@ export function findRuns(root: string): readonly RunLocation[] {
     .map(({ path, stamp }) => ({
       path,
       name: relative(root, path),
-      isLatest: resolve(path) === latest,
+      isLatest:
+        resolve(path) === latest ||
+        (latest !== undefined && isShrunkFolder(latest) && resolve(path) === dirname(latest)),
       startedAt: stamp,
     }));
 }
 
 export function readRunState({ path }: RunLocation): RunState {
+  if (isSeedFolder(path)) return readSeedState(path);
   const { verdict } = new RunFolder(path);
   const unsafe = unsafeFileReason(path, verdict);
   if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };
@@ -85,6 +90,28 @@ export function readRunState({ path }: RunLocation): RunState {
   }
 }
 
+/** A seed is listed with its command as the plan. */
+function readSeedState(path: string): RunState {
+  try {
+    const { title, seed, madeBy, recordedAt, status, findings } = readStoredSeed(path);
+    const verdict = verdictOfStatus(status);
+    const result = { verdict, expect: 'valid', met: verdict === 'valid', interrupted: false } as const;
+    return {
+      headline: {
+        ...result,
+        plan: title,
+        seed,
+        host: madeBy,
+        started: recordedAt.toISOString(),
+        ops: 0,
+        pattern: findings[0]?.summary ?? null,
+      },
+    };
+  } catch {
+    return { problem: 'the seed is damaged' };
+  }
+}
+
 /** Does not follow symbolic links, so the run that `latest` points to is listed only once. */
 function findRunFolders(folder: string, depth: number): readonly string[] {
   let entries: readonly Dirent[];
@@ -94,9 +121,12 @@ function findRunFolders(folder: string, depth: number): readonly string[] {
     return [];
   }
   if (depth > 0 && entries.some((entry) => isRunHistory(entry.name) && entry.isFile())) return [folder];
+  if (depth > 0 && entries.some((entry) => entry.name === COMMAND_FILE && entry.isFile())) return [folder];
   if (depth === MAX_DEPTH) return [];
   return entries
-    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+    .filter(
+      (entry) => entry.isDirectory() && entry.name !== 'node_modules' && !entry.name.startsWith('.running-'),
+    )
     .flatMap((entry) => findRunFolders(join(folder, entry.name), depth + 1));
 }
 

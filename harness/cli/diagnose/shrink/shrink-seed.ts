@@ -1,0 +1,88 @@
+/** `faultline shrink` for a seed of `exec` or `go-test`. */
+import { relative, resolve } from 'node:path';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { statusLine } from '../../../../platform/text/status-line.ts';
+import { plural } from '../../../../platform/text/text.ts';
+import { chosenFinding } from '../../../diagnose/recording/open.ts';
+import type { SeedRecording } from '../../../diagnose/recording/seed-recording.ts';
+import { shrinkSeed, type ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
+import { formatPathArgument, replayCommandFor } from '../../../store/follow-up-commands.ts';
+import { makeFolder } from '../../../store/make-folder.ts';
+import { updateLatestLink } from '../../../store/run-folder.ts';
+import {
+  changedInputLines,
+  otherBuildLines,
+  recordedBuildLines,
+} from '../../../views/terminal/change-lines.ts';
+import { shrinkProgressText, shrunkHoldLines } from '../../../views/terminal/seed-lines.ts';
+import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { humanOutput, printError, stderr, stdout } from '../../output.ts';
+import { formatExecCommand } from '../../search/exec/rerun-command.ts';
+import { interruptibly, withRecording } from '../with-recording.ts';
+import { DEFAULT_BUDGET_MS, type ShrinkCliOptions } from './options.ts';
+
+const LOG_EVERY_MS = 10_000;
+
+export function shrinkStoredSeed(
+  path: string,
+  budget = DEFAULT_BUDGET_MS.program,
+  options: ShrinkCliOptions,
+): Promise<ExitCode> {
+  return withRecording(path, options, (opened) =>
+    interruptibly(async (signal) => {
+      const recording = opened as SeedRecording;
+      const { seed, title, command } = recording.seed;
+      const finding = chosenFinding(path, recording.findings, options.finding);
+      stderr.lines([
+        printableLine(`shrinking seed ${seed} of: ${title}`),
+        ...changedInputLines(recording.changedInputs()),
+        ...recordedBuildLines(recording),
+      ]);
+      const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
+      const shrunk = await shrinkSeed(recording, {
+        findings: options.finding === undefined ? recording.findings : [finding],
+        budget,
+        signal,
+        onProgress(holds, runs) {
+          const text = shrinkProgressText(`seed ${seed}`, holds, runs);
+          if (options.verbose) stderr.line(text);
+          else status.show(() => text);
+        },
+      }).finally(status.clear);
+      if (shrunk === undefined) {
+        printError(
+          `seed ${seed} does not fail again in the recorded way; see what differs: ${replayCommandFor(recording.folder)}`,
+        );
+        stderr.lines(otherBuildLines(recording));
+        return EXIT.unknown;
+      }
+      makeFolder(options.out);
+      updateLatestLink(resolve(options.out), shrunk.folder);
+      const repeat = repeatCommandOf(recording, shrunk, options.out);
+      humanOutput(options.json).lines([
+        `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
+        ...shrunkHoldLines(shrunk),
+        `to reproduce:  ${repeat}`,
+        `to explain:    faultline why ${formatPathArgument(shrunk.folder)}`,
+      ]);
+      if (options.json === true) stdout.json({ command: command.argv, seed, ...shrunk, repeat });
+      return EXIT.met;
+    }),
+  );
+}
+
+/** The command of `exec` fails while the bug is there, which suits a regression test. */
+function repeatCommandOf(
+  { seed: { command, seed }, recordedCase }: SeedRecording,
+  shrunk: ShrunkSeed,
+  out: string,
+): string {
+  const { argv, builtBy = argv, goTest, settings } = command;
+  if (goTest !== undefined || recordedCase.holds === undefined || settings.branches !== undefined)
+    return replayCommandFor(shrunk.folder);
+  return formatExecCommand(builtBy, seed, {
+    ...settings,
+    holdsFrom: relative(process.cwd(), shrunk.file),
+    out,
+  });
+}

@@ -1,0 +1,52 @@
+/** The frame of every command that runs a recording again. */
+import { chalkStderr } from 'chalk';
+import { openRecording, type AnyRecording, type OpenOptions } from '../../diagnose/recording/open.ts';
+import { formatProblems, InvalidPlanError } from '../../plan/index.ts';
+import { BuildError } from '../../run/runners/build/build-tests.ts';
+import { GoTestError } from '../../run/go/toolchain.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { listenForInterruption } from '../interruption.ts';
+import { stderr } from '../output.ts';
+import { confirmConnection } from './consent.ts';
+
+export interface RecordingOptions extends OpenOptions {
+  readonly yes?: boolean;
+}
+
+export async function withRecording(
+  path: string,
+  options: RecordingOptions,
+  work: (recording: AnyRecording) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  let recording: AnyRecording | undefined;
+  try {
+    recording = await openRecording(path, options);
+    if (recording.kind === 'plan') await confirmConnection(recording.plan, options.yes);
+    return await work(recording);
+  } catch (error) {
+    if (error instanceof InvalidPlanError) stderr.block(formatProblems(error.problems, chalkStderr));
+    else if (error instanceof BuildError || error instanceof GoTestError)
+      stderr.printProgramOutput(`faultline: ${error.message}`);
+    else throw error;
+    return EXIT.usage;
+  } finally {
+    await recording?.close();
+  }
+}
+
+/** Runs `work` until a signal interrupts it. */
+export async function interruptibly(
+  work: (signal: AbortSignal) => Promise<ExitCode>,
+  write: (line: string) => void = stderr.line,
+): Promise<ExitCode> {
+  const { signal, dispose } = listenForInterruption(write);
+  try {
+    const code = await work(signal);
+    return signal.aborted ? EXIT.interrupted : code;
+  } catch (error) {
+    if (signal.aborted) return EXIT.interrupted;
+    throw error;
+  } finally {
+    dispose();
+  }
+}

@@ -1,0 +1,76 @@
+/** The functions that a run entered: by the tracer's coverage for programs, and by V8's for a simulated system. */
+import { readFileSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
+import { basename, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { codeFolder } from '../../../platform/node/built.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
+import { sourceFiles } from '../../run/plan/sandbox/inputs.ts';
+import type { EnteredFunction } from './recording.ts';
+import type { RunCoverage } from '../../../tracer/index.ts';
+
+/** The bundler starts each module with a comment that names it. */
+const BUNDLED_MODULE_HEADER = /^\/\/ (\S+\.js)$/gm;
+
+/** `system` is the name or the path of the system. */
+export async function recordEnteredFunctions<Result>(
+  system: string,
+  work: () => Promise<Result>,
+): Promise<{ readonly result: Result; readonly functions: readonly EnteredFunction[] }> {
+  const session = new Session();
+  session.connect();
+  try {
+    await session.post('Profiler.enable');
+    await session.post('Profiler.startPreciseCoverage', { callCount: true });
+    const result = await work();
+    const { result: scripts } = await session.post('Profiler.takePreciseCoverage');
+    const userFiles = isSystemPath(system) ? sourceFiles([system]) : undefined;
+    const functions = scripts.flatMap(({ url, functions: all }) => {
+      const path = url.startsWith('file:') ? fileURLToPath(url) : url;
+      if (userFiles === undefined ? !path.startsWith('/') : !userFiles.includes(path)) return [];
+      const place = userFiles === undefined ? builtInFunctionLocator(path) : userFunctionLocator(path);
+      return all.flatMap(({ functionName, ranges: [range] }) =>
+        range === undefined || range.count === 0 ? [] : (place(functionName, range.startOffset) ?? []),
+      );
+    });
+    return { result, functions };
+  } finally {
+    await session.post('Profiler.stopPreciseCoverage');
+    session.disconnect();
+  }
+}
+
+type LocateFunction = (name: string, offset: number) => EnteredFunction | undefined;
+
+function userFunctionLocator(path: string): LocateFunction {
+  const text = readFileSync(path, 'utf8');
+  return (name, offset) => ({
+    name: name || '(anonymous)',
+    file: `${relative(process.cwd(), path)}:${text.slice(0, offset).split('\n').length}`,
+  });
+}
+
+/** Lines of compiled code would mislead, so only named functions count. */
+function builtInFunctionLocator(path: string): LocateFunction {
+  const modules = path.startsWith(codeFolder())
+    ? [...readFileSync(path, 'utf8').matchAll(BUNDLED_MODULE_HEADER)]
+    : [];
+  return (name, offset) => {
+    const module = modules.findLast(({ index }) => index <= offset)?.[1] ?? path;
+    const file = /\bdist\/(systems\/.*)\.js$/.exec(module)?.[1];
+    return file === undefined || name === '' ? undefined : { name, file: `${file}.ts` };
+  };
+}
+
+/** Returns the functions of traced programs: their own first, and then in order of time. */
+export function enteredFunctions(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
+  return coverage
+    ?.flatMap(({ path, functions }) => functions.map((func) => ({ ...func, file: basename(path) })))
+    .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)
+    .map(({ name, address, file, time, node }) => ({
+      name: name ?? `0x${address.toString(16)}`,
+      file,
+      at: time,
+      ...(node !== undefined && { node }),
+    }));
+}

@@ -1,0 +1,101 @@
+/** Opens a stored recording of any kind, so that it can run again. */
+import { existsSync, readFileSync } from 'node:fs';
+import { parseSchedule } from '../../../nemesis/index.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
+import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { InvalidPlanError, loadCatalogue, loadPlan } from '../../plan/index.ts';
+import type { StoredSeed } from '../../run/stored-seed.ts';
+import { locateMovedModule } from '../../store/about-run.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import { locateRecording } from './locate.ts';
+import { planRecording, type PlanRecording } from './plan-recording.ts';
+import type { SeedRecording } from './seed-recording.ts';
+import { tracedSeedRecording } from './traced-seed.ts';
+import { wasmSeedRecording, type WasmRecording } from './wasm-seed.ts';
+import { readSummary } from '../../../tracer/index.ts';
+
+export type AnyRecording = PlanRecording | SeedRecording;
+
+/** Other options of the command are checked for whether they apply. */
+export interface OpenOptions {
+  readonly host?: string;
+  readonly bin?: string;
+  readonly lockstep?: boolean;
+  /** Refuses a plan that did not run under the tracer. */
+  readonly needsTracer?: boolean;
+}
+
+/** Throws `SetupError` or `InvalidPlanError`. The caller closes the recording. */
+export async function openRecording(path: string, options: OpenOptions = {}): Promise<AnyRecording> {
+  const stored = locateRecording(path, options);
+  return stored.kind === 'plan' ? openPlanRun(stored.run, path, options) : openSeed(stored.seed, path);
+}
+
+export const isWasm = (recording: AnyRecording): recording is WasmRecording => 'timedReplay' in recording;
+
+async function openPlanRun(
+  run: RunFolder,
+  path: string,
+  { host, bin, lockstep = false, needsTracer }: OpenOptions,
+): Promise<PlanRecording> {
+  if (needsTracer === true && readSummary(run.path) === undefined)
+    throw new SetupError(
+      `${path} was not recorded under the tracer; a program's plan needs --host lockstep, and a simulation can run under "node --inspect-brk"`,
+    );
+  if (!existsSync(run.plan) || !existsSync(run.schedule))
+    throw new SetupError(
+      `${path} cannot be replayed: expected a run folder with plan.yaml, history.jsonl and schedule.json`,
+    );
+  const module = locateMovedModule(run.path);
+  const set = [
+    ...(module !== undefined && module !== 'missing' ? [`system.name=${JSON.stringify(module)}`] : []),
+    ...(lockstep ? ['network.lockstep=true'] : []),
+  ];
+  const overrides = {
+    ...(host !== undefined && { host }),
+    ...(bin !== undefined && { bin }),
+    ...(set.length > 0 && { set }),
+  };
+  const catalogue = await loadCatalogue([run.plan], overrides);
+  const loaded = loadPlan(run.plan, overrides, { ...catalogue, isReplay: true });
+  if ('problems' in loaded) throw new InvalidPlanError(loaded.problems);
+  const recorded = parseSchedule(readFileSync(run.schedule, 'utf8'));
+  if ('problem' in recorded) throw new SetupError(`${run.schedule}: ${recorded.problem}`);
+  const read = readVerdict(run.verdict);
+  return planRecording({
+    run,
+    plan: loaded.plan,
+    catalogue,
+    schedule: recorded.schedule,
+    verdict: 'verdict' in read ? read.verdict : undefined,
+  });
+}
+
+export async function openSeed(seed: StoredSeed, path = seed.folder): Promise<SeedRecording> {
+  const { cwd, goTest } = seed.command;
+  if (!existsSync(cwd))
+    throw new SetupError(
+      `${path}: its command ran in ${cwd}, which is gone; run this command inside a copy of that project`,
+    );
+  if (seed.summary === undefined) return wasmSeedRecording(seed, goTest!, goTest!.module!);
+  const availability = await lockstepAvailability();
+  if (!availability.available) throw new SetupError(`exec is not available: ${availability.why}`);
+  return tracedSeedRecording(seed, seed.summary);
+}
+
+/** Returns the finding with the given signature, or by default the first. Throws `SetupError` if there is none. */
+export function chosenFinding(path: string, findings: readonly Finding[], signature?: string): Finding {
+  if (findings.length === 0)
+    throw new SetupError(`${path} has no finding; pass the folder of a run that failed`);
+  const finding =
+    signature === undefined
+      ? findings[0]
+      : findings.find((one) => matchesAnySignature(one, new Set([signature])));
+  if (finding !== undefined) return finding;
+  throw new SetupError(
+    `--finding: the run has no such finding; it has ${findings.map(signatureOf).map(shellWord).join(', ')}`,
+  );
+}

@@ -1,0 +1,70 @@
+/**
+ * Decides whether a run shows the finding that is being replayed, shrunk or explained. A plan that loses acknowledged writes must not
+ * become one that reads unwritten values, which indicates a different bug.
+ */
+import { detailsOf } from '../../../checkers/details.ts';
+import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
+import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
+import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
+import type { TrialRun } from '../../run/plan/trial/trial.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import type { SeedJudgement } from '../../run/stored-seed.ts';
+import type { FindingOutcome } from './recording.ts';
+
+/** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
+const VALUE_VIOLATION_PATTERN = /^(phantom|early|dirty|duplicate) /;
+
+/** Returns the finding of a run that has the given signature, if any. */
+export function findingBySignature(run: CheckedRun, signature: string): Finding | undefined {
+  return findingsOf(run).find((finding) => matchesAnySignature(finding, new Set([signature])));
+}
+
+/**
+ * Returns the finding of a run that corresponds to `targetFinding`, if any. One wrong order of operations can appear as a stale
+ * read, a lost write or a failed compare-and-set, depending on which operation observes it first. These correspond to
+ * each other, but an equal kind is preferred.
+ */
+export function matchingFinding(
+  run: CheckedRun,
+  targetFinding: Pick<Finding, 'checker' | 'kind'>,
+): Finding | undefined {
+  const checkerFindings = findingsOf(run).filter(({ checker }) => checker === targetFinding.checker);
+  const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
+    targetFinding.checker === 'linearizable' && !VALUE_VIOLATION_PATTERN.test(kind);
+  return (
+    checkerFindings.find((finding) =>
+      matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
+    ) ?? (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
+  );
+}
+
+/** A run passes only if it went to its end, did some work, and the check of the finding had nothing to object. */
+export function planOutcome(run: Pick<TrialRun, 'checks' | 'history'>, finding: Finding): FindingOutcome {
+  if (matchingFinding(run, finding) !== undefined) return 'failed';
+  const isClean = run.checks.every(
+    ({ checker, verdict }) => verdict === 'valid' || ![finding.checker, 'lockstep'].includes(checker),
+  );
+  const hasWorked = run.history.some((op) => isClientOp(op) && op.type === 'ok');
+  const isCutShort = !hasReachedFinalReads(run.history) && findingsOf(run).length > 0;
+  return isClean && hasWorked && !isCutShort ? 'passed' : 'undecided';
+}
+
+export function seedOutcome({ status, findings }: SeedJudgement, finding: Finding): FindingOutcome {
+  if (findings.some((found) => signatureOf(found) === signatureOf(finding))) return 'failed';
+  return status === 'passed' ? 'passed' : 'undecided';
+}
+
+export const hasReachedFinalReads = (history: readonly Op[]): boolean =>
+  history.some(({ process, f }) => process === 'runner' && f === 'final-reads');
+
+/** Returns the kinds of the exits of nodes that no fault excuses. */
+export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
+  return (detailsOf(checks, 'nodes')?.ended ?? [])
+    .filter(({ because }) => because === null)
+    .map(({ reason }) => kindOfCrash(reasonLine(reason)));
+}
+
+export function violationText({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {
+  return `${checker} (${kind})`;
+}

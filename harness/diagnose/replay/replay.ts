@@ -1,0 +1,117 @@
+/**
+ * Replays a recording. One from a deterministic host is reproduced exactly and verified. On other hosts, the plan and
+ * the seed run again with the faults at their recorded times.
+ */
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { hosts, isSimulator } from '../../hosts/registry.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { chosenFinding, type AnyRecording } from '../recording/open.ts';
+import type { PlanRecording } from '../recording/plan-recording.ts';
+import {
+  isFromOtherBuild,
+  untilExact,
+  type FindingOutcome,
+  type RecordedRerun,
+  type Recording,
+  type RerunComparison,
+} from '../recording/recording.ts';
+import { hasChangedSources } from '../recording/seed-recording.ts';
+import type { ChangedInput } from '../../store/inputs.ts';
+import { replayMessages, type MessageReplay } from './messages.ts';
+import { replayNearby, type NearbyReplay } from './nearby.ts';
+import type { ReplayRequest } from './request.ts';
+import { replayRepeatedly, type RepeatedReplay } from './repeated.ts';
+
+export interface SingleReplay extends RerunComparison {
+  /** `once`: the run is in real time, so it is not expected to be the same. */
+  readonly kind: 'exact' | 'once';
+  readonly folder: string;
+  /** Present for a plan. */
+  readonly verdict?: RunVerdict;
+  /** The changes that were known before the replay. */
+  readonly knownChanges: readonly ChangedInput[];
+  /** The recording's first finding, and whether the replay has it. */
+  readonly finding: { readonly signature: string; readonly outcome: FindingOutcome } | null;
+}
+
+export type Replay = SingleReplay | NearbyReplay | RepeatedReplay | MessageReplay;
+
+export async function replayRecording(recording: AnyRecording, request: ReplayRequest): Promise<Replay> {
+  const { nearby, out, signal, onNote } = request;
+  const finding = nearby === undefined ? undefined : chosenFinding(request.path, recording.findings);
+  if (recording.kind === 'seed') {
+    const hasChanged = hasChangedSources(recording.seed);
+    if (hasChanged === true) {
+      onNote('The sources have changed since the recording; building them again.');
+      await recording.rebuild(out, signal);
+      recording.useOwnVariables();
+    } else if (hasChanged === false) onNote('No source file has changed, so the recorded build runs.');
+  }
+  if (finding !== undefined) return replayNearby<object>(recording, finding, nearby!, request);
+  return recording.kind === 'plan' ? replayPlan(recording, request) : replayExactly(recording, request);
+}
+
+/** Returns whether a simulation has differed although nothing has changed, which is a bug in Faultline. */
+export function isUnexplained(
+  { isExact, changed, schedule, isPartial }: SingleReplay,
+  recording: Pick<Recording, 'build'>,
+): boolean {
+  // Faultline cannot control all inputs of an external program.
+  const isSimulation = schedule === undefined && isPartial !== true;
+  return !isExact && isSimulation && changed.length === 0 && !isFromOtherBuild(recording);
+}
+
+function replayPlan(recording: PlanRecording, request: ReplayRequest): Promise<Replay> {
+  const [{ plan }, { host, bin, times }] = [recording, request];
+  // A plan's own `schedule` is already exact. Generated faults are taken from the recording.
+  const schedule = plan.schedule === undefined ? recording.schedule : undefined;
+  const isSameRun =
+    host === undefined && bin === undefined && (isSimulator(plan.host) || times === undefined);
+  if (isSameRun && (hosts[plan.host].isDeterministic || recording.summary !== undefined)) {
+    if ((times ?? 1) > 1)
+      request.onNote('a simulation repeats exactly, so it is replayed once; --times needs another --host');
+    return replayExactly(recording, request);
+  }
+  if (resolveExecutionMode(plan).ordersMessages && times === undefined)
+    return replayMessages(recording, request);
+  if (host !== undefined || times !== undefined) return replayRepeatedly(recording, schedule, request);
+  return recording
+    .record(plan, { ...request, purpose: 'replay', schedule, isNewRun: true })
+    .then((rerun) => describe('once', recording, rerun, []));
+}
+
+async function replayExactly<Case extends object>(
+  recording: Recording<Case>,
+  request: ReplayRequest,
+): Promise<SingleReplay> {
+  const knownChanges = recording.changedInputs();
+  request.onChanges(knownChanges);
+  if (knownChanges.length > 0) recording.useOwnVariables();
+  return untilExact(
+    recording,
+    async () =>
+      describe(
+        'exact',
+        recording,
+        await recording.record(recording.recordedCase, { ...request, purpose: 'replay' }),
+        knownChanges,
+      ),
+    ({ isExact }) => isExact || request.signal.aborted,
+    () =>
+      request.onNote(
+        "not identical with stand-ins for the variables that differ here; trying this machine's values",
+      ),
+  );
+}
+
+async function describe(
+  kind: SingleReplay['kind'],
+  { findings: [first] }: Pick<Recording, 'findings'>,
+  rerun: RecordedRerun & { readonly verdict?: RunVerdict },
+  knownChanges: readonly ChangedInput[],
+): Promise<SingleReplay> {
+  const { folder, verdict } = rerun;
+  const finding = first ? { signature: signatureOf(first), outcome: rerun.outcomeOf(first) } : null;
+  return { kind, folder, ...(verdict && { verdict }), knownChanges, finding, ...(await rerun.compare()) };
+}

@@ -1,0 +1,76 @@
+/** Shrinks a plan on the first host on which it fails, and records the result. */
+import { plural } from '../../../platform/text/text.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
+import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
+import { defaultHost } from '../../plan/host-of.ts';
+import type { Catalogue, Plan } from '../../plan/index.ts';
+import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import { addShrunkRun } from '../../store/shrunk-runs.ts';
+import { recordShrunkRun, type RecordedShrink } from './record.ts';
+import type { Progress } from './search.ts';
+import { shrinkRun } from './shrink.ts';
+
+interface ShrinkSettings {
+  /** The finding to preserve. Defaults to the one that the plan expects, or else to its first. */
+  readonly signature: string | undefined;
+  /** The folder of the run that is shrunk, which gets a link to the result. */
+  readonly original: string | undefined;
+  readonly catalogue: Catalogue;
+  readonly out: string;
+  readonly budget: number;
+  readonly confirmations: number;
+  readonly signal: AbortSignal;
+  readonly onProgress?: (progress: Progress) => void;
+  readonly write: (line: string) => void;
+}
+
+export async function shrinkFirstFailing(
+  plans: readonly Plan[],
+  { signature, original, out, confirmations, write, ...options }: ShrinkSettings,
+): Promise<(RecordedShrink & { readonly plan: Plan }) | undefined> {
+  const { catalogue, signal } = options;
+  for (const [index, plan] of plans.entries()) {
+    if (signal.aborted) break;
+    if (index > 0)
+      write(
+        `${signature === undefined ? 'no violation' : 'the finding did not occur'} ${hostPhrase(plans[index - 1]!)}; trying ${hostPhrase(plan)}`,
+      );
+    const reproduce = (folder: string): readonly string[] => followUpLines(folder, plan, catalogue);
+    const shrunk = await shrinkRun(
+      signature === undefined ? plan : { ...plan, expectedFindings: [signature] },
+      { ...options, isStrict: index < plans.length - 1, keepFolder: { resultsFolder: out, reproduce } },
+    );
+    if (shrunk === undefined) continue;
+    if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
+      write(`running the result ${plural(confirmations, 'time')} in real time …`);
+    const recorded = await recordShrunkRun(shrunk, {
+      resultsFolder: out,
+      reproduce,
+      signal,
+      catalogue,
+      confirmations,
+    });
+    if (original !== undefined) addShrunkRun(original, recorded.folder);
+    return { ...recorded, plan: shrunk.smallestRun.plan };
+  }
+  return undefined;
+}
+
+export function hostPhrase(plan: Plan): string {
+  return isSimulator(plan.host)
+    ? 'in simulation'
+    : resolveExecutionMode(plan).ordersMessages
+      ? 'in lockstep'
+      : `on ${plan.host}`;
+}
+
+function followUpLines(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
+  const path = formatPathArgument(folder);
+  const real = defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts);
+  return [
+    `faultline run ${path}/plan.yaml`,
+    `faultline replay ${path}`,
+    ...(hosts[plan.host].isDeterministic ? [`faultline replay ${path} --host ${real} -n 10`] : []),
+  ];
+}

@@ -1,0 +1,69 @@
+/** Shrinks the holds of a failing seed of `exec` or `go-test`, and names those that remain. */
+import { join } from 'node:path';
+import { HOLDS_FILE, type HeldThread, type Hold } from '../../../tracer/index.ts';
+import type { Finding } from '../../judge/findings/finding.ts';
+import { untilExact, type Rerun } from '../recording/recording.ts';
+import type { SeedRecording } from '../recording/seed-recording.ts';
+import { fewestHolds } from './fewest-holds.ts';
+
+export interface ShrunkSeed {
+  /** The number of holds in the seed. */
+  readonly before: number;
+  readonly held: readonly HeldThread[];
+  /** False if shrinking was stopped early. */
+  readonly isMinimal: boolean;
+  readonly runs: number;
+  /** The shrunk run, and its file for `--holds-from`. */
+  readonly folder: string;
+  readonly file: string;
+}
+
+export interface SeedShrinkOptions {
+  /** The findings to preserve. */
+  readonly findings: readonly Finding[];
+  /** In ms. */
+  readonly budget: number;
+  /** Stops shrinking, which keeps the fewest holds so far. */
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((holds: number, runs: number) => void) | undefined;
+}
+
+class OutOfTimeError extends Error {}
+
+const holdsOf = ({ held }: Rerun): readonly Hold[] => held.map(({ hold }) => hold);
+
+/** Resolves with undefined if the recorded findings do not occur again. */
+export async function shrinkSeed(
+  recording: SeedRecording,
+  { findings, budget, signal, onProgress }: SeedShrinkOptions,
+): Promise<ShrunkSeed | undefined> {
+  const deadline = performance.now() + budget;
+  const { recordedCase, holds } = recording;
+  const recurs = (run: Rerun): boolean => findings.every((finding) => run.outcomeOf(finding) === 'failed');
+  const original = await untilExact(recording, () => recording.experiment(recordedCase, { signal }), recurs);
+  if (!recurs(original)) return undefined;
+  let [best, runs, isMinimal] = [holdsOf(original), 0, true];
+  try {
+    best = await fewestHolds(best, async (list) => {
+      if (performance.now() > deadline) throw new OutOfTimeError();
+      runs++;
+      onProgress?.(best.length, runs);
+      const run = await recording.experiment({ ...recordedCase, holds: { list } }, { signal });
+      if (!recurs(run)) return undefined;
+      if (run.held.length <= best.length) best = holdsOf(run);
+      return holdsOf(run);
+    });
+  } catch (error) {
+    if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
+    isMinimal = false;
+  }
+  // The result is saved even after an interruption.
+  const shrunk = await recording.record(holds.withList(recordedCase, best), {
+    purpose: 'shrunk',
+    out: recording.folder,
+    signal: new AbortController().signal,
+  });
+  if (!recurs(shrunk)) return void shrunk.discard();
+  const { folder, held } = shrunk;
+  return { before: original.held.length, held, isMinimal, runs, folder, file: join(folder, HOLDS_FILE) };
+}

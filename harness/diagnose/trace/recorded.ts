@@ -1,0 +1,119 @@
+/** The events that a run's folder holds, so that they need no replay. */
+import { basename, join } from 'node:path';
+import { isList, getOwnProperty } from '../../../history/json.ts';
+import { formatValue } from '../../../history/notation.ts';
+import { isClientOp, type Json, type Op } from '../../../history/op.ts';
+import { readHistory } from '../../../history/reader.ts';
+import { describeFault } from '../../plan/faults/describe.ts';
+import { holdText, readDumps, readHolds } from '../../../tracer/index.ts';
+import { readLogLines } from '../../judge/logs.ts';
+import { timestampedLogPath } from '../../store/node-logs.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import type { TraceEvent } from './event.ts';
+
+export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
+  const { nodeByInvocation: answeredBy, faultStarts } = readCompletions(history);
+  const targets = new Map<Op['process'], readonly string[]>();
+  const shownIndices = new Set([...faultStarts.values()].map(({ index }) => index));
+  for (const recorded of readHistory(history)) {
+    if (shownIndices.has(recorded.index)) continue;
+    // A fault is reported after its first effects, so it is listed at its invocation.
+    const op = faultStarts.get(recorded.index) ?? recorded;
+    const { time, node = answeredBy.get(op.index) } = recorded;
+    const nodes = node === undefined ? [] : [node];
+    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op };
+    else if (isFault(op)) {
+      // Only the start of a fault names its targets.
+      const listed = getOwnProperty(op.value, 'targets');
+      if (op.f.endsWith('.start')) targets.set(op.process, isList(listed) ? listed.map(String) : []);
+      const text = describeFault(op);
+      if (text !== undefined) yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text, op };
+    } else
+      yield {
+        time,
+        kind: op.f === 'node.status' ? 'status' : 'event',
+        nodes,
+        text: joinParts(op.f, valueText(op), op.error),
+        op,
+      };
+  }
+}
+
+/** What a history says only when an operation or a fault completes, by the index of its invocation. */
+interface Completions {
+  readonly nodeByInvocation: ReadonlyMap<number, string>;
+  readonly faultStarts: ReadonlyMap<number, Op>;
+}
+
+function readCompletions(history: string): Completions {
+  const [answeredBy, faultStarts] = [new Map<number, string>(), new Map<number, Op>()];
+  const open = new Map<Op['process'], number>();
+  for (const op of readHistory(history)) {
+    const invocation = open.get(op.process);
+    if (op.type === 'invoke') open.set(op.process, op.index);
+    else if (!open.delete(op.process)) continue;
+    else if (op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
+    else if (op.type === 'ok' && isFault(op) && op.f.endsWith('.start')) faultStarts.set(invocation!, op);
+  }
+  return { nodeByInvocation: answeredBy, faultStarts };
+}
+
+const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');
+
+function operationText(op: Op): string {
+  const { index, process, type, f, key, error } = op;
+  return joinParts(`op ${index}, process ${process}:`, type, f, key, valueText(op), error && `(${error})`);
+}
+
+const valueText = ({ value }: Op): string | undefined =>
+  value === undefined ? undefined : formatValue(value);
+const joinParts = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' ');
+
+/** `epoch` is the logs' time at the start of the run, in ms. */
+export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
+  for (const line of readLogLines(run.path, timestampedLogPath(join(run.nodes, node)))) {
+    const entry = parseLogLine(line);
+    const [time, event, data] = ['time', 'event', 'data'].map((name) => getOwnProperty(entry, name));
+    if (typeof time !== 'number' || typeof event !== 'string') continue;
+    const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
+    // A time since 1970 has too few digits left for more than µs.
+    yield { time: Math.max(0, Math.round((time - epoch) * 1e3) * 1e3), kind: 'log', nodes: [node], text };
+  }
+}
+
+function parseLogLine(line: string): Json {
+  try {
+    return JSON.parse(line) as Json;
+  } catch {
+    return null;
+  }
+}
+
+export function holdEvents(folder: string): TraceEvent[] {
+  return (readHolds(folder)?.held ?? [])
+    .map((heldThread): TraceEvent => {
+      const { time, hold, pid, thread, lasted, location } = heldThread;
+      return {
+        time: Math.round(time * 1e6),
+        kind: 'hold',
+        nodes: hold.node === undefined ? [] : [hold.node],
+        text: holdText(heldThread),
+        pid,
+        thread,
+        duration: Math.round(lasted * 1e6),
+        location,
+      };
+    })
+    .sort((one, other) => one.time - other.time);
+}
+
+export function dumpEvents(folder: string): TraceEvent[] {
+  return readDumps(folder).map(({ time, step, node, executable, pid, event }) => ({
+    time: Math.round(time * 1e6),
+    kind: 'event',
+    nodes: node === undefined ? [] : [node],
+    text: `${basename(executable)} (process ${pid}) ${event}`,
+    step,
+    pid,
+  }));
+}

@@ -1,0 +1,105 @@
+/** Collects the events of `faultline trace`: from the folder of a run, and from a replay for those that no folder holds. */
+import { CLIENTS } from '../../../nemesis/host.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { compareRuns, type Comparison } from '../../../tracer/index.ts';
+import { logEpochOf } from '../../store/log-epoch.ts';
+import { listNodes } from '../../store/node-logs.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import { needsNativeRun } from '../recording/locate.ts';
+import { isWasm, type AnyRecording } from '../recording/open.ts';
+import { untilExact } from '../recording/recording.ts';
+import { mergeByTime, type Kind, type TraceEvent } from './event.ts';
+import { dumpEvents, historyEvents, holdEvents, logEvents } from './recorded.ts';
+import { replayedEvents } from './replayed.ts';
+
+export interface EventFilter {
+  readonly node?: readonly string[];
+  /** In ms. */
+  readonly time?: { readonly from: number; readonly until?: number };
+  readonly kinds: readonly Kind[];
+}
+
+/** Returns the nodes of a run. Throws `SetupError` if the filter names another. */
+export function nodesOf(run: RunFolder, filter: EventFilter): readonly string[] {
+  const nodes = listNodes(run.nodes);
+  const unknown = filter.node?.find((node) => !nodes.includes(node) && node !== CLIENTS);
+  if (unknown !== undefined && nodes.length > 0)
+    throw new SetupError(`the run has no node ${unknown}; its nodes are ${nodes.join(', ')}`);
+  return nodes;
+}
+
+export function storedTimeline(run: RunFolder, filter: EventFilter): Iterable<TraceEvent> {
+  return selected(storedEvents(run), filter);
+}
+
+/** Calls `use` with the events if the replay is exact. They can be read only until it returns. */
+export async function replayTimeline(
+  recording: AnyRecording,
+  filter: EventFilter,
+  signal: AbortSignal,
+  use: (events: Iterable<TraceEvent>) => Promise<void>,
+): Promise<Comparison | undefined> {
+  const hasCalls = filter.kinds.includes('syscall');
+  if (isWasm(recording)) {
+    if (hasCalls) throw needsNativeRun('--kind syscall');
+    const { comparison, lines } = await recording.timedReplay(signal);
+    const events = lines.map(({ time, step, text }): TraceEvent => ({
+      time,
+      kind: 'log',
+      nodes: [],
+      text,
+      step,
+      line: text,
+    }));
+    if (comparison.isExact) await use(selected([events], filter));
+    return comparison.schedule;
+  }
+  const attempt = (): Promise<Comparison | undefined> =>
+    recording.examine(
+      { timeline: { hasCalls, nodes: filter.node, ...filter.time } },
+      signal,
+      async (folder) => {
+        signal.throwIfAborted();
+        const comparison = compareRuns(recording.folder, folder);
+        if (comparison?.isExact !== true) return comparison;
+        // The holds of a replay have their functions and lines.
+        const stored =
+          recording.kind === 'plan'
+            ? storedEvents(recording.run)
+            : [holdEvents(folder), dumpEvents(recording.folder)];
+        await use(selected([replayedEvents(folder), ...stored], filter));
+        return comparison;
+      },
+    );
+  return untilExact(recording, attempt, (comparison) => comparison?.isExact === true);
+}
+
+function storedEvents(run: RunFolder): readonly Iterable<TraceEvent>[] {
+  const read = readVerdict(run.verdict);
+  if (!('verdict' in read))
+    throw new SetupError(read.isMissing ? `${run.path} ${read.problem}` : read.problem);
+  const epoch = logEpochOf(run.path, read.verdict) ?? 0;
+  return [
+    holdEvents(run.path),
+    dumpEvents(run.path),
+    historyEvents(run),
+    ...listNodes(run.nodes).map((node) => logEvents(run, node, epoch)),
+  ];
+}
+
+function* selected(
+  sources: readonly Iterable<TraceEvent>[],
+  { node, time, kinds }: EventFilter,
+): Generator<TraceEvent> {
+  const { from = 0, until = Infinity } = time ?? {};
+  for (const event of mergeByTime(sources)) {
+    // A fault or an event without nodes concerns them all.
+    const isOfNode =
+      node === undefined ||
+      event.nodes.some((eventNode) => node.includes(eventNode)) ||
+      (event.nodes.length === 0 && event.kind !== 'op');
+    if (isOfNode && kinds.includes(event.kind) && event.time >= from * 1e6 && event.time <= until * 1e6)
+      yield event;
+  }
+}

@@ -1,0 +1,64 @@
+/** What `why` needs of a recorded failure, beyond the `Recording`: the finding, and the factors that it may need. */
+import type { Finding } from '../../judge/findings/finding.ts';
+import type { WhyFactor } from '../../store/why.ts';
+import type {
+  BranchableCase,
+  Experiment,
+  ExperimentRequest,
+  FindingOutcome,
+  Recording,
+} from '../recording/recording.ts';
+
+export interface Observation extends Pick<Experiment, 'end' | 'prefixUntil' | 'held' | 'functions'> {
+  readonly outcome: FindingOutcome;
+}
+
+export interface Failure<Case> {
+  readonly case: Case;
+  readonly observation: Observation;
+}
+
+/** Something that a failure may need. */
+export interface Factor<Case> extends Pick<WhyFactor, 'kind' | 'id' | 'name' | 'at'> {
+  remove(from: Case): Case;
+}
+
+/** Resolves with undefined if the case does not fail, or if the time is up. `branchTime` is the time of its first change. */
+export type CandidateRunner<Case> = (
+  candidate: Case,
+  branchTime?: number,
+) => Promise<Failure<Case> | undefined>;
+
+export interface Reduction<Case> {
+  /** A failure that has all of `keptFactors` and none of `removedFactors`. */
+  readonly failure: Failure<Case>;
+  readonly keptFactors: readonly Factor<Case>[];
+  readonly removedFactors: readonly Omit<Factor<Case>, 'remove'>[];
+}
+
+/** Removes the factors of one kind from a failure, as far as it still fails. */
+export type Reducer<Case> = (from: Failure<Case>, attempt: CandidateRunner<Case>) => Promise<Reduction<Case>>;
+
+export interface Target<Case extends BranchableCase> extends Pick<
+  Recording<Case>,
+  'isDeterministic' | 'recordedCase' | 'events'
+> {
+  readonly finding: Finding;
+  /** Whether a run takes a fraction of a second, so that statements can rest on many. */
+  readonly isCheap: boolean;
+  /** The end of the recording, in ms. */
+  readonly end: number;
+  /** Whether the run ended as soon as its finding was seen. */
+  readonly hasStopped: boolean;
+  /** The times at which faults started. */
+  readonly faultTimes: readonly number[];
+  readonly reducers: readonly Reducer<Case>[];
+  readonly settings: readonly Factor<Case>[];
+  /** Runs the recording again. Resolves with undefined unless that run is identical. */
+  replay(signal: AbortSignal): Promise<Failure<Case> | undefined>;
+  /** Returns the case with a load that ends some time after the failure, and that time, if this saves much. */
+  shortenedCase?(): { readonly case: Case; readonly time: number } | undefined;
+  /** Returns the case without the holds that it lists from `at` on. */
+  withoutLaterHolds(failure: Failure<Case>, at: number): Case;
+  run(candidate: Case, request: ExperimentRequest): Promise<Observation>;
+}

@@ -1,0 +1,37 @@
+/** Judges a test that ran natively under the tracer, from the folder of its run. */
+import { readChunksSync } from '../../../../history/chunks.ts';
+import type { TracerEnd } from '../../../../tracer/index.ts';
+import { readAssertionFindings } from '../../command/assertion-findings.ts';
+import { describeEnd } from '../../command/command-findings.ts';
+import type { TracedRun } from '../../command/traced-runs.ts';
+import type { TestRun } from '../engine.ts';
+import { OutputBuffer } from '../output-buffer.ts';
+import { testResult, type ProcessOutcome } from '../test-result.ts';
+
+const SPIN_MESSAGE = / spins: /;
+
+/** `timeout` is that of the tracer. */
+export function nativeTestResult(
+  test: string,
+  { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
+  timeout: number,
+): Pick<TestRun, 'status' | 'reason' | 'findings' | 'skips' | 'output'> {
+  const [printed, assertions] = [readTestOutput(outputFile), readAssertionFindings(folder)];
+  if (end.kind === 'unsupported' && !SPIN_MESSAGE.test(end.reason)) {
+    const findings = assertions.map((finding) => ({ ...finding, test }));
+    return { status: 'unknown', reason: end.reason, output: printed, findings, skips: [] };
+  }
+  const output = printed + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
+  return { output, ...testResult(test, { status: tracerEndToStatus(end), output, assertions }) };
+}
+
+export function readTestOutput(file: string): string {
+  const output = new OutputBuffer();
+  for (const chunk of readChunksSync(file)) output.append(chunk);
+  return output.toString();
+}
+
+export function tracerEndToStatus(end: TracerEnd): ProcessOutcome['status'] {
+  if (end.kind === 'unsupported') return 'hung';
+  return end.kind === 'exited' && end.code === 0 ? 'exited' : 'failed';
+}

@@ -1,0 +1,75 @@
+/** The folder of a test that ran as WebAssembly. `instance.json` takes the place of the tracer's summary. */
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
+import { makeFolder } from '../../../store/make-folder.ts';
+import { describeProject } from '../../../store/project.ts';
+import type { KeptFolder } from '../../../store/seed-folders.ts';
+import { writeSurroundings } from '../../../store/surroundings.ts';
+import { keepSeed, type SavedCommand } from '../../command/saved-command.ts';
+import type { InstanceOutcome } from './instances.ts';
+
+export const INSTANCE_FILE = 'instance.json';
+
+const summarySchema = z.object({
+  status: z.enum(['exited', 'failed', 'hung']),
+  virtualMs: z.number(),
+  steps: z.int(),
+  /** Covers the schedule and the output. */
+  hash: z.string(),
+});
+
+export type InstanceSummary = z.infer<typeof summarySchema>;
+
+export const statusOf = ({ isHung, exitCode }: InstanceOutcome): InstanceSummary['status'] =>
+  isHung ? 'hung' : exitCode === 0 ? 'exited' : 'failed';
+
+export function summaryOf(outcome: InstanceOutcome): InstanceSummary {
+  const { virtualNs, steps, scheduleHash, output } = outcome;
+  const hash = createHash('sha256').update(`${scheduleHash} ${output}`).digest('hex').slice(0, 16);
+  return { status: statusOf(outcome), virtualMs: virtualNs / 1e6, steps, hash };
+}
+
+export function readInstanceSummary(folder: string): InstanceSummary | undefined {
+  try {
+    return summarySchema.parse(JSON.parse(readFileSync(join(folder, INSTANCE_FILE), 'utf8')));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Saves a test program among the results, under a name that depends on its content. Returns the file. */
+export function keepModule(binary: Buffer, build: string, folder: string): string {
+  const file = resolve(folder, 'modules', `${build.slice(0, 16)}.wasm`);
+  if (existsSync(file)) return realpathSync(file);
+  makeFolder(dirname(file));
+  writeFileSync(`${file}.${process.pid}`, binary);
+  renameSync(`${file}.${process.pid}`, file);
+  return realpathSync(file);
+}
+
+export function keepInstance(outcome: InstanceOutcome, first: string, command: SavedCommand): KeptFolder {
+  makeFolder(dirname(first));
+  const draft = mkdtempSync(join(dirname(first), '.running-'));
+  try {
+    writeFileSync(join(draft, OUTPUT_FILE), outcome.output);
+    writeFileSync(join(draft, INSTANCE_FILE), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
+    if (outcome.assertions !== '') writeFileSync(join(draft, ASSERTIONS_FILE), outcome.assertions);
+    return keepSeed(draft, first, command, {
+      save: (folder, destination) =>
+        writeSurroundings(folder, { project: describeProject(command.cwd, destination) }),
+    });
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * The folders of the seeds of `exec` and `go-test`. A folder never changes and is never replaced: another run of the
+ * same seed gets the next of the names `seed-7`, `seed-7.2`, `seed-7.3`, and so on.
+ */
+import { existsSync, realpathSync, renameSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+export const COMMAND_FILE = 'command.json';
+/** The name of the folder, inside that of a seed, with the seed's shrunk run. */
+export const SHRUNK_FOLDER = 'shrunk';
+
+export interface KeptFolder {
+  readonly path: string;
+  /** False if an earlier folder already held the same run. */
+  readonly isNew: boolean;
+}
+
+interface Draft {
+  /** A folder in the destination's parent. The caller removes it if it is still there. */
+  readonly path: string;
+  /** Writes the files that depend on where the folder will be. */
+  complete(destination: string): void;
+  isSameAs(earlier: string): boolean;
+}
+
+const numbered = (first: string, number: number): string => (number === 1 ? first : `${first}.${number}`);
+
+/** Returns the existing folders of the series that starts with `first`, oldest first. */
+export function folderSeries(first: string): readonly string[] {
+  const folders: string[] = [];
+  while (existsSync(numbered(first, folders.length + 1))) folders.push(numbered(first, folders.length + 1));
+  return folders;
+}
+
+/** Moves a draft to the first free name of the series that starts with `first`, unless the series has the same run. */
+export function keepFolder(draft: Draft, first: string): KeptFolder {
+  const realFirst = join(realpathSync(dirname(first)), basename(first));
+  for (let number = 1; ; number++) {
+    const path = numbered(first, number);
+    draft.complete(numbered(realFirst, number));
+    try {
+      if (!existsSync(path)) {
+        renameSync(draft.path, path);
+        return { path, isNew: true };
+      }
+    } catch (error) {
+      // Another command may have taken the name meanwhile.
+      if (!existsSync(path)) throw error;
+    }
+    if (draft.isSameAs(path)) return { path, isNew: false };
+  }
+}
+
+/** Returns the folder of the seed that `path` names: the folder itself, a file in it, or the `.log` of `go-test`. */
+export function findSeedFolder(path: string): string | undefined {
+  if (!existsSync(path)) return undefined;
+  const real = realpathSync(path);
+  const ofLog = real.endsWith('.log') ? folderSeries(real.slice(0, -'.log'.length)).slice(-1) : [];
+  return [statSync(real).isDirectory() ? real : dirname(real), ...ofLog].find(isSeedFolder);
+}
+
+export function isSeedFolder(folder: string): boolean {
+  return existsSync(join(recordHolderOf(folder), COMMAND_FILE));
+}
+
+/** Returns the folder with the command and the surroundings of a run. A shrunk run of release 0.1.0 shares its seed's. */
+export function recordHolderOf(folder: string): string {
+  return basename(folder) === SHRUNK_FOLDER && !existsSync(join(folder, COMMAND_FILE))
+    ? dirname(folder)
+    : folder;
+}
+
+export function isShrunkFolder(folder: string): boolean {
+  return basename(folder).replace(/\.\d+$/, '') === SHRUNK_FOLDER && isSeedFolder(dirname(folder));
+}

@@ -1,0 +1,137 @@
+/** The result of `faultline replay`, as text. */
+import { relative } from 'node:path';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { elideMiddle, formatRunTime, plural } from '../../../platform/text/text.ts';
+import { SUMMARY_FILE } from '../../../tracer/index.ts';
+import type { AnyRecording } from '../../diagnose/recording/open.ts';
+import type { LineDifference } from '../../diagnose/recording/recording.ts';
+import { violationText } from '../../diagnose/recording/same-failure.ts';
+import type { NearbyReplay } from '../../diagnose/replay/nearby.ts';
+import { isUnexplained, type Replay, type SingleReplay } from '../../diagnose/replay/replay.ts';
+import type { Repetition } from '../../diagnose/replay/request.ts';
+import { bodyText } from '../../judge/explain/messages/diagram.ts';
+import type { MessageDivergence } from '../../judge/explain/messages/divergence.ts';
+import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
+import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import { changedInputLines, otherBuildLines } from './change-lines.ts';
+import { comparisonLines, divergenceLines } from './comparison-lines.ts';
+
+const SUGGESTED_RUNS = 20;
+
+/** `bin` is the value of `--bin`. */
+export function replayLines(
+  replay: Replay,
+  recording: AnyRecording,
+  bin: string | undefined,
+): readonly string[] {
+  const nearby = `faultline replay ${formatPathArgument(recording.folder)}${bin === undefined ? '' : ` --bin ${shellWord(bin)}`} --nearby ${SUGGESTED_RUNS}`;
+  switch (replay.kind) {
+    case 'exact':
+      return exactLines(replay, recording, nearby);
+    case 'once':
+      return replay.changed.length > 0 ? findingLines(replay, nearby) : [];
+    case 'nearby':
+      return nearbyLines(replay);
+    case 'repeated': {
+      const { runs, finding, host } = replay;
+      const text = printableLine(finding === undefined ? 'a violation' : violationText(finding));
+      return [
+        `${runs.filter(({ shown }) => shown).length} of ${plural(runs.length, 'run')} showed it: ${text}, on host ${host}`,
+      ];
+    }
+    case 'messages':
+      return replay.parting === null
+        ? ['this run was recorded in lockstep, so it can be replayed message by message']
+        : messageLines(replay.parting);
+  }
+}
+
+export function repetitionLine(
+  { shown, verdict, summary, folder }: Repetition,
+  nth: number,
+  times: number,
+): string {
+  const mark = shown ? '✗' : verdict === 'unknown' ? '?' : '✓';
+  return `${mark} run ${nth} of ${times}: ${verdict} · ${printableLine(elideMiddle(summary))} · ${relative(process.cwd(), folder)}`;
+}
+
+function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: string): readonly string[] {
+  const { isExact, schedule, difference, changed, isPartial } = replay;
+  if (isExact)
+    return [...(schedule ? comparisonLines(schedule, 'the recording') : []), 'identical, byte for byte'];
+  if (changed.length > 0) return findingLines(replay, nearby);
+  return [
+    ...(schedule ? divergenceLines(schedule, recording) : []),
+    ...(difference === undefined ? [] : differenceLines(difference)),
+    ...findingLines(replay, nearby),
+    ...(isPartial === true
+      ? [
+          `Only the histories were compared, not the schedule or the bytes written: the recording's ${SUMMARY_FILE} is missing or damaged.`,
+        ]
+      : []),
+    ...(schedule?.isExact === false ? [] : otherBuildLines(recording)),
+    ...(isUnexplained(replay, recording)
+      ? [
+          'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
+        ]
+      : []),
+  ];
+}
+
+function findingLines({ changed, knownChanges, finding }: SingleReplay, nearby: string): readonly string[] {
+  const furtherLines = changedInputLines(
+    changed.filter(({ path }) => !knownChanges.some((input) => input.path === path)),
+  );
+  const cause = changed.length === 0 ? [] : ['The program has changed, so this is not the recorded run.'];
+  if (finding === null) return [...furtherLines, ...cause];
+  const signature = printableLine(finding.signature);
+  const outcome = {
+    failed: [`The finding is still there: ${signature}`],
+    passed: [
+      `The finding is gone in this run: ${signature}`,
+      `One passing schedule proves little. To try nearby seeds: ${nearby}`,
+    ],
+    undecided: [
+      `This run was unknown or had another finding, so it does not show whether this one is gone: ${signature}`,
+      `To try nearby seeds: ${nearby}`,
+    ],
+  }[finding.outcome];
+  return [...furtherLines, ...cause, ...outcome];
+}
+
+function nearbyLines({ failed, passed, undecided, finding, kept }: NearbyReplay): readonly string[] {
+  return [
+    ...kept.map(
+      ({ folder, outcome }) => `${outcome === 'failed' ? '✗' : '?'} ${relative(process.cwd(), folder)}`,
+    ),
+    `${failed} of ${plural(failed + passed + undecided, 'nearby seed')} showed the finding: ${printableLine(finding)}`,
+    ...(undecided > 0 ? [`${undecided} of them were unknown or had another finding`] : []),
+  ];
+}
+
+function differenceLines(difference: LineDifference | null): readonly string[] {
+  if (difference === null) return ['the histories are the same'];
+  const side = (line: string | null): string => (line === null ? 'the history has ended' : elideMiddle(line));
+  return [
+    `not the same: line ${difference.line} is the first that differs`,
+    `  recorded:  ${side(difference.recorded)}`,
+    `  now:       ${side(difference.now)}`,
+  ];
+}
+
+function messageLines({ same, recorded, now }: MessageDivergence): readonly string[] {
+  if (recorded === undefined && now === undefined)
+    return [`the same ${plural(same, 'message')} in the same order`];
+  return [
+    `diverged from the recording after ${plural(same, 'message')}: a node uses its own timer, clock or random numbers`,
+    `  recorded:  ${formatRecordedMessage(recorded)}`,
+    `  now:       ${formatRecordedMessage(now)}`,
+  ];
+}
+
+function formatRecordedMessage(one: RecordedMessage | undefined): string {
+  if (one === undefined) return 'no further messages';
+  const { src, dest, body } = one.message;
+  return elideMiddle(`${formatRunTime(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);
+}

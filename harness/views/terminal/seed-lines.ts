@@ -1,0 +1,118 @@
+/** A stored seed of `exec` or `go-test`, and what was found out about it, as text. */
+import chalk from 'chalk';
+import { printableLine } from '../../../platform/text/printable.ts';
+import {
+  elidedSummary,
+  elideMiddle,
+  formatMilliseconds,
+  formatRunTime,
+  formatWithCommas,
+  plural,
+} from '../../../platform/text/text.ts';
+import { holdLines, readHolds, stackLines } from '../../../tracer/index.ts';
+import type { ExaminedFailure } from '../../diagnose/replay/confirm.ts';
+import type { ShrunkSeed } from '../../diagnose/shrink/seed-holds.ts';
+import { quotedSignature } from '../../judge/findings/finding.ts';
+import { lastLines } from '../../run/command/output-file.ts';
+import { shrunkHoldsOf, type StoredSeed } from '../../run/stored-seed.ts';
+import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import { seedCommands } from '../report/run-commands.ts';
+import { readStackLines } from '../report/stacks.ts';
+import { changedInputLines } from './change-lines.ts';
+import { stripVTControlCharacters } from 'node:util';
+import { dirname } from 'node:path';
+import type { CommandRun } from '../../run/command/command-engine.ts';
+import { debugLines } from './debug-lines.ts';
+
+const SHOWN_LINES = 15;
+const HEADINGS = {
+  passed: chalk.green,
+  failed: chalk.red,
+  hung: chalk.red,
+  unknown: chalk.yellow,
+  skipped: chalk.yellow,
+};
+
+export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): readonly string[] {
+  const { status, title, reason, virtualMs, steps, findings, outputFile } = seed;
+  return [
+    `${HEADINGS[status](status.toUpperCase())} seed ${seed.seed}${seed.isShrunk ? ', shrunk,' : ''} of ${chalk.bold(printableLine(elideMiddle(title)))}`,
+    `${printableLine(elideMiddle(reason))} · ${formatMilliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`,
+    ...findings.flatMap((finding) => [
+      `${chalk.red('✗')} ${printableLine(elidedSummary(finding.place === undefined ? finding.summary : `${finding.place}: ${finding.summary}`))}`,
+      `    signature: ${printableLine(quotedSignature(finding))}`,
+    ]),
+    ...seedDetailLines(seed),
+    ...lastLines(outputFile, outputLines).map(
+      (line) =>
+        `  ${chalk.dim('│')} ${printableLine(elideMiddle(stripVTControlCharacters(line).replaceAll('\t', '    ')))}`,
+    ),
+    `${'Output:'.padEnd(16)}${formatPathArgument(outputFile)}`,
+    ...seedCommands(seed).map(({ purpose, line }) => `${`${purpose}:`.padEnd(16)}${line}`),
+  ];
+}
+
+/** Returns the stacks and the holds. */
+export function seedDetailLines({ folder, held, isShrunk }: StoredSeed): readonly string[] {
+  const shrunk = isShrunk ? held : shrunkHoldsOf(folder);
+  const holds =
+    shrunk === undefined
+      ? holdLines(held, false)
+      : [`${plural(shrunk.length, 'hold')} remained after shrinking`, ...holdLines(shrunk, false).slice(1)];
+  return [...readStackLines(folder), ...holds.map(printableLine)];
+}
+
+export function shrunkHoldLines({ held, isMinimal }: ShrunkSeed): readonly string[] {
+  return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
+}
+
+export const shrinkProgressText = (name: string, holds: number, runs: number): string =>
+  `shrinking ${name} · ${plural(holds, 'hold')} left · ${plural(runs, 'run')}`;
+
+/** Returns what `exec` says about the first seed that did not pass. `repeat` is the command that runs it again. */
+export function failedSeedLines(
+  { seed, status, output, holds }: CommandRun,
+  examined: ExaminedFailure,
+  repeat: string,
+  { seeds, holdsFrom }: { readonly seeds?: number | undefined; readonly holdsFrom?: string },
+): readonly string[] {
+  const [folder, { dumps, shrunk, repeats }] = [dirname(output!), examined];
+  // Only a single seed's holds have their functions and lines without shrinking.
+  const unshrunk = seeds === undefined ? holdLines(readHolds(folder)?.held ?? [], false) : [];
+  const canShrink = status === 'failed' && holds > 0 && shrunk?.isMinimal !== true && holdsFrom === undefined;
+  const differs = repeats === 'no' || repeats === 'finding';
+  return [
+    ...stackLines(dumps, folder),
+    ...(shrunk === undefined ? unshrunk : shrunkHoldLines(shrunk)),
+    ...(status === 'failed' ? repetitionLines(examined, `seed ${seed}`) : []),
+    `output:        ${output}`,
+    `${repeats === 'exactly' ? 'to reproduce: ' : 'to run again: '} ${repeat}`,
+    ...(differs ? [] : debugLines(folder)),
+    ...(canShrink && !differs ? [`to shrink:     faultline shrink ${formatPathArgument(folder)}`] : []),
+  ];
+}
+
+/** Returns no lines for a seed that repeats exactly. */
+export function repetitionLines(
+  { repeats, comparison, changed }: ExaminedFailure,
+  name: string,
+): readonly string[] {
+  if (repeats === 'exactly') return [];
+  if (repeats === 'untested')
+    return [`Whether ${name} repeats is not known, because it did not run a second time.`];
+  const { step, recorded } = comparison?.difference ?? {};
+  const place =
+    step === undefined
+      ? ''
+      : ` from step ${formatWithCommas(step)}${recorded ? ` (${formatRunTime(recorded.ms)})` : ''} on`;
+  const result = repeats === 'no' ? 'did not show this failure' : 'failed in the same way';
+  return [
+    chalk.yellow(`Not reproducible: a second run of ${name} differed${place}, and ${result}.`),
+    ...(changed.length > 0
+      ? changedInputLines(changed)
+      : [
+          'No file that it reads has changed. The likely source is a value that Faultline does not control: the random numbers or ' +
+            'counters of the processor in generated code, a device or a file in /proc or /sys, or memory shared with another process.',
+        ]),
+  ];
+}
