@@ -65,4 +65,3 @@ export { unwindDumps } from './client/stacks/unwind.ts';
 export { checksumUntil, hasHashAt, storedStep, type LoggedStep } from './client/step-log.ts';
 export { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from './client/timeline-entry.ts';
 export { HEAP_FLAGS } from './client/tracer-process.ts';
-export { TCP_TUNING } from './client/tuning.ts';

@@ -5,8 +5,6 @@ import type { NodeId } from '../../systems/contract.ts';
 export const CLIENTS_ADDRESS = '10.9.0.254';
 /** Source address of the harness's status requests, so that they bypass cuts between clients and nodes. */
 export const STATUS_SOURCE_ADDRESS = '10.9.0.253';
-/** Packets to this address vanish. */
-export const BLACKHOLE_ADDRESS = '10.9.0.252';
 /** Address of the sandbox's end of each node's veth pair. Used only in the nodes' routes. */
 export const GATEWAY_ADDRESS = '169.254.1.1';
 /** Keeps node addresses below `STATUS_SOURCE_ADDRESS` and `CLIENTS_ADDRESS`. */
@@ -36,7 +34,7 @@ export function addressOf(end: Endpoint, { nodes, identities }: AddressedNodes):
 
 /** Throws if a fixed address is already in use. */
 export function checkAddresses(run: AddressedNodes): void {
-  const reservedAddresses = [CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, BLACKHOLE_ADDRESS, GATEWAY_ADDRESS];
+  const reservedAddresses = [CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, GATEWAY_ADDRESS];
   const all = [...reservedAddresses, ...run.nodes.map((node) => addressOf(node, run))];
   const duplicate = all.find((address, index) => all.indexOf(address) < index);
   if (duplicate !== undefined)

@@ -26,6 +26,9 @@ import { socketCalls } from './network/sockets.ts';
 import { spliceCalls } from './files/splice.ts';
 import { timeCalls } from './time.ts';
 import { timerCalls } from './timers.ts';
+import { optionCalls } from './network/options.ts';
+import { addressTranslators } from './translation/addresses.ts';
+import { ipcTranslators } from './translation/ipc.ts';
 import { pathTranslators } from './translation/paths.ts';
 import { processIdTranslators } from './translation/process-ids.ts';
 import { withTranslation } from './translation/translation.ts';
@@ -43,6 +46,7 @@ const HANDLER_TABLES = [
   machineCalls,
   directoryEntryCalls,
   openCalls,
+  optionCalls,
   pollCalls,
   priorityCalls,
   processCalls,
@@ -66,7 +70,7 @@ const HANDLERS = new Map(
   ),
 );
 
-for (const table of [pathTranslators, processIdTranslators])
+for (const table of [addressTranslators, ipcTranslators, pathTranslators, processIdTranslators])
   for (const [names, translate] of Object.entries(table))
     for (const syscall of splitWords(names).map(syscallNumber))
       HANDLERS.set(syscall, withTranslation(HANDLERS.get(syscall)!, translate));

@@ -7,7 +7,7 @@ pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_madvi
 
 rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
 
-clone3 fork vfork set_robust_list arch_prctl personality modify_ldt seccomp pidfd_getfd getrlimit setrlimit umask uname
+clone3 fork vfork set_robust_list arch_prctl personality modify_ldt seccomp pidfd_getfd getrlimit setrlimit umask
 sched_get_priority_max sched_get_priority_min clock_getres
 
 getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid
@@ -15,22 +15,24 @@ getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid s
 pread64 preadv lseek pipe pipe2 getdents fchdir fadvise64 readahead fgetxattr flistxattr
 inotify_init inotify_init1 inotify_rm_watch
 
-socket socketpair getsockname getpeername epoll_create epoll_create1 epoll_ctl eventfd eventfd2
+socketpair epoll_create epoll_create1 epoll_ctl eventfd eventfd2
 
-shmget shmdt semget msgget mq_open mq_unlink mq_getsetattr
+shmdt mq_getsetattr
 
-chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tree move_mount fsopen fsconfig fsmount
+chroot pivot_root mount umount2 unshare setns setdomainname open_tree move_mount fsopen fsconfig fsmount
 fspick mount_setattr`;
 
 /**
- * Calls that stop a thread only because they name a process or a file (`translation/`). They stop on every machine, even
+ * Calls that stop a thread only because they name a process, a file or a socket (`translation/`). They stop on every machine, even
  * where there is nothing to translate, so that a run is the same on all.
  */
 export const NAMING_CALLS = `
 getpid gettid getpgid getpgrp getsid setpgid setsid set_tid_address get_robust_list pidfd_open kcmp prlimit64 capget
 capset process_vm_readv process_vm_writev
 
-execve execveat readlink readlinkat getdents64 getcwd chdir getxattr lgetxattr listxattr llistxattr inotify_add_watch`;
+execve execveat readlink readlinkat getdents64 getcwd chdir getxattr lgetxattr listxattr llistxattr inotify_add_watch
+
+getsockname getpeername shmget semget msgget mq_open mq_unlink`;
 
 /** Calls that also run unchanged, but stop the thread, because loops wait for other threads by repeating them. */
 export const POLLING_CALLS = 'access faccessat faccessat2 getppid rt_sigpending';
@@ -53,9 +55,33 @@ export const FCNTL = {
   setLease: 1024,
   notify: 1026,
 } as const;
-const IPC_STAT = 2;
+export const IPC_STAT = 2;
 export const PRCTL = { getDumpable: 3, setDumpable: 4 } as const;
 export const TCP_OPTION = { noDelay: 1, cork: 3 } as const;
+/** The options that join a multicast group, each with the one that leaves it. */
+export const MULTICAST_OPTION: Readonly<
+  Record<'ipv4' | 'ipv4Source' | 'ipv6' | 'group' | 'groupSource', readonly number[]>
+> = {
+  ipv4: [35, 36],
+  ipv4Source: [39, 40],
+  ipv6: [20, 21],
+  group: [42, 45],
+  groupSource: [46, 47],
+};
+export const DEVICE_OPTION = { byName: 25, byIndex: 62, multicast: 32, multicastIpv6: 17 } as const;
+/** The SIOCGIF requests. */
+export const INTERFACE_IOCTLS = {
+  name: 0x8910,
+  list: 0x8912,
+  flags: 0x8913,
+  address: 0x8915,
+  broadcast: 0x8919,
+  mask: 0x891b,
+  mtu: 0x8921,
+  hardwareAddress: 0x8927,
+  index: 0x8933,
+  queueLength: 0x8942,
+} as const;
 /** FIOSETOWN and SIOCSPGRP. */
 export const SET_OWNER_IOCTLS = [0x8901, 0x8902];
 /** FIOGETOWN and SIOCGPGRP. */
@@ -79,13 +105,15 @@ export const CONDITIONAL_STOPS: readonly (readonly [
       ...SET_OWNER_IOCTLS,
       ...GET_OWNER_IOCTLS,
       ...Object.values(TERMINAL_GROUP_IOCTLS),
+      ...Object.values(INTERFACE_IOCTLS),
       FIONREAD,
       ...Object.keys(TIMESTAMP_UNITS_BY_IOCTL).map(Number),
     ],
   ],
-  ['semctl', 2, [IPC_STAT]],
-  ['shmctl', 1, [IPC_STAT]],
-  ['msgctl', 1, [IPC_STAT]],
   ['prctl', 0, Object.values(PRCTL)],
-  ['setsockopt', 2, Object.values(TCP_OPTION)],
+  [
+    'setsockopt',
+    2,
+    [TCP_OPTION, MULTICAST_OPTION, DEVICE_OPTION].flatMap((options) => Object.values(options).flat()),
+  ],
 ];

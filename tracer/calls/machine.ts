@@ -7,6 +7,8 @@ import { quietHandler, type HandlerTable } from './handler.ts';
 
 const RUSAGE_SIZE = 144;
 const RUSAGE = { children: -1, self: 0, thread: 1 } as const;
+/** The size of each field of `utsname`. The host name is the second. */
+const UTS_FIELD_SIZE = 65;
 const TICKS_PER_SECOND = 100;
 /** The peak of every process's resident memory, in KiB. */
 const RESIDENT_KIB = 65_536;
@@ -36,6 +38,18 @@ export const machineCalls: HandlerTable = {
         encodeLongs(ticks(cpu.timeOf(process.cpu)), 0, ticks(process.childrenTime), 0),
       );
     return Math.floor(clock.uptimeOf(process.group) * TICKS_PER_SECOND);
+  }),
+  uname: quietHandler((thread) => {
+    const result = thread.execute();
+    const name = Buffer.concat([Buffer.from(thread.process.group.hostName)], UTS_FIELD_SIZE);
+    if (result === 0) thread.memory.store(thread.arg(0) + UTS_FIELD_SIZE, name);
+    return result;
+  }),
+  sethostname: quietHandler((thread) => {
+    if (process.getuid!() !== 0) return -errno.EPERM;
+    if (thread.intArg(1) >>> 0 >= UTS_FIELD_SIZE) return -errno.EINVAL;
+    thread.process.group.hostName = thread.memory.load(thread.arg(0), thread.intArg(1)).toString();
+    return 0;
   }),
   sysinfo: quietHandler((thread, { clock }) => {
     const [uptime, free, processes, unit] = [

@@ -10,6 +10,7 @@ import {
   type HandlerTable,
   type Handler,
 } from './handler.ts';
+import { IPC_STAT } from './lists.ts';
 import { IPC_NOWAIT, executeWithVirtualTimes } from './files/locks.ts';
 
 const QUEUE_CHANGED = 'message queue changed';
@@ -49,9 +50,10 @@ const posixQueueHandler = (events: number): Handler =>
 export const queueCalls: HandlerTable = {
   msgsnd: systemVQueueHandler(3, errno.EAGAIN),
   msgrcv: systemVQueueHandler(4, errno.ENOMSG),
-  // The seccomp filter stops this call only for IPC_STAT.
   msgctl: quietHandler((thread, world) =>
-    executeWithVirtualTimes(thread, world, thread.arg(2), MSQID_TIME_FIELD_OFFSETS),
+    thread.intArg(1) === IPC_STAT
+      ? executeWithVirtualTimes(thread, world, thread.arg(2), MSQID_TIME_FIELD_OFFSETS)
+      : PASS_THROUGH,
   ),
   mq_timedsend: posixQueueHandler(POLLOUT),
   mq_timedreceive: posixQueueHandler(POLLIN),

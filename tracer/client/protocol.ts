@@ -32,6 +32,8 @@ export const MOMENT_SIGNAL = 'SIGUSR2';
 
 /** Holds the clock and other files that the tracer makes every process open. */
 export const TRACER_FOLDER = '/tmp/.faultline';
+/** In that folder: the arguments with which `ipcrm` removes the System V IPC objects of the run. */
+export const IPC_FILE = 'ipc';
 
 /** The most processors that programs can be told of: a set of them fits in 64 bits. */
 export const MAX_CPUS = 64;
@@ -138,8 +140,6 @@ export interface NetworkLayout {
   readonly endpoints: Readonly<Record<string, string>>;
   /** The source address of the harness's own requests, which no fault affects. */
   readonly harness: string;
-  /** An address at which packets vanish. */
-  readonly blackhole: string;
 }
 
 export interface DiskSettings {
@@ -158,7 +158,15 @@ export interface TracerControl {
   steps(): number;
   /** Runs a command that sets up the sandbox, in the driver's namespaces. */
   runSetup(argv: readonly string[], input: string): SetupResult;
+  /** Gives each node its address and host name. */
   setNetwork(layout: NetworkLayout): void;
+  processesOf(node: string): readonly number[];
+  /** Covers a folder with an empty one. */
+  mountEmpty(folder: string): void;
+  /** Shows a file or folder at a second path. */
+  bind(source: string, target: string): void;
+  /** Covers the folder of shared memory with an empty one that only this node sees. */
+  emptySharedMemory(node: string, folder: string): void;
   cut(links: readonly Link[], mode: CutMode): void;
   heal(links: readonly Link[]): void;
   shape(links: readonly Link[], shape: Shape | null): void;
@@ -175,7 +183,7 @@ export interface TracerControl {
   diskCounters(node: string): DiskCounters;
   settle(node: string): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
-  /** Restarts the node's uptime. */
+  /** Gives the node a new uptime, boot id and set of IPC keys. */
   restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;

@@ -11,6 +11,7 @@ import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
 import { isolatedCommand, machineIsolation } from '../../platform/sandbox/isolation.ts';
 import { claimProcessor, type ProcessorClaim } from './processor.ts';
 import {
+  IPC_FILE,
   REQUEST_FD,
   type FolderAlias,
   type TracerOptions,
@@ -25,8 +26,9 @@ const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
 export const HEAP_FLAGS = ['--heap-growing-percent=50', '--max-semi-space-size=8'];
 /** The tracer has one processor, so waking other threads for each small garbage collection only costs time. */
 const TRACER_FLAGS = ['--single-threaded-gc', ...HEAP_FLAGS];
-/** Runs a command, and then removes the folder `$0`. */
+/** Runs a command, and then removes the folder `$0` and the IPC objects of a run that was cut short. */
 const REMOVE_SCRATCH_SCRIPT = `"$@"; code=$?
+[ ! -s "$0/run/${IPC_FILE}" ] || ipcrm $(cat "$0/run/${IPC_FILE}") 2>/dev/null
 rm -rf "$0" 2>/dev/null || { chmod -R u+rwx "$0"; rm -rf "$0"; }
 exit $code`;
 

@@ -1,4 +1,5 @@
 /** Answers the driver's requests (`TracerControl`). */
+import { CLIENTS } from '../../nemesis/host.ts';
 import type { FileOperation } from '../../nemesis/moments/moment.ts';
 import { flipStoredBit } from '../../platform/disk/flip.ts';
 import { MOMENT_SIGNAL, type TracerControl } from '../client/protocol.ts';
@@ -46,7 +47,7 @@ function createControlMethods(
   memoryFolders: MemoryFolders,
   isDriverKept: boolean,
 ): TracerControl {
-  const { network, disks, threads, clock } = world;
+  const { network, disks, threads, clock, mounts } = world;
   const moments: [number, FileOperation | null][] = [];
   let failpoints: Failpoints | undefined;
   const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
@@ -60,7 +61,16 @@ function createControlMethods(
     dumpNodes: () => world.dumps?.dumpStalledNodes(),
     steps: () => world.log.steps,
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),
-    setNetwork: (layout) => network.configure(layout),
+    setNetwork(layout) {
+      network.router.layout.configure(layout);
+      for (const end of Object.values(layout.endpoints))
+        if (end !== CLIENTS) threads.group(end).hostName = end;
+    },
+    processesOf: (node) =>
+      [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
+    mountEmpty: (folder) => void mounts.mountEmpty(folder, 0o755),
+    bind: (source, target) => mounts.bind(source, target),
+    emptySharedMemory: (node, folder) => void mounts.redirectToEmpty(folder, 0o1777, node),
     cut: (links, mode) => network.cut(links, mode),
     heal: (links) => network.heal(links),
     shape: (links, shape) => network.shape(links, shape),
@@ -73,10 +83,14 @@ function createControlMethods(
       const isRunning = threads.allThreads.some(({ process }) => process.group === group);
       return isRunning ? clock.skewOf(group) / MILLISECOND : null;
     },
-    keepInMemory: (folder) => memoryFolders.add(folder),
+    keepInMemory: (folder) => memoryFolders.add(folder, mounts),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
-    restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
-    addDisk: (node, folder, settings) => disks.add(node, folder, settings),
+    restartMachine(node) {
+      const group = threads.group(node);
+      group.restartedAt = clock.now;
+      group.restarts++;
+    },
+    addDisk: (node, folder, settings) => disks.add(node, mounts.realPath(folder), settings),
     trouble: (node, diskFault) => disks.get(node).diskHealth.setFault(diskFault),
     diskCounters: (node) => disks.get(node).diskHealth.counters,
     settle: (node) => disks.get(node).makeDurable(),

@@ -22,8 +22,6 @@ const AT_BASE = 7;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
 const CAPABILITY_VERSION = 0x20080522;
-/** The capabilities that override the owners and permissions of files. */
-const FILE_CAPABILITIES = 0x1f;
 const READ_WRITE_EXECUTE = 7;
 const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
 
@@ -60,9 +58,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
     process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
     if (!process.awaitsCpuidTrap) processor.trapIdentification(inject);
     setUp?.(inject);
-    if (thread.isDriver) return;
-    if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);
-    else if (setUp !== undefined) limitCapabilities(inject, world, 0);
+    if (!thread.isDriver && (wasDriver || setUp !== undefined)) dropCapabilities(inject, world);
   });
   for (const [offset, jump] of vdsoPatches) memory.write(vdso + offset, jump);
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
@@ -85,16 +81,10 @@ export function mapClock(thread: Thread, inject: InjectCall, file: string): void
   if (address !== SHARED_ADDRESS) throw new UnsupportedError(`cannot map the virtual clock (${file})`);
 }
 
-/**
- * An ordinary user has every capability in the sandbox. A command keeps none. The driver's children need most of them to
- * enter a node's namespaces.
- */
-function limitCapabilities(inject: InjectCall, { clock }: World, keptCapabilities: number): void {
+/** An ordinary user has every capability in a user namespace. Programs keep none. */
+function dropCapabilities(inject: InjectCall, { clock }: World): void {
   if (process.getuid!() === 0) return;
-  const high = keptCapabilities === 0 ? 0 : -1;
-  const header = clock.placeInSharedPage(
-    encodeInts(CAPABILITY_VERSION, 0, keptCapabilities, keptCapabilities, keptCapabilities, high, high, high),
-  );
+  const header = clock.placeInSharedPage(encodeInts(CAPABILITY_VERSION, 0, 0, 0, 0, 0, 0, 0));
   inject('capset', header, header + 8);
 }
 

@@ -53,15 +53,17 @@ export function isolateRun(
   { isolation, scratch, alias }: TracerStart,
   visiblePaths: readonly string[],
   firstPid: number,
+  isDriver: boolean,
 ): Pick<WorldOptions, 'isolation' | 'folder' | 'mounts' | 'numbering'> {
   if (isolation.network) {
     throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
-    sys.sethostname('localhost', 'localhost'.length);
     startLoopback();
   }
   const folder = isolation.mounts ? mountPrivateFolders(visiblePaths) : emptyScratchFolder(scratch);
   const mounts = new Mounts(isolation.mounts, folder);
   if (!isolation.mounts) {
+    // A command's view of files covers `/tmp` too.
+    if (isDriver) mounts.redirectNewEntries(TMP, 0o1777, new Set(readdirSync(TMP).filter(isSharedEntry)));
     mounts.redirect(TRACER_FOLDER, folder);
     if (!needsSharedMemory(visiblePaths)) mounts.mountEmpty(SHARED_MEMORY, 0o1777);
     if (alias !== undefined) mounts.redirect(alias.shownAs, alias.path);
@@ -70,6 +72,10 @@ export function isolateRun(
   if (areReal) writeFileSync(LAST_PID, String(firstPid - 1));
   return { isolation, folder, mounts, numbering: { areReal, first: firstPid } };
 }
+
+/** Servers create these entries of `/tmp` themselves, and must not find those of the machine's servers. */
+const isSharedEntry = (name: string): boolean =>
+  !name.startsWith('hsperfdata_') && !name.startsWith('.s.PGSQL');
 
 const needsSharedMemory = (visiblePaths: readonly string[]): boolean =>
   visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`));
@@ -126,7 +132,7 @@ function mountPrivateTmp(visiblePaths: readonly string[]): void {
   const original = `/proc/self/fd/${openSync(TMP, 'r')}`;
   const isNeeded = (name: string): boolean => visiblePaths.some((path) => path.includes(`${TMP}/${name}`));
   const entries = readdirSync(TMP, { withFileTypes: true })
-    .filter(({ name }) => !name.startsWith('hsperfdata_') && !name.startsWith('.s.PGSQL'))
+    .filter(({ name }) => isSharedEntry(name))
     .filter(({ name }, index) => index < MAX_TMP_ENTRIES || isNeeded(name));
   mountEmptyTmpfs(TMP);
   for (const entry of entries) {

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { sys, throwIfError } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { AF_NETLINK, NETLINK_ROUTE, netlinkAttribute, netlinkMessage } from '../kernel/netlink.ts';
+import { SOCKET_BUFFER_BYTES } from '../world/network/tuning.ts';
 
-/** Fixed, because the kernel would size buffers by the measured round-trip time. */
-const SOCKET_BUFFER_SIZES = '4096 4194304 4194304';
+const SOCKET_BUFFER_SIZES = `4096 ${SOCKET_BUFFER_BYTES} ${SOCKET_BUFFER_BYTES}`;
 const TCP_SETTINGS = {
   tcp_rmem: SOCKET_BUFFER_SIZES,
   tcp_wmem: SOCKET_BUFFER_SIZES,

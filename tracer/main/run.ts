@@ -79,6 +79,7 @@ export class Run {
         start,
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
         driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
+        isDriver,
       ),
       externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
@@ -148,6 +149,7 @@ export class Run {
 
   close(keepsDriver: boolean): void {
     this.#killAll(keepsDriver);
+    this.#world.ipc.removeAll();
     this.#stopWaiter.close();
     this.#world.clock.close();
   }

@@ -13,6 +13,8 @@ interface Redirection {
   readonly real: string;
   /** The only group that sees it. */
   readonly group?: string;
+  /** The entries of `shown` that stay visible. */
+  readonly kept?: ReadonlySet<string>;
 }
 
 export class Mounts {
@@ -60,6 +62,12 @@ export class Mounts {
     return real;
   }
 
+  /** Where nothing can be mounted: sends new entries of `path` to an empty folder, and leaves the `kept` ones in place. */
+  redirectNewEntries(path: string, mode: number, kept: ReadonlySet<string>): void {
+    this.redirectToEmpty(path, mode);
+    this.#redirections[0] = { ...this.#redirections[0]!, kept };
+  }
+
   /** Returns the path of the file that programs of `group` know as `path`. */
   realPath(path: string, group?: string): string {
     // A path that is real already, such as one from `/proc/self/maps`, may lie in a covered folder.
@@ -81,7 +89,9 @@ export class Mounts {
         one[from].length > (best?.[from].length ?? 0)
       )
         best = one;
-    return best === undefined ? path : best[to] + plain.slice(best[from].length);
+    if (best === undefined) return path;
+    const rest = plain.slice(best[from].length);
+    return best.kept?.has(rest.split('/')[1] ?? '') === true ? path : best[to] + rest;
   }
 }
 

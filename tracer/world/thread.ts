@@ -47,6 +47,9 @@ export interface Group {
   skew: (Skew & { readonly since: number }) | undefined;
   /** The time at which the group's machine last restarted after a power loss. */
   restartedAt: number | undefined;
+  /** How often it has restarted. */
+  restarts: number;
+  hostName: string;
 }
 
 /** Is told of every change that affects whether a thread can run. */

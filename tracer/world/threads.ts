@@ -55,6 +55,8 @@ export class Threads {
       isDriver,
       skew: undefined,
       restartedAt: undefined,
+      restarts: 0,
+      hostName: 'localhost',
     };
     this.groups.set(name, group);
     return group;

@@ -15,6 +15,7 @@ import { CpuTime } from './cpu-time.ts';
 import { Disks } from './files/disks.ts';
 import { FileStatus } from './files/file-status.ts';
 import { Futexes } from './futexes.ts';
+import { IpcNames } from './ipc-names.ts';
 import { JobControl } from './jobs.ts';
 import { KernelSignals } from './kernel-signals.ts';
 import { Network } from './network/network.ts';
@@ -60,6 +61,7 @@ export class World {
   /** What the machine allows. The tracer emulates the rest. */
   readonly isolation: Isolation;
   readonly mounts: Mounts;
+  readonly ipc: IpcNames;
   readonly clock: Clock;
   readonly timers = new Timers();
   readonly futexes = new Futexes();
@@ -96,6 +98,7 @@ export class World {
     const { seed, branches, cpus, startedAt, stops, queue, log, folder, externalInodes } = options;
     this.isolation = options.isolation;
     this.mounts = options.mounts;
+    this.ipc = new IpcNames(folder);
     this.log = log;
     this.folder = folder;
     this.externalInodes = externalInodes;

@@ -9,7 +9,8 @@ import type { Descriptor } from '../../world/descriptors.ts';
 import { PASS_THROUGH, type Outcome, type Process, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { quietHandler, perOwnerState, type HandlerTable } from '../handler.ts';
-import { FCNTL, SET_OWNER_IOCTLS, TIMESTAMP_UNITS_BY_IOCTL } from '../lists.ts';
+import { FCNTL, INTERFACE_IOCTLS, SET_OWNER_IOCTLS, TIMESTAMP_UNITS_BY_IOCTL } from '../lists.ts';
+import { describeInterface } from '../network/interfaces.ts';
 import { waitForRecordLock } from './locks.ts';
 
 /** With any other flag, `close_range` fails or closes nothing yet. */
@@ -62,6 +63,8 @@ export const descriptorCalls: HandlerTable = {
     },
   },
   ioctl: quietHandler((thread, world) => {
+    if (Object.values<number>(INTERFACE_IOCTLS).includes(thread.intArg(1)))
+      return describeInterface(thread, world);
     const unit = TIMESTAMP_UNITS_BY_IOCTL[thread.intArg(1)];
     if (unit === undefined)
       return SET_OWNER_IOCTLS.includes(thread.intArg(1)) ? requestIoSignals(thread, world) : PASS_THROUGH;

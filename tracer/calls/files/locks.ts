@@ -13,7 +13,7 @@ import {
   stepHandler,
   type HandlerTable,
 } from '../handler.ts';
-import { FCNTL } from '../lists.ts';
+import { FCNTL, IPC_STAT } from '../lists.ts';
 
 const LOCK_NB = 4;
 /** The size of `flock`, and the offset of the holder's process id. */
@@ -44,10 +44,15 @@ export const lockCalls: HandlerTable = {
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
   'semop semtimedop': stepHandler(operateSemaphores),
-  // The seccomp filter stops these two calls only for IPC_STAT.
-  semctl: quietHandler((thread, world) => executeWithVirtualTimes(thread, world, thread.arg(3), [48, 64])),
+  semctl: quietHandler((thread, world) =>
+    thread.intArg(2) === IPC_STAT
+      ? executeWithVirtualTimes(thread, world, thread.arg(3), [48, 64])
+      : PASS_THROUGH,
+  ),
   shmctl: quietHandler((thread, world) =>
-    executeWithVirtualTimes(thread, world, thread.arg(2), [56, 64, 72]),
+    thread.intArg(1) === IPC_STAT
+      ? executeWithVirtualTimes(thread, world, thread.arg(2), [56, 64, 72])
+      : PASS_THROUGH,
   ),
 };
 

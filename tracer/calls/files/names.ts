@@ -34,8 +34,9 @@ const fileRemovalHandler = (argument: PathArgument): Handler =>
 const fileRenameHandler = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
   stepHandler((thread, world) => {
     const [from, to] = [diskPathOf(thread, world, source), diskPathOf(thread, world, target)];
-    // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
-    if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS_THROUGH;
+    // A node's disk is a separate mount, also where the tracer only emulates that.
+    if (from?.disk !== to?.disk) return world.isolation.mounts ? PASS_THROUGH : -errno.EXDEV;
+    if (from?.disk.stat(from.file) === undefined || to === undefined) return PASS_THROUGH;
     if (flagsAt !== undefined && (thread.intArg(flagsAt) & RENAME_EXCHANGE) !== 0)
       return world.refusals.refuse(thread, errno.EINVAL);
     const { disk, file } = from;

@@ -1,11 +1,10 @@
 /** Writing and sending. Every byte enters the run's hash. */
 import { constants, fstatSync } from 'node:fs';
-import { CLIENTS } from '../../../nemesis/host.ts';
 import { CONTROL_FD } from '../../client/protocol.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import { encodeInts, totalLength, type Vectors } from '../../kernel/memory.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
-import { peerAddressOf, socketTypeOf } from '../../world/network/sockets.ts';
+import { socketTypeOf } from '../../world/network/sockets.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { trackSentDescriptors } from './descriptors.ts';
@@ -22,11 +21,14 @@ import {
   singleBuffer,
   type MessageHeader,
 } from '../network/messages.ts';
+import { sendDatagram } from '../network/datagrams.ts';
+import { answerNetlink } from '../network/interfaces.ts';
+import { translateSentMessage } from '../translation/addresses.ts';
+import { withTranslation } from '../translation/translation.ts';
 import { isBlocking, sendInThread, writeDevice, writeToExternalReader, writeStream } from './streams.ts';
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
-const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
-const MAX_ADDRESS_LENGTH = 128;
+const [MSG_OOB, MSG_DONTWAIT, MSG_FASTOPEN] = [1, 0x40, 0x20000000];
 /** A larger non-blocking write exceeds the default buffer of a pipe or a local socket, so it is usually partial. */
 const LARGE_WRITE_BYTES = 256 * 1024;
 
@@ -37,6 +39,8 @@ interface Message extends MessageHeader {
   readonly offset?: number;
   readonly isSynced?: boolean;
 }
+
+const messageSender = withTranslation(stepHandler(sendMessage), translateSentMessage);
 
 export const writeCalls: HandlerTable = {
   write: stepHandler((thread, world) =>
@@ -60,13 +64,13 @@ export const writeCalls: HandlerTable = {
       nameLength: thread.intArg(5),
     }),
   ),
-  sendmsg: stepHandler(sendMessage),
+  sendmsg: messageSender,
   sendmmsg: stepHandler(function* (thread, world) {
     const count = Math.min(thread.intArg(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
     for (let done = 0; done < count; done++) {
       const header = thread.arg(1) + done * MMSGHDR_LAYOUT.size;
       const sent = yield* serveNestedCall(thread, SENDMSG, { 1: header, 2: thread.intArg(3) }, () =>
-        sendMessage(thread, world),
+        messageSender.handle(thread, world),
       );
       if (sent < 0) return done > 0 ? done : sent;
       thread.memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(sent));
@@ -175,27 +179,14 @@ function writeSocket(
   const { isInternet, isStream } = socketTypeOf(socket);
   const { flags = 0, controlLength = 0 } = message;
   if (isInternet && !isStream) return sendDatagram(thread, world, socket, bytes, message);
+  if (world.network.localNames.netlinkPorts.has(socket.inode))
+    return answerNetlink(thread, world, socket, bytes);
+  // The kernel would connect to the real address.
+  if (isInternet && (flags & MSG_FASTOPEN) !== 0) return -errno.EOPNOTSUPP;
   if (isStream && bytes.length === 0) return PASS_THROUGH;
   // A local socket records who has sent each message, so the tracer sends only for the driver, which is faster.
   const mayStandIn = isInternet || (thread.isDriver && isStream && controlLength === 0);
   return mayStandIn && (flags & MSG_OOB) === 0
     ? writeStream(thread, world, socket, bytes, flags)
     : sendInThread(thread, world, socket, message, flags);
-}
-
-function sendDatagram(
-  thread: Thread,
-  { network }: World,
-  socket: Descriptor,
-  bytes: Buffer,
-  { name = 0, nameLength = 0 }: MessageHeader,
-): Outcome {
-  network.ensurePort(socket);
-  const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS_LENGTH));
-  const address = to !== undefined && to.length >= 16 ? to : peerAddressOf(socket);
-  if (address !== undefined && network.isExternalAddress(address)) return -errno.ENETUNREACH;
-  const owner = thread.isDriver ? CLIENTS : thread.process.group.name;
-  return address !== undefined && network.takeDatagram(socket, bytes, address, owner)
-    ? bytes.length
-    : PASS_THROUGH;
 }

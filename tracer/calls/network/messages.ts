@@ -102,18 +102,20 @@ export function readOnBehalfOf({ memory }: Thread, { fd }: Descriptor, vectors: 
   return length < 0 ? length : memory.scatter(vectors, bytes.subarray(0, length));
 }
 
-/** Returns the control messages of level SOL_SOCKET. */
+/** Returns the control messages of one level. */
 export function controlMessages(
   { memory }: Thread,
   { control = 0, controlLength = 0 }: MessageHeader,
+  level = SOL_SOCKET,
 ): ControlMessage[] {
+  if (controlLength === 0) return [];
   const bytes = memory.read(control, Math.min(controlLength, MAX_CONTROL_BYTES));
   const messages: ControlMessage[] = [];
   for (let at = 0; at + CONTROL_HEADER_SIZE <= bytes.length;) {
     const length = readLong(bytes, at);
     if (length < CONTROL_HEADER_SIZE) break;
     const data = bytes.subarray(at + CONTROL_HEADER_SIZE, at + length);
-    if (bytes.readInt32LE(at + 8) === SOL_SOCKET)
+    if (bytes.readInt32LE(at + 8) === level)
       messages.push({ type: bytes.readInt32LE(at + 12), address: control + at + CONTROL_HEADER_SIZE, data });
     at += Math.ceil(length / 8) * 8;
   }

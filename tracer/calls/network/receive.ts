@@ -16,6 +16,8 @@ import {
   type HandlerTable,
 } from '../handler.ts';
 import { FIONREAD } from '../lists.ts';
+import { translateReceivedMessage } from '../translation/addresses.ts';
+import { withTranslation } from '../translation/translation.ts';
 import {
   MMSGHDR_LAYOUT,
   controlMessages,
@@ -38,13 +40,15 @@ const ACCEPT_FLAGS = 0x80800;
 const TIMESTAMP_UNITS: Readonly<Record<number, number>> = { 29: 1000, 35: 1, 37: 1, 63: 1000, 64: 1, 65: 1 };
 const peekBuffer = Buffer.alloc(1);
 
+const messageReceiver = withTranslation(stepHandler(receiveMessage), translateReceivedMessage);
+
 export const receiveCalls: HandlerTable = {
   recvfrom: stepHandler((thread, world) => {
     const [socket, flags] = [thread.descriptor(0), thread.intArg(3)];
     if (!mayWait(socket, flags)) return PASS_THROUGH;
     return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
-  recvmsg: stepHandler(receiveMessage),
+  recvmsg: messageReceiver,
   recvmmsg: stepHandler(receiveBatch),
   accept: stepHandler((thread, world) => accept(thread, world, 0)),
   accept4: stepHandler((thread, world) => accept(thread, world, thread.intArg(3))),
@@ -170,7 +174,7 @@ function* receiveBatch(thread: Thread, world: World): Task {
   while (done < count && (done === 0 || world.clock.now < until)) {
     const header = list + done * MMSGHDR_LAYOUT.size;
     const args = { 1: header, 2: flags & ~MSG.waitForOne };
-    const result = yield* serveNestedCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
+    const result = yield* serveNestedCall(thread, RECVMSG, args, () => messageReceiver.handle(thread, world));
     if (result < 0) return done > 0 ? done : result;
     memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(result));
     if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;

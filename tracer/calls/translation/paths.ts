@@ -57,8 +57,10 @@ const isIdentity = ({ mounts, threads }: World): boolean => !mounts.hasRedirecti
 
 /** Returns the path by which the kernel knows the file that `thread` calls `path`. */
 export function realPath(thread: Thread, { mounts, threads: { ids } }: World, path: string): string {
-  if (!path.startsWith('/proc/')) return mounts.realPath(path, thread.process.group.name);
-  return path.replace(IDS_IN_PATH, (id) => String(ids.real(Number(id))));
+  if (path.startsWith('/proc/')) return path.replace(IDS_IN_PATH, (id) => String(ids.real(Number(id))));
+  const real = mounts.realPath(path, thread.process.group.name);
+  // A program from an image has its own root folder and mounts.
+  return real !== path && ids.areReal && readLinkTarget(`/proc/${thread.tid}/root`) !== '/' ? path : real;
 }
 
 export function shownPath(thread: Thread, { mounts, threads: { ids } }: World, path: string): string {

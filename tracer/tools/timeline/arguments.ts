@@ -2,8 +2,10 @@
 import { readlinkSync } from 'node:fs';
 import { readLong } from '../../kernel/memory.ts';
 import { signalName } from '../../world/signals.ts';
-import { peerAddressOf } from '../../world/network/sockets.ts';
+import { encodeEndpoint } from '../../world/network/endpoints.ts';
+import { isInternetSocket } from '../../world/network/sockets.ts';
 import type { Thread } from '../../world/thread.ts';
+import type { World } from '../../world/world.ts';
 import { signatureOf } from './signatures.ts';
 
 /** Longer data is cut. */
@@ -24,24 +26,32 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /** `raw` has the six registers. Returns a function that completes the arguments once the call has returned. */
 export function captureSyscallArguments(
   thread: Thread,
+  world: World,
   syscall: number,
   raw: Buffer,
 ): (result: number | null) => string[] {
   const letters = [...signatureOf(syscall)];
   const isOutput = (letter: string): boolean => letter < 'a';
   const inputs = letters.map((letter, index) =>
-    formatArgument(thread, isOutput(letter) ? 'x' : letter, raw, index),
+    formatArgument(thread, world, isOutput(letter) ? 'x' : letter, raw, index),
   );
   return (result) =>
     letters.map((letter, index) =>
       isOutput(letter) && result !== null && result >= 0
-        ? formatArgument(thread, letter.toLowerCase(), raw, index, result)
+        ? formatArgument(thread, world, letter.toLowerCase(), raw, index, result)
         : inputs[index]!,
     );
 }
 
 /** `filled` is the number of bytes that the call has stored. */
-function formatArgument(thread: Thread, letter: string, raw: Buffer, index: number, filled?: number): string {
+function formatArgument(
+  thread: Thread,
+  world: World,
+  letter: string,
+  raw: Buffer,
+  index: number,
+  filled?: number,
+): string {
   const { memory } = thread;
   const [value, int] = [readLong(raw, index * 8), raw.readInt32LE(index * 8)];
   const next = (): number => readLong(raw, index * 8 + 8);
@@ -54,7 +64,7 @@ function formatArgument(thread: Thread, letter: string, raw: Buffer, index: numb
     case 'o':
       return `0${(int & 0o7777).toString(8)}`;
     case 'f':
-      return descriptorText(thread, int);
+      return descriptorText(thread, world, int);
     case 'g':
       return int === 0 ? '0' : signalName(int);
     case 'w':
@@ -109,14 +119,14 @@ function quoteBytes(bytes: Buffer): string {
   return `"${bytes.toString('latin1').replaceAll(/[^ -~]|["\\]/g, escape)}"`;
 }
 
-function descriptorText({ tid, process }: Thread, fd: number): string {
+function descriptorText({ tid, process }: Thread, { network, mounts }: World, fd: number): string {
   if (fd < 0) return fd === AT_FDCWD ? 'AT_FDCWD' : String(fd);
   const descriptor = process.descriptors.copiesByFd.get(fd);
-  const peer = descriptor?.kind === 'socket' ? peerAddressOf(descriptor) : undefined;
-  if (peer !== undefined && peer.readUInt16LE() !== AF_UNIX) return `${fd}<${addressText(peer)}>`;
+  const route = isInternetSocket(descriptor) ? network.router.bindings.routeOf(descriptor) : undefined;
+  if (route !== undefined) return `${fd}<${addressText(encodeEndpoint(route.peer, AF_INET6))}>`;
   try {
     // Inode numbers and the place of the run's folder differ between two replays.
-    const target = readlinkSync(`/proc/${tid}/fd/${fd}`);
+    const target = mounts.shownPath(readlinkSync(`/proc/${tid}/fd/${fd}`), process.group.name);
     return `${fd}<${target.replace(/:\[\d+\]$|^anon_inode:\[?|\]$|^.*\/faultline-debug-\w+\/runs\/(?:\.running-\w+|[^/]+\/[^/]+)\//g, '')}>`;
   } catch {
     return String(fd);

@@ -140,6 +140,7 @@ export class Timeline implements ThreadResumingTool {
     if (call?.instruction === instruction && call.syscall === number) return;
     const args = captureSyscallArguments(
       thread,
+      this.#world,
       number,
       Buffer.from(info.subarray(SYSCALL_INFO_LAYOUT.args)),
     );

@@ -39,7 +39,6 @@ class FailedCallError extends Error {
 
 export class TracedDisk {
   readonly folder: string;
-  /** Each disk is a file system of its own. */
   readonly device: number;
   readonly files: Files;
   readonly diskHealth: DiskHealth;

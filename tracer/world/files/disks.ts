@@ -1,5 +1,5 @@
 /** Finds the node's disk that a path or descriptor belongs to. Only runs with disk faults or moments have disks. */
-import { fstatSync, realpathSync } from 'node:fs';
+import { fstatSync, lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DiskSettings } from '../../client/protocol.ts';
 import { MILLISECOND, type Clock } from '../clock.ts';
@@ -81,23 +81,30 @@ export class Disks {
 
   /** Returns undefined unless a power loss can affect the file. Close the result after use. */
   openInode(device: number, inode: bigint): OpenFile | undefined {
-    return this.#diskOfDevice(device)?.openInode(inode);
+    for (const disk of this.#disks.values()) {
+      const file = disk.device === device ? disk.openInode(inode) : undefined;
+      if (file !== undefined) return file;
+    }
+    return undefined;
   }
 
   /** A descriptor's path is only the name by which the file was opened, and that name may be gone. */
   #openDescriptor(descriptor: Descriptor): OpenFile | undefined {
     const stat = fstatSync(descriptor.fd);
-    const disk = this.#diskOfDevice(stat.dev);
-    if (disk === undefined) return undefined;
+    if (![...this.#disks.values()].some(({ device }) => device === stat.dev)) return undefined;
     const { path } = descriptor;
     const place = this.resolvePath(path);
-    if (place?.disk === disk && disk.stat(place.file)?.ino === stat.ino) return disk.open(place.file);
+    if (place?.disk.stat(place.file)?.ino === stat.ino) return place.disk.open(place.file);
     if (!stat.isFile()) return undefined;
     const mayHaveName = stat.nlink > 0 || UNNAMED_FILE.test(path);
-    return disk.openInode(BigInt(stat.ino)) ?? (mayHaveName ? disk.openUnnamed(descriptor.fd) : undefined);
-  }
-
-  #diskOfDevice(device: number): TracedDisk | undefined {
-    return [...this.#disks.values()].find((disk) => disk.device === device);
+    // Where nothing can be mounted, all disks share a device.
+    const disk = [...this.#disks.values()].find(
+      ({ device, folder }) =>
+        device === stat.dev && (path.startsWith(`${folder}/`) || lstatSync(dirname(folder)).dev !== device),
+    );
+    return (
+      this.openInode(stat.dev, BigInt(stat.ino)) ??
+      (mayHaveName ? disk?.openUnnamed(descriptor.fd) : undefined)
+    );
   }
 }

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, openSync } from 'node:fs';
-import { throwIfError, sys } from '../../kernel/libc.ts';
+import type { Mounts } from '../mounts.ts';
 
 /** The capacity of one folder. */
 const FOLDER_CAPACITY = '4g';
@@ -13,14 +13,12 @@ export class MemoryFolders {
   /** The path of each covered folder, and a path that still leads to the original. */
   readonly #folders = new Map<string, string>();
 
-  add(folder: string): void {
-    const original = `/proc/${process.pid}/fd/${openSync(folder, 'r')}/.`;
-    throwIfError(
-      `mounting ${folder}`,
-      sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${FOLDER_CAPACITY}`),
-    );
-    cpSync(original, folder, { recursive: true, verbatimSymlinks: true });
-    this.#folders.set(folder, original);
+  /** Where nothing can be mounted, the copy lies in the run's private folder. */
+  add(folder: string, mounts: Mounts): void {
+    const original = `/proc/${process.pid}/fd/${openSync(mounts.realPath(folder), 'r')}/.`;
+    const copy = mounts.mountEmpty(folder, 0o755, `,size=${FOLDER_CAPACITY}`);
+    cpSync(original, copy, { recursive: true, verbatimSymlinks: true });
+    this.#folders.set(copy, original);
   }
 
   /** Call after all programs have ended. */

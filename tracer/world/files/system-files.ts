@@ -1,9 +1,11 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
+import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../client/protocol.ts';
 import { bootTimeOf, firstUptimeOf } from '../clock.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
+import { LOOPBACK_IPV6 } from '../network/endpoints.ts';
 import type { Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 
@@ -46,6 +48,13 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
     readWithZeroedCounts,
   ],
+  [`(/proc|${PROCESS_FOLDER})/net/if_inet6`, `${LOOPBACK_IPV6} 01 80 10 80       lo\n`],
+  // These tables have real addresses, so only their headers are shown.
+  [
+    `(/proc|${PROCESS_FOLDER})/net/((tcp|udp|raw)6?|unix|route|arp|igmp)`,
+    ({ path }) => readRealFile(path).replace(/\n.*/s, '\n'),
+  ],
+  [`(/proc|${PROCESS_FOLDER})/net/(igmp6|ipv6_route)`, ''],
   [`${PROCESS_FOLDER}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
   [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
   [`${PROCESS_FOLDER}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
@@ -62,12 +71,15 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', readWithZeroedCounts],
   ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
   ['/proc/sys/kernel/random/uuid', ({ thread }) => formatUuid(thread.process.randomBytes(16))],
-  // A node that can lose power has its own file mounted there.
   [
     '/proc/sys/kernel/random/boot_id',
-    ({ thread, world }) =>
-      world.disks.find(thread.process.group.name) ? USE_REAL_FILE : formatUuid(Buffer.alloc(16, 1)),
+    ({
+      thread: {
+        process: { group },
+      },
+    }) => formatUuid(createHash('md5').update(`${group.name} ${group.restarts}`).digest()),
   ],
+  ['/proc/sys/kernel/hostname|/etc/hostname', ({ thread }) => `${thread.process.group.hostName}\n`],
   ['/proc/sys/kernel/random/entropy_avail', '256\n'],
   ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', USE_REAL_FILE],
   // A program from an image has its own /sys, so it gets a copy of the file.
@@ -82,7 +94,7 @@ const HARNESS_RULES = FILE_RULES.slice(0, 1);
 
 /** Returns what `thread` gets when it opens the absolute path `rawPath`. */
 export function emulateSystemFile(rawPath: string, thread: Thread, world: World): FileContents {
-  if (!/^\/(proc|sys|etc\/mtab)/.test(rawPath)) return USE_REAL_FILE;
+  if (!/^\/(proc|sys|etc\/(mtab|hostname))/.test(rawPath)) return USE_REAL_FILE;
   const { pid } = thread.process;
   const path = rawPath
     .replace(/^\/proc\/self(?=\/|$)/, `/proc/${pid}`)

@@ -3,7 +3,7 @@
  * address. That copy also keeps the port in use after the program has closed the socket or has ended.
  */
 import type { Descriptor } from '../descriptors.ts';
-import { localAddressOf, portOf } from './sockets.ts';
+import type { Binding } from './bindings.ts';
 import type { Timers } from '../timers.ts';
 
 interface DelayedDatagram {
@@ -21,8 +21,13 @@ export class DelayedDatagrams {
     this.#timers = timers;
   }
 
-  /** Calls `send` with a copy of `socket` at the virtual time `at`. `owner` names the sender's node. */
-  add(socket: Descriptor, owner: string, at: number, send: (copy: Descriptor) => void): void {
+  /** Calls `send` with a copy of `socket` at the virtual time `at`. */
+  add(
+    socket: Descriptor,
+    { machine: owner, port }: Binding,
+    at: number,
+    send: (copy: Descriptor) => void,
+  ): void {
     const copy = socket.duplicate();
     const deliver = (): void => {
       cancel();
@@ -30,7 +35,7 @@ export class DelayedDatagrams {
       send(copy);
       copy.close();
     };
-    const datagram = { owner, port: portOf(localAddressOf(socket)), deliver };
+    const datagram = { owner, port, deliver };
     const cancel = this.#timers.set(at, deliver);
     this.#pendingDatagrams.add(datagram);
   }

@@ -1,7 +1,8 @@
 /** The state of each directed link between two endpoints, and the link that a socket uses. */
 import type { CutMode, Link, Shape } from '../../../nemesis/host.ts';
 import type { Descriptor } from '../descriptors.ts';
-import { hostOf, localAddressOf, peerAddressOf } from './sockets.ts';
+import type { Route } from './bindings.ts';
+import type { Router } from './router.ts';
 
 export interface LinkState extends Link {
   cutMode: CutMode | undefined;
@@ -12,10 +13,13 @@ export interface LinkState extends Link {
 }
 
 export class Links {
-  /** Endpoints by address. Traffic from or to other addresses is never affected. */
-  endpoints: Readonly<Record<string, string>> = {};
+  readonly #router: Router;
   readonly #states = new Map<string, LinkState>();
   readonly #linkByConnection = new WeakMap<Descriptor, LinkState | null>();
+
+  constructor(router: Router) {
+    this.#router = router;
+  }
 
   get hasFaults(): boolean {
     for (const { cutMode, shape } of this.#states.values())
@@ -45,17 +49,15 @@ export class Links {
   linkOfConnection(socket: Descriptor): LinkState | undefined {
     const cached = this.#linkByConnection.get(socket);
     if (cached !== undefined) return cached ?? undefined;
-    const peer = peerAddressOf(socket);
-    const link = peer && this.linkToAddress(peer, socket, undefined);
-    if (peer !== undefined) this.#linkByConnection.set(socket, link ?? null);
+    const route = this.#router.bindings.routeOf(socket);
+    const link = route && this.linkOf(route);
+    if (route !== undefined) this.#linkByConnection.set(socket, link ?? null);
     return link;
   }
 
-  /** Returns the link from a socket to `address`. A socket without an address of its own belongs to `owner`. */
-  linkToAddress(address: Buffer, socket: Descriptor, owner: string | undefined): LinkState | undefined {
-    const local = hostOf(localAddressOf(socket));
-    const from = local === '0.0.0.0' ? owner : this.endpoints[local];
-    const to = this.endpoints[hostOf(address)];
+  /** Returns undefined for traffic that no fault affects. `to` is given for traffic to a group. */
+  linkOf({ local, peer }: Route, to = this.#router.layout.linkEndOf(peer.host)): LinkState | undefined {
+    const from = this.#router.layout.linkEndOf(local.host);
     return from === undefined || to === undefined || from === to ? undefined : this.get({ from, to });
   }
 }

@@ -4,7 +4,6 @@
  */
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Random } from '../../../nemesis/random.ts';
-import type { NetworkLayout } from '../../client/protocol.ts';
 import { MILLISECOND, type Clock } from '../clock.ts';
 import { DelayedDatagrams } from './delayed-datagrams.ts';
 import type { Descriptor } from '../descriptors.ts';
@@ -12,36 +11,29 @@ import { errno, sys } from '../../kernel/libc.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
 import { Outbox } from './outbox.ts';
-import {
-  disconnect,
-  hostOf,
-  localAddressOf,
-  portOf,
-  send,
-  socketTypeOf,
-  copyAddressWithHost,
-  copyAddressWithPort,
-} from './sockets.ts';
+import { encodeEndpoint } from './endpoints.ts';
+import { LocalNames } from './local-names.ts';
+import { Router, type Path } from './router.ts';
+import { disconnect, send, socketTypeOf } from './sockets.ts';
 import type { Timers } from '../timers.ts';
 
-const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
 const RESEND_DELAY_MS = 200;
 const REORDER_DELAY_MS = 10;
 /** The size of a segment without data. */
 const SEGMENT_HEADER_SIZE = 60;
-/** First bytes of IPv4 addresses. */
-const [LOOPBACK, MULTICAST] = [127, 224];
 const RANDOM_RESOLUTION = 1 << 30;
 
 interface ConnectAttempt {
   readonly socket: Descriptor;
-  readonly address: Buffer;
+  readonly path: Path;
   readonly link: LinkState;
 }
 
 export class Network {
-  readonly links = new Links();
+  readonly router = new Router();
+  readonly localNames = new LocalNames();
+  readonly links = new Links(this.router);
   readonly moments = new NetworkMoments(this.links);
   readonly datagrams: DelayedDatagrams;
   readonly #clock: Clock;
@@ -51,21 +43,12 @@ export class Network {
   readonly #outboxes = new Map<string, Outbox>();
   /** Connection attempts that wait for a link to heal. */
   #pendingConnects: ConnectAttempt[] = [];
-  #blackholeAddress = '';
-  #harnessAddress = '';
-  #ports = 0;
 
   constructor(clock: Clock, timers: Timers, random: Random) {
     this.#clock = clock;
     this.#timers = timers;
     this.#random = random;
     this.datagrams = new DelayedDatagrams(timers);
-  }
-
-  configure({ endpoints, blackhole, harness }: NetworkLayout): void {
-    this.links.endpoints = endpoints;
-    this.#blackholeAddress = blackhole;
-    this.#harnessAddress = harness;
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
@@ -90,32 +73,6 @@ export class Network {
     });
   }
 
-  /** Binds to the next free port, where the kernel would pick one at random. Returns the result of `bind`. */
-  bindToNextPort(socket: Descriptor, address = localAddressOf(socket)): number {
-    let result = -errno.EADDRINUSE;
-    for (let tries = 0; tries < EPHEMERAL_PORTS.count && result === -errno.EADDRINUSE; tries++) {
-      const port = EPHEMERAL_PORTS.first + (this.#ports++ % EPHEMERAL_PORTS.count);
-      result = sys.bind(socket.fd, copyAddressWithPort(address, port), address.length);
-    }
-    return result;
-  }
-
-  ensurePort(socket: Descriptor): void {
-    if (portOf(localAddressOf(socket)) === 0) this.bindToNextPort(socket);
-  }
-
-  /**
-   * Whether a node's packets to `address` would leave the sandbox. The router refuses those, but limits the rate of its
-   * refusals in real time.
-   */
-  isExternalAddress(address: Buffer): boolean {
-    const host = hostOf(address);
-    if (this.#blackholeAddress === '' || host === '' || Object.hasOwn(this.links.endpoints, host))
-      return false;
-    const first = parseInt(host);
-    return first !== 0 && first !== LOOPBACK && first < MULTICAST && host !== this.#harnessAddress;
-  }
-
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
   cutModeEitherWay(link: LinkState): CutMode | undefined {
     return link.cutMode ?? this.links.get({ from: link.to, to: link.from }).cutMode;
@@ -130,14 +87,14 @@ export class Network {
   }
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
-  connectLater(socket: Descriptor, address: Buffer, link: LinkState): number {
-    const result = sys.connect(
-      socket.fd,
-      copyAddressWithHost(address, this.#blackholeAddress),
-      address.length,
+  connectLater(socket: Descriptor, path: Path, link: LinkState): number {
+    const address = encodeEndpoint(
+      this.router.bindings.reservedPort.blackhole(),
+      socketTypeOf(socket).family,
     );
+    const result = sys.connect(socket.fd, address, address.length);
     this.#pendingConnects = this.#pendingConnects.filter((attempt) => attempt.socket.fd >= 0);
-    if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, address, link });
+    if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, path, link });
     return result;
   }
 
@@ -160,25 +117,29 @@ export class Network {
     return sent;
   }
 
-  /** Returns false if the kernel should send the datagram unchanged. */
-  takeDatagram(socket: Descriptor, bytes: Buffer, address: Buffer, owner: string): boolean {
-    const link = this.links.linkToAddress(address, socket, owner);
-    if (link === undefined) return false;
-    const { cutMode, shape } = link;
-    link.offeredBytes += bytes.length;
-    if (cutMode !== undefined) return true;
-    if (shape === null) {
-      link.deliveredBytes += bytes.length;
-      return false;
-    }
-    if (this.#faultOccurs(link, shape.loss)) return true;
-    for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
-      const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0);
-      this.datagrams.add(socket, owner, at, (copy) => {
-        if (link.cutMode === undefined) link.deliveredBytes += Math.max(0, send(copy, bytes, address));
-      });
-    }
-    return true;
+  /** Returns a negative error number on failure. Each machine of a group gets its copy over its own link. */
+  sendDatagram(socket: Descriptor, bytes: Buffer, path: Path, flags: number): number {
+    const results = this.router.recipients(socket, path).map((machine) => {
+      const deliver = (sender: Descriptor): number =>
+        this.router.deliver(sender, bytes, path, machine, flags);
+      const link = this.links.linkOf(path, this.router.machineAt(path) === undefined ? machine : undefined);
+      if (link === undefined) return deliver(socket);
+      const arrive = (sender: Descriptor): number => {
+        const sent = link.cutMode === undefined ? deliver(sender) : 0;
+        link.deliveredBytes += Math.max(0, sent);
+        return sent;
+      };
+      const { shape } = link;
+      link.offeredBytes += bytes.length;
+      if (shape === null || link.cutMode !== undefined) return arrive(socket);
+      if (this.#faultOccurs(link, shape.loss)) return 0;
+      for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
+        const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0);
+        this.datagrams.add(socket, path.from, at, arrive);
+      }
+      return 0;
+    });
+    return Math.min(0, ...results);
   }
 
   /** Returns true if the shutdown will happen later, behind the held data. */
@@ -233,10 +194,11 @@ export class Network {
 
   #onLinksChanged(): void {
     for (const outbox of [...this.#outboxes.values()]) outbox.flush();
-    this.#pendingConnects = this.#pendingConnects.filter(({ socket, address, link }) => {
+    this.#pendingConnects = this.#pendingConnects.filter(({ socket, path, link }) => {
       if (socket.fd < 0) return false;
       if (this.cutModeEitherWay(link) !== undefined) return true;
       disconnect(socket);
+      const address = this.router.open(socket, path);
       sys.connect(socket.fd, address, address.length);
       return false;
     });

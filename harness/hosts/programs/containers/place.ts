@@ -21,16 +21,24 @@ export type SandboxRuntime =
 /** Places that have worked, so that the runs of an exploration do not repeat the trial. */
 const verifiedRuntimes = new Map<string, SandboxRuntime>();
 
-export async function resolveSandboxRuntime({ hasImages }: MachineNeeds): Promise<SandboxRuntime> {
+/** `isTraced` is true for the tracer, which needs namespaces only for images. */
+export async function resolveSandboxRuntime(
+  { hasImages }: MachineNeeds,
+  isTraced = false,
+): Promise<SandboxRuntime> {
   const choice = process.env[SANDBOX_RUNTIME_ENV_VAR] ?? '';
+  if (isTraced && !hasImages && ['', 'namespaces'].includes(choice)) return { kind: 'namespaces' };
   const key = JSON.stringify([choice, hasImages]);
   const place = verifiedRuntimes.get(key) ?? (await chooseSandboxRuntime(choice, hasImages));
   if (place.kind !== 'none') verifiedRuntimes.set(key, place);
   return place;
 }
 
-export async function sandboxRuntimeAvailability(needs: MachineNeeds): Promise<Availability> {
-  const place = await resolveSandboxRuntime(needs);
+export async function sandboxRuntimeAvailability(
+  needs: MachineNeeds,
+  isTraced = false,
+): Promise<Availability> {
+  const place = await resolveSandboxRuntime(needs, isTraced);
   return place.kind === 'none' ? { available: false, why: place.why } : { available: true };
 }
 

@@ -1,25 +1,19 @@
-/** The backend of host `lockstep`. Nodes live in the same namespaces as on `netns`; the tracer injects the faults. */
+/** The backend of host `lockstep`. The tracer gives the nodes their addresses and host names, and injects the faults. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import {
-  addressOf,
-  BLACKHOLE_ADDRESS,
-  STATUS_SOURCE_ADDRESS,
-} from '../../../../platform/sandbox/addresses.ts';
-import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
+import { Processes } from '../../../../platform/os/processes.ts';
+import { addressOf, STATUS_SOURCE_ADDRESS } from '../../../../platform/sandbox/addresses.ts';
+import { hostsFile, isSafeToHide, placeOfPrivateFolder, SHARED_MEMORY } from '../netns/mounts.ts';
+import { SandboxedNodes, type SandboxedNodesOptions } from '../netns/sandboxed-nodes.ts';
 import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../nodes/backend.ts';
 import type { DiskOptions } from '../fuse/disk.ts';
 import { delegateSetup } from '../../../../platform/sandbox/setup-command.ts';
-import {
-  MomentWatches,
-  NODE_VARIABLE,
-  TCP_TUNING,
-  TRACER_FOLDER,
-  request,
-} from '../../../../tracer/index.ts';
+import { MomentWatches, NODE_VARIABLE, TRACER_FOLDER, request } from '../../../../tracer/index.ts';
 
-export class LockstepBackend extends NodeNamespaces implements Backend {
+export class LockstepBackend extends SandboxedNodes implements Backend {
   readonly startsAtOnce = true;
   readonly #momentWatches = new MomentWatches();
   readonly functions: Backend['functions'] = {
@@ -27,24 +21,29 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     problemWith: (name, nodes) => request('problemWithFunction', name, nodes) ?? undefined,
   };
 
-  constructor(options: NodeNamespacesOptions) {
-    super(options, TCP_TUNING);
+  constructor(options: SandboxedNodesOptions) {
+    super(options);
     delegateSetup((argv, input) => request('runSetup', argv, input));
   }
 
-  override async setUp(): Promise<void> {
-    await super.setUp();
+  async setUp(): Promise<void> {
+    this.checkNodes('lockstep');
+    const place = placeOfPrivateFolder(this.neededPaths);
+    request('mountEmpty', place);
+    this.folder = join(place, 'faultline');
+    mkdirSync(this.folder);
+    writeFileSync(join(this.folder, 'hosts'), hostsFile(this));
+    request('bind', join(this.folder, 'hosts'), '/etc/hosts');
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this), end] as const);
-    request('setNetwork', {
-      endpoints: Object.fromEntries(endpoints),
-      harness: STATUS_SOURCE_ADDRESS,
-      blackhole: BLACKHOLE_ADDRESS,
-    });
+    request('setNetwork', { endpoints: Object.fromEntries(endpoints), harness: STATUS_SOURCE_ADDRESS });
   }
 
-  override shortPathTo(folder: string, node: NodeId): Promise<string> {
+  async shortPathTo(folder: string, node: NodeId): Promise<string> {
+    const path = join(this.folder, node);
     request('keepInMemory', folder);
-    return super.shortPathTo(folder, node);
+    mkdirSync(path);
+    request('bind', folder, path);
+    return path;
   }
 
   override containerSupport(): ContainerSupport {
@@ -55,9 +54,11 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     };
   }
 
-  override sandboxOf(node: NodeId): NodeSandbox {
+  sandboxOf(node: NodeId): NodeSandbox {
     return {
-      ...super.sandboxOf(node),
+      processes: new Processes(() => request('processesOf', node)),
+      commandPrefix: [],
+      onSpawned: () => undefined,
       env: { [NODE_VARIABLE]: node },
       clock: {
         set: async (skew) => request('skew', node, skew),
@@ -67,9 +68,18 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     };
   }
 
-  override async boot(node: NodeId): Promise<NodeBoot> {
-    const boot = await super.boot(node);
-    return { ...boot, restart: () => boot.restart().then(() => request('restartMachine', node)) };
+  async boot(node: NodeId): Promise<NodeBoot> {
+    const emptySharedMemory = (): void => {
+      if (isSafeToHide(SHARED_MEMORY, this.neededPaths)) request('emptySharedMemory', node, SHARED_MEMORY);
+    };
+    emptySharedMemory();
+    return {
+      wrapper: () => [],
+      async restart() {
+        emptySharedMemory();
+        request('restartMachine', node);
+      },
+    };
   }
 
   async disk(

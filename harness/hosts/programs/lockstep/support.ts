@@ -25,7 +25,7 @@ const TRIAL_TIMEOUT_MS = 60_000;
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
-  if (needs !== undefined) return sandboxRuntimeAvailability(needs);
+  if (needs !== undefined) return sandboxRuntimeAvailability(needs, true);
   return machineIsolation().pids ? { available: true } : sandboxAvailability();
 }
 

@@ -11,11 +11,16 @@ import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../../../../pla
 const TMPFS_CANDIDATES = ['/run', '/media', '/srv', '/mnt'];
 export const SHARED_MEMORY = '/dev/shm';
 
-/** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
-export async function createPrivateFolder(needed: readonly string[]): Promise<string> {
+/** Returns the folder to cover. `needed` lists paths that must stay visible. */
+export function placeOfPrivateFolder(needed: readonly string[]): string {
   const place = TMPFS_CANDIDATES.find((folder) => isSafeToHide(folder, needed));
   if (place === undefined)
     throw new Error(`none of ${TMPFS_CANDIDATES.join(', ')} is usable as a mount point`);
+  return place;
+}
+
+export async function createPrivateFolder(needed: readonly string[]): Promise<string> {
+  const place = placeOfPrivateFolder(needed);
   await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
   const folder = join(place, 'faultline');
   mkdirSync(folder);
@@ -34,13 +39,17 @@ export function isSafeToHide(folder: string, needed: readonly string[]): boolean
 
 /** Makes the node names and `clients` resolve for every program in the sandbox. */
 export async function addHostNames(run: AddressedNodes, folder: string): Promise<void> {
+  const file = join(folder, 'hosts');
+  writeFileSync(file, hostsFile(run));
+  await bindMount(file, '/etc/hosts');
+}
+
+export function hostsFile(run: AddressedNodes): string {
   const names = run.nodes.map((node) =>
     [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
   );
-  const file = join(folder, 'hosts');
   const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
-  writeFileSync(file, `${lines.join('\n')}\n`);
-  await bindMount(file, '/etc/hosts');
+  return `${lines.join('\n')}\n`;
 }
 
 /** Bind-mounts a file or folder. */

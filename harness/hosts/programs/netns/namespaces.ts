@@ -6,17 +6,11 @@ import { Disk, type DiskOptions } from '../fuse/disk.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { addressOf } from '../../../../platform/sandbox/addresses.ts';
 import { Network } from './network.ts';
-import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
+import { NodeNamespaces } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';
-import type { TcpTuning } from '../../../../platform/sandbox/setup-script.ts';
+import type { SandboxedNodesOptions } from './sandboxed-nodes.ts';
 
-/**
- * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by
- * as long as the cut lasted.
- */
-const TCP_TUNING: TcpTuning = { settings: { 'ipv4/tcp_rto_max_ms': '1000' }, routeOptions: '' };
-
-export interface NamespacesOptions extends NodeNamespacesOptions {
+export interface NamespacesOptions extends SandboxedNodesOptions {
   /** Whether the run uses slow or lossy links. */
   readonly isShaped: boolean;
 }
@@ -27,7 +21,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
   #shaper: Promise<Shaper> | undefined;
 
   constructor(options: NamespacesOptions) {
-    super(options, TCP_TUNING);
+    super(options);
     this.#isShaped = options.isShaped;
     this.#network = new Network(options);
   }

@@ -9,13 +9,11 @@ import type { NodeId } from '../../../../systems/contract.ts';
 import { runSetup } from '../../../../platform/sandbox/setup-command.ts';
 import {
   addressOf,
-  BLACKHOLE_ADDRESS,
   CLIENTS_ADDRESS,
   GATEWAY_ADDRESS,
   STATUS_SOURCE_ADDRESS,
   type AddressedNodes,
 } from '../../../../platform/sandbox/addresses.ts';
-import { setupScript, type TcpTuning } from '../../../../platform/sandbox/setup-script.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;
@@ -26,12 +24,7 @@ export function namespaceFile(folder: string, node: NodeId): string {
 }
 
 /** `folder` receives the namespace files. */
-export async function connectNamespaces(
-  run: AddressedNodes,
-  folder: string,
-  tcpTuning: TcpTuning,
-): Promise<void> {
-  const { routeOptions } = tcpTuning;
+export async function connectNamespaces(run: AddressedNodes, folder: string): Promise<void> {
   const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),
     address: addressOf(node, run),
@@ -51,27 +44,31 @@ export async function connectNamespaces(
       `link set ${device} up`,
       `addr add ${GATEWAY_ADDRESS}/32 dev ${device}`,
       `neighbor add ${address} lladdr ${far} dev ${device}`,
-      `route add ${address} dev ${device} src ${CLIENTS_ADDRESS} ${routeOptions}`,
+      `route add ${address} dev ${device} src ${CLIENTS_ADDRESS}`,
     ]),
-    // Route the black hole address to the first node with a wrong hardware address, so that the node discards the
-    // packets.
-    `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
-    `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
   ];
-  await runSetup(['sh'], setupScript(tcpTuning, router));
+  await runSetup(['sh'], setupScript(router));
   await Promise.all(
     cables.map(({ file, address, near }) => {
-      const input = setupScript(tcpTuning, [
+      const input = setupScript([
         `addr add ${address}/32 dev eth0`,
         'link set eth0 up',
         `neighbor add ${GATEWAY_ADDRESS} lladdr ${near} dev eth0`,
         `route add ${GATEWAY_ADDRESS} dev eth0 scope link`,
-        `route add default via ${GATEWAY_ADDRESS} src ${address} ${routeOptions}`,
-        `route replace local ${address} dev eth0 table local src ${address} ${routeOptions}`,
+        `route add default via ${GATEWAY_ADDRESS} src ${address}`,
       ]);
       return runSetup(['nsenter', `--net=${file}`, 'sh'], input);
     }),
   );
+}
+
+/**
+ * Returns a script that starts the loopback device and runs `ip`. It also caps TCP's retransmission timeout, on kernels
+ * that support this. Otherwise exponential backoff can delay recovery by as long as the cut lasted.
+ */
+function setupScript(ipCommands: readonly string[]): string {
+  const batch = ['link set lo up', ...ipCommands].join('\n');
+  return `echo 1000 2>/dev/null >/proc/sys/net/ipv4/tcp_rto_max_ms\nip -batch - <<END || exit 1\n${batch}\nEND\n`;
 }
 
 function hardwareAddress(side: number, number: number): string {

@@ -31,7 +31,7 @@ export async function setUpSandbox(plan: Plan, options: SandboxSetupOptions): Pr
   if (hosts[plan.host].runsImages !== true) return { plan, container: undefined };
   const notice = (text: string): void => options.onEvent({ kind: 'notice', text });
   const needs = { hasImages: hasImages(plan.system.described ?? plan.system.extension) };
-  const place = await resolveSandboxRuntime(needs);
+  const place = await resolveSandboxRuntime(needs, hosts[plan.host].isDeterministic);
   if (place.kind === 'none') throw new SetupError(`host ${plan.host} is not available: ${place.why}`);
   const container = place.kind === 'container' ? place.container : undefined;
   if (place.kind === 'container') {

@@ -1,0 +1,44 @@
+/** Internet addresses with a port, and their encoding as `sockaddr_in` and `sockaddr_in6`. */
+
+export const [AF_UNIX, AF_INET, AF_INET6] = [1, 2, 10];
+export const [ANY_IPV4, LOOPBACK_IPV4] = ['0.0.0.0', '127.0.0.1'];
+export const [ANY_IPV6, LOOPBACK_IPV6] = ['0'.repeat(32), '1'.padStart(32, '0')];
+const IPV4_MAPPED = '00000000000000000000ffff';
+/** The shortest address that the kernel accepts in each family. */
+export const MIN_ADDRESS_LENGTH: Readonly<Record<number, number>> = { [AF_INET]: 16, [AF_INET6]: 24 };
+
+export interface Endpoint {
+  /** An IPv4 address in dotted form, even if it was mapped to IPv6, or an IPv6 address as 32 hexadecimal digits. */
+  readonly host: string;
+  readonly port: number;
+}
+
+export const isIpv4 = (host: string): boolean => host.includes('.');
+export const isWildcard = (host: string): boolean => host === ANY_IPV4 || host === ANY_IPV6;
+export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === LOOPBACK_IPV6;
+export const isMulticast = (host: string): boolean => isIpv4(host) && parseInt(host) >> 4 === 14;
+
+/** Takes the 4 or 16 bytes of an address. */
+export function decodeHost(bytes: Buffer): string {
+  const digits = bytes.toString('hex');
+  return bytes.length === 4 || digits.startsWith(IPV4_MAPPED) ? bytes.subarray(-4).join('.') : digits;
+}
+
+export function encodeHost(host: string, family: number): Buffer {
+  if (!isIpv4(host)) return Buffer.from(host, 'hex');
+  const bytes = Buffer.from(host.split('.').map(Number));
+  return family === AF_INET ? bytes : Buffer.concat([Buffer.from(IPV4_MAPPED, 'hex'), bytes]);
+}
+
+export function decodeEndpoint(address: Buffer, family = address.readUInt16LE()): Endpoint {
+  const host = decodeHost(family === AF_INET ? address.subarray(4, 8) : address.subarray(8, 24));
+  return { host, port: address.readUInt16BE(2) };
+}
+
+export function encodeEndpoint({ host, port }: Endpoint, family: number): Buffer {
+  const address = Buffer.alloc(family === AF_INET ? 16 : 28);
+  address.writeUInt16LE(family);
+  address.writeUInt16BE(port, 2);
+  encodeHost(host, family).copy(address, family === AF_INET ? 4 : 8);
+  return address;
+}

@@ -1,0 +1,64 @@
+/** Which machine has which address. A machine is a node, or else that of the clients, the driver and a plain command. */
+import { CLIENTS } from '../../../nemesis/host.ts';
+import type { NetworkLayout } from '../../client/protocol.ts';
+import type { Group } from '../thread.ts';
+import { isIpv4, isLoopback, isMulticast, isWildcard, LOOPBACK_IPV4, LOOPBACK_IPV6 } from './endpoints.ts';
+
+const BROADCAST = '255.255.255.255';
+export const PREFIX_LENGTH = 24;
+
+export const broadcastOf = (address: string): string => address.replace(/\d+$/, '255');
+
+export class Layout {
+  #machineByAddress = new Map<string, string>();
+  #addressByMachine = new Map<string, string>();
+  #harnessAddress = '';
+
+  configure({ endpoints, harness }: NetworkLayout): void {
+    this.#machineByAddress = new Map(Object.entries(endpoints));
+    this.#addressByMachine = new Map(
+      Object.entries(endpoints).map(([address, machine]) => [machine, address]),
+    );
+    this.#harnessAddress = harness;
+  }
+
+  get machines(): readonly string[] {
+    return [...new Set([...this.#addressByMachine.keys(), CLIENTS])];
+  }
+
+  machineOf({ name }: Group): string {
+    return this.#addressByMachine.has(name) ? name : CLIENTS;
+  }
+
+  /** Returns undefined for the machine of a plain command, which has only a loopback device. */
+  addressOf(machine: string): string | undefined {
+    return this.#addressByMachine.get(machine);
+  }
+
+  /** Returns the end of a link that `host` stands for. Faults do not affect other addresses. */
+  linkEndOf(host: string): string | undefined {
+    return this.#machineByAddress.get(host);
+  }
+
+  /** Returns the machine that `machine` reaches at `host`, or undefined if there is none in the run. */
+  ownerOf(host: string, machine: string): string | undefined {
+    if (isLoopback(host) || isWildcard(host)) return machine;
+    return host === this.#harnessAddress ? CLIENTS : this.#machineByAddress.get(host);
+  }
+
+  isBroadcast(host: string, machine: string): boolean {
+    const isOfSubnet = host === broadcastOf(this.addressOf(machine) ?? LOOPBACK_IPV4);
+    return host === BROADCAST || (isOfSubnet && !this.#machineByAddress.has(host));
+  }
+
+  /** Returns whether a datagram to `host` may reach many sockets. */
+  isGroup(host: string, machine: string): boolean {
+    return isMulticast(host) || this.isBroadcast(host, machine);
+  }
+
+  /** Returns the source address of a socket that is not bound to one. */
+  sourceFor(destination: string, machine: string): string {
+    if (!isIpv4(destination)) return LOOPBACK_IPV6;
+    return isLoopback(destination) ? LOOPBACK_IPV4 : (this.addressOf(machine) ?? LOOPBACK_IPV4);
+  }
+}
