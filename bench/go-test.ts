@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openPackage } from '../harness/run/go/go-package.ts';
-import { runSeeds } from '../harness/run/command/seed-loop.ts';
 import { wasmEngine } from '../harness/run/go/wasm/engine.ts';
 
 const TARGET_SPEED = 20;
@@ -27,16 +26,14 @@ const cpuAtStart = process.cpuUsage();
 try {
   const engine = await wasmEngine(await openPackage(path, scratchFolder), options);
   const { signal } = new AbortController();
-  const tally = await runSeeds(engine, {
-    firstSeed: 1,
-    seeds: Number(seeds),
-    jobs: 1,
-    failFast: false,
-    knownSignatures: new Set(),
-    maxUnknown: 0,
-    signal,
-    onRun() {},
-  });
+  const tally = { runs: 0, failed: 0, virtualMs: 0 };
+  for (let seed = 1; seed <= Number(seeds); seed++)
+    for (const test of engine.tests) {
+      const { status, virtualMs } = await engine.run({ test, seed }, signal);
+      tally.runs++;
+      tally.failed += Number(status !== 'passed');
+      tally.virtualMs += virtualMs;
+    }
   const { user, system } = process.cpuUsage(cpuAtStart);
   await engine.close();
   const [virtual, cpu] = [tally.virtualMs / 1000, (user + system) / 1e6];

@@ -8,7 +8,10 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../harne
 import { CampaignFolder } from '../../harness/campaign/folder/campaign-folder.ts';
 import { explore } from '../../harness/campaign/explore.ts';
 import { hasVerdict } from '../../harness/campaign/report/failures.ts';
-import type { JudgedSeed } from '../../harness/campaign/outcome.ts';
+import { runCampaign } from '../../harness/campaign/campaign.ts';
+import { replayCommandFor } from '../../harness/store/follow-up-commands.ts';
+import { seedAt } from '../../harness/campaign/shards/shard.ts';
+import type { Judged, Subject } from '../../harness/run/subject.ts';
 import { buildSpace } from '../../harness/campaign/space/space.ts';
 import type { SeedRunnerPool } from '../../harness/campaign/workers/threads.ts';
 import type { Finding } from '../../harness/judge/findings/finding.ts';
@@ -17,7 +20,6 @@ import { runPlan } from '../../harness/run/plan/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type BugTarget } from './agenda.ts';
 import type { Row, SearchMethod } from './rows.ts';
-import { shellWord } from '../../platform/text/shell-words.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;
@@ -54,9 +56,11 @@ export async function searchForBug(
   const found =
     file === undefined
       ? NOT_FOUND
-      : await (
-          searchMethod === 'swarm' ? searchWithSwarm : isSimulator(host) ? searchWithSeeds : searchOnProcesses
-        )(loadPlanWithBug(file, bugTarget, host, first, options.catalogue), first, options);
+      : await (searchMethod === 'swarm' ? searchWithSwarm : searchWithSeeds)(
+          loadPlanWithBug(file, bugTarget, host, first, options.catalogue),
+          first,
+          options,
+        );
   return {
     system,
     bug,
@@ -126,56 +130,50 @@ async function searchWithSwarm(
   };
 }
 
-/** Simulates the unchanged plan with consecutive seeds, on all threads. */
+/** Runs the unchanged plan with consecutive seeds: simulated on all threads, or on processes one at a time. */
 async function searchWithSeeds(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
-  const { jobs, threads, signal, onSeeds } = options;
-  const deadline = performance.now() + options.duration;
-  const stop = new AbortController();
-  const any = AbortSignal.any([signal, stop.signal]);
-  let next = 0;
-  let [seeds, virtual] = [0, 0];
-  let violation: { readonly plan: Plan; readonly outcome: JudgedSeed } | undefined;
-  const runSeedLoop = async (): Promise<void> => {
-    while (!any.aborted && next < options.seeds && performance.now() < deadline) {
-      const candidate = { ...plan, seed: (first + next++) % 2 ** 32 };
-      const outcome = await threads.run(candidate, any);
-      if (outcome.kind === 'aborted') return;
-      onSeeds(++seeds);
-      if (outcome.kind !== 'judged') {
-        process.stderr.write(`${plan.name}, seed ${candidate.seed}: ${outcome.kind}\n`);
-        continue;
-      }
-      virtual += outcome.virtual;
-      if (outcome.verdict !== 'invalid') continue;
-      violation ??= { plan: candidate, outcome };
-      stop.abort();
-    }
-  };
-  await Promise.all(Array.from({ length: jobs }, runSeedLoop));
-  if (violation === undefined) return { ...NOT_FOUND, seeds, virtual };
-  const saved = savePlan(violation.plan, plan, options);
-  return { found: true, seeds, virtual, saved, ...summarizeFindings(violation.outcome.findings) };
+  const { threads, signal, duration, onSeeds } = options;
+  const isSimulated = isSimulator(plan.host);
+  const seeds = isSimulated ? options.seeds : options.tries;
+  let found: Pick<Row, 'found' | 'saved' | 'checkers' | 'summary'> | undefined;
+  const { tally } = await runCampaign<Plan, Judged>({
+    subject: isSimulated ? threads : subjectOnProcesses(options.resultsFolder),
+    strategy: { caseAt: (index) => (index < seeds ? { ...plan, seed: seedAt(first, index) } : undefined) },
+    jobs: isSimulated ? options.jobs : 1,
+    duration,
+    signal,
+    knownSignatures: new Set(),
+    describe: ({ testCase }) => ({ seed: testCase.seed }),
+    endsAt: ({ status }) => status === 'invalid',
+    onCase({ testCase, outcome, status, failures }, results) {
+      onSeeds(results.tally.seeds);
+      if (outcome.kind !== 'judged')
+        process.stderr.write(`${plan.name}, seed ${testCase.seed}: ${outcome.kind}\n`);
+      if (status === 'invalid')
+        found = { found: true, saved: savePlan(testCase, plan, options), ...summarizeFindings(failures) };
+    },
+  });
+  return { ...NOT_FOUND, ...found, seeds: tally.seeds, virtual: isSimulated ? tally.virtual : null };
 }
 
-/** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
-async function searchOnProcesses(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
-  const { signal, onSeeds, resultsFolder, tries, duration } = options;
-  const deadline = performance.now() + duration;
-  let runs = 0;
-  while (runs < tries && !signal.aborted && performance.now() < deadline) {
-    const candidate = { ...plan, seed: (first + runs++) % 2 ** 32 };
-    const { verdict } = await runPlan(candidate, {
-      resultsFolder,
-      signal,
-      onEvent: () => undefined,
-      reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder))}`],
-    });
-    onSeeds(runs);
-    if (verdict.verdict !== 'invalid') continue;
-    const saved = savePlan(candidate, plan, options);
-    return { found: true, seeds: runs, virtual: null, saved, ...summarizeFindings(findingsOf(verdict)) };
-  }
-  return { ...NOT_FOUND, seeds: runs, virtual: null };
+function subjectOnProcesses(resultsFolder: string): Subject<Plan, Judged> {
+  return {
+    async run(plan, signal) {
+      const { verdict } = await runPlan(plan, {
+        resultsFolder,
+        signal,
+        onEvent: () => undefined,
+        reproduce: (folder) => [replayCommandFor(folder)],
+      });
+      return {
+        kind: 'judged',
+        verdict: verdict.verdict,
+        findings: findingsOf(verdict),
+        undecided: [],
+        virtual: 0,
+      };
+    },
+  };
 }
 
 function summarizeFindings(findings: readonly Finding[]): Pick<Row, 'checkers' | 'summary'> {

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
-import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
+import { explore, type ExploreOptions } from './explore.ts';
 import { catalogue, planFrom, SMALL_PLAN } from './workers/fixtures/plans.ts';
-import type { JudgedSeed, SeedOutcome } from './outcome.ts';
+import type { JudgedSeed, PlanSubject, SeedOutcome } from './outcome.ts';
 import { buildSpace } from './space/space.ts';
 
 const searchSpace = buildSpace(planFrom(SMALL_PLAN), catalogue);
@@ -34,7 +34,7 @@ function setUpExploration(
   overrides: Partial<ExploreOptions> = {},
 ): ExplorationSetup {
   const plans: Plan[] = [];
-  const runner: SeedRunner = {
+  const runner: PlanSubject = {
     async run(plan, signal) {
       plans.push(plan);
       const outcome = await answer(plan);

@@ -1,43 +1,26 @@
-/** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
+/** The outcome of one seed of a plan. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import { detailsOf } from '../../checkers/details.ts';
-import type { Verdict } from '../../checkers/types.ts';
 import { deriveFindingKind, type Finding } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
+import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
 
-export type SeedOutcome =
-  | JudgedSeed
-  /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
-  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
-  /** The run exceeded `limit` ms of wall time, and was ended. */
-  | { readonly kind: 'hung'; readonly limit: number }
-  /** The run was aborted and is not counted. */
-  | { readonly kind: 'aborted' };
+export type SeedOutcome = Outcome<JudgedSeed>;
 
-export interface JudgedSeed {
-  readonly kind: 'judged';
-  readonly verdict: Verdict;
-  readonly findings: readonly Finding[];
-  /** The checks without a verdict, each with its reason. The most likely cause of the others comes first. */
-  readonly undecided: readonly Finding[];
+/** Runs the plan of one seed, locally or remotely. Never rejects. */
+export type PlanSubject = Subject<Plan, JudgedSeed>;
+
+export interface JudgedSeed extends Judged {
   readonly ops: number;
+  readonly events: number;
   readonly marks: { readonly [mark: string]: number };
   /** When each mark was first reached, in ms. Only simulations record this. */
   readonly markTimes?: TrialRun['markTimes'];
-  /** Faults and overlapping pairs, as returned by `faultsAndOverlaps`. */
-  readonly faults?: readonly string[];
-  /** Set if faults were injected, but none reached a node that clients depend on. */
-  readonly hitOnlyBystanders?: true;
-  /** Virtual time in ms, and the number of simulated events. */
-  readonly virtual: number;
-  readonly events: number;
-  /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
-  readonly folder?: string;
   readonly observed?: RunObservations;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
   readonly code?: RunCoverage;
@@ -84,9 +67,4 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };
-}
-
-/** Returns the run folder that was kept for a seed, if any. */
-export function folderOf(outcome: SeedOutcome): string | undefined {
-  return 'folder' in outcome ? outcome.folder : undefined;
 }

@@ -3,21 +3,23 @@ import { explainsUnknown, isDocumented, type Expectation } from '../judge/findin
 import { matchesAnySignature, type Finding } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import { describeSeedError } from './report/failures.ts';
-import type { SeedOutcome } from './outcome.ts';
+import type { Judged, LocatedFinding, Outcome } from '../run/subject.ts';
 
-export type FinishedSeed = Exclude<SeedOutcome, { kind: 'aborted' }>;
+export type Finished<Result extends Judged = Judged> =
+  | Result
+  | Exclude<Outcome, { kind: 'aborted' | 'judged' }>;
 
 export interface Triage {
   /** The member of the tally that counts the seed. */
-  readonly status: 'valid' | 'invalid' | 'known' | 'unknown' | 'crashed' | 'hung';
+  readonly status: 'valid' | 'invalid' | 'known' | 'unknown' | 'skipped' | 'crashed' | 'hung';
   /** The new findings, or the error of a seed without a verdict. */
-  readonly failures: readonly Finding[];
-  readonly knownFindings: readonly Finding[];
+  readonly failures: readonly LocatedFinding[];
+  readonly knownFindings: readonly LocatedFinding[];
 }
 
 /** `variant` is what the seed's variant expects, if anything. */
 export function triage(
-  outcome: FinishedSeed,
+  outcome: Finished,
   knownSignatures: KnownSignatures,
   variant: Expectation | undefined,
 ): Triage {
@@ -32,6 +34,7 @@ export function triage(
     knownFindings: findings.filter(isKnown),
   };
   if (divided.failures.length > 0) return { status: 'invalid', ...divided };
+  if (outcome.isSkipped) return { status: 'skipped', ...divided };
   if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };
   return { status: undecided.length === 0 || explainsUnknown(findings) ? 'known' : 'unknown', ...divided };
 }

@@ -62,3 +62,27 @@ export function inputsChangedBetween(recording: string, replay: string): readonl
       : [{ path, kind, recorded: earlier[0]!.sha256, now: sha256 }];
   });
 }
+
+export type InputDigests = { readonly [path: string]: string };
+
+const DIGEST_LENGTH = 8;
+
+/** Returns short digests of the inputs that a run has just read from this machine. */
+export function inputDigestsOf(folder: string): InputDigests {
+  const inputs = readInputs(folder).filter(({ isContained }) => isContained !== true);
+  return Object.fromEntries(inputs.map(({ path, sha256 }) => [path, sha256.slice(0, DIGEST_LENGTH)]));
+}
+
+/** Returns a function that leaves out the inputs that it was given before. */
+export function createNewInputFilter(): (inputs: InputDigests) => InputDigests {
+  const seen = new Map<string, string>();
+  return (inputs) =>
+    Object.fromEntries(
+      Object.entries(inputs).filter(([path, digest]) => seen.get(path) !== digest && seen.set(path, digest)),
+    );
+}
+
+/** Returns the paths that now have other contents. */
+export function pathsChangedSince(inputs: InputDigests): readonly string[] {
+  return Object.keys(inputs).filter((path) => hashOfFile(path)?.startsWith(inputs[path]!) === false);
+}

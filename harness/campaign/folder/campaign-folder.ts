@@ -1,46 +1,86 @@
 /**
- * Output folder of an exploration, `<out>/<plan>/explored-<time>-<seed>/`. Contains `report.json` and a runnable plan
- * for each failing seed. Created on first use.
+ * The folder of a campaign, `<parent>/explored-<time>-<seed>/`. It has `report.json`, `corpus.json`, a runnable plan for
+ * each failing seed of a plan, and the journal until the campaign has finished. It is created on first use.
  */
-import { mkdirSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeFolder } from '../../store/make-folder.ts';
-import { replaceFile } from '../../store/run-files.ts';
+import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { stringifyPlan, type Plan } from '../../plan/index.ts';
+import { makeFolder } from '../../store/make-folder.ts';
+import { replaceFile, replaceFileAtomically } from '../../store/run-files.ts';
+import type { CampaignReport } from '../report/report.ts';
+import { programVersion } from '../workers/queue/identity.ts';
+import { saveCorpus } from './corpus-file.ts';
+import { REPORT_NAME } from './find-campaigns.ts';
+import { Journal } from './journal.ts';
+import { lock, unlock } from './lock.ts';
+import { EARLIER_CORPUS_FILE, type CampaignStart } from './start.ts';
+
+export interface FinishedCampaign {
+  readonly report: CampaignReport;
+  /** Relative to the working directory. Undefined for a single seed of a test. */
+  readonly folder: string | undefined;
+  readonly startedAt: Date;
+}
 
 export class CampaignFolder {
   readonly #parent: string;
   readonly #name: string;
   #createdPath: string | undefined;
 
-  constructor(resultsFolder: string, plan: string, first: number, start: Date) {
+  /** The parent is `<resultsFolder>/<name>`. */
+  constructor(resultsFolder: string, name: string, first: number, start: Date) {
     const stamp = start
       .toISOString()
       .replace(/\.\d+Z$/, 'Z')
       .replaceAll(':', '');
-    this.#parent = join(resultsFolder, plan);
+    this.#parent = join(resultsFolder, name);
     this.#name = `explored-${stamp}-${first}`;
   }
 
-  /** Opens an existing folder, to resume an exploration. */
-  static open(path: string): CampaignFolder {
-    const folder = new CampaignFolder('', '', 0, new Date());
-    folder.#createdPath = path;
-    return folder;
+  /** Creates the folder of a new campaign, or opens that of a resumed one, and locks it. */
+  static begin(
+    { request, resumed, earlier }: CampaignStart,
+    { seed, lag, known }: { readonly seed: number; readonly lag?: number; readonly known: KnownSignatures },
+  ): { readonly folder: CampaignFolder; readonly journal: Journal } {
+    const folder = new CampaignFolder(request.parent, '', seed, new Date());
+    folder.#createdPath = resumed?.folder;
+    const path = folder.ensureCreated();
+    lock(path);
+    if (resumed !== undefined) return { folder, journal: resumed };
+    if (earlier !== undefined) saveCorpus(path, earlier, EARLIER_CORPUS_FILE);
+    const { identity } = request;
+    const head = { id: randomUUID().slice(0, 8), faultline: programVersion(), seed, identity, lag };
+    return { folder, journal: Journal.begin(path, { ...head, known: [...known] }) };
   }
 
-  /** The path of the exploration's results folder; undefined until that folder is created. */
+  /** Undefined until the folder is created. */
   get path(): string | undefined {
     return this.#createdPath;
   }
 
   /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
   savePlan(plan: Plan): string {
-    return this.#write(`${plan.seed}.yaml`, (folder) => stringifyPlan(plan, folder));
+    const file = join(this.ensureCreated(), `${plan.seed}.yaml`);
+    replaceFile(file, stringifyPlan(plan, this.ensureCreated()));
+    return file;
   }
 
-  saveReport(report: object): string {
-    return this.#write('report.json', () => `${JSON.stringify(report, null, 2)}\n`);
+  saveReport(report: object): void {
+    replaceFileAtomically(join(this.ensureCreated(), REPORT_NAME), `${JSON.stringify(report, null, 2)}\n`);
+  }
+
+  /**
+   * Ends what `begin` started. A campaign that is not `finished` can be resumed, unless it has `failed` before its first
+   * outcome. The journal of a queue is kept as the record of what its workers returned.
+   */
+  end(journal: Journal, state: 'finished' | 'interrupted' | 'failed', isQueued: boolean): void {
+    const path = this.ensureCreated();
+    if (state === 'finished' && !isQueued) journal.remove();
+    if (state === 'finished') rmSync(join(path, EARLIER_CORPUS_FILE), { force: true });
+    if (state === 'failed' && journal.isEmpty && !isQueued) rmSync(path, { recursive: true, force: true });
+    else unlock(path);
   }
 
   /** Creates the folder if necessary and returns its path. Throws file system errors. */
@@ -48,14 +88,7 @@ export class CampaignFolder {
     return (this.#createdPath ??= this.#createFolder());
   }
 
-  #write(name: string, text: (folder: string) => string): string {
-    const folder = this.ensureCreated();
-    const file = join(folder, name);
-    replaceFile(file, text(folder));
-    return file;
-  }
-
-  /** Adds a numeric suffix if another exploration started in the same second. */
+  /** Adds a numeric suffix if another campaign started in the same second. */
   #createFolder(): string {
     makeFolder(this.#parent);
     for (let n = 1; ; n++) {
@@ -68,4 +101,9 @@ export class CampaignFolder {
       }
     }
   }
+}
+
+/** Marks an error after which `--resume` continues the campaign. */
+export function asResumable(error: unknown): unknown {
+  return error instanceof Error ? Object.assign(error, { isResumable: true }) : error;
 }

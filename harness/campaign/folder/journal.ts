@@ -1,131 +1,134 @@
 /**
- * Journal of seed outcomes: `campaign.jsonl` in the exploration's folder, with one line appended per finished seed. An
- * exploration is deterministic given the same outcomes, so a killed one resumes by replaying its journal. An overnight
- * campaign writes gigabytes, so the journal is read in chunks as seeds are requested.
+ * The journal of a campaign: `campaign.jsonl` in its folder, with a header and one line for each finished case. A campaign
+ * is deterministic given the same outcomes, so a killed one resumes by replaying its journal. An overnight campaign writes
+ * gigabytes, so the journal is read in chunks as cases are requested.
  */
-import { appendFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
+import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 import { readChunksSync } from '../../../history/chunks.ts';
+import type { Judged, Outcome } from '../../run/subject.ts';
+import type { InputDigests } from '../../store/inputs.ts';
 import { isSafeFile, replaceFile } from '../../store/run-files.ts';
-import type { SeedRunner } from '../explore.ts';
-import type { SeedOutcome } from '../outcome.ts';
 
 const JOURNAL_FILE = 'campaign.jsonl';
 
 const journalHeaderSchema = z.object({
   id: z.string(),
   faultline: z.string(),
-  /** A digest of the plan's text, without its seed. */
-  plan: z.string(),
-  /** A digest of the files of the user's own system. */
-  module: z.string().optional(),
   seed: z.number(),
-  shard: z.string().optional(),
-  steer: z.boolean(),
-  /** The choices of `--variant`. */
-  variants: z.string().optional(),
-  host: z.string(),
+  /** What else decides the cases and their outcomes, each under a name that can start a sentence. */
+  identity: z.record(z.string(), z.string()).default({}),
+  /** Steering depends on these two, so a resumed campaign keeps them whatever its `--jobs` and `--known` are. */
+  lag: z.number().int().min(1).optional(),
+  known: z.array(z.string()).default([]),
 });
 
 export type JournalHeader = z.infer<typeof journalHeaderSchema>;
 
 /** `elapsed` is the campaign's wall time so far in ms, summed across resumes. */
-type JournalEntry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
+type JournalEntry = readonly [index: number, outcome: Outcome, elapsed: number];
 
 export class Journal {
   readonly folder: string;
   readonly head: JournalHeader;
-  /** Number of seeds in the journal when it was opened. */
-  readonly size: number;
-  /** Wall ms that those seeds took. */
-  readonly elapsedMs: number;
+  /** The number of outcomes in the journal when it was opened. */
+  readonly size: number = 0;
+  /** The number of cases up to the last that had an outcome then. */
+  readonly caseCount: number = 0;
+  /** Wall ms that those cases took. */
+  readonly elapsedMs: number = 0;
+  /** The files that those cases read. */
+  readonly inputs: InputDigests = {};
+  readonly #file: string;
+  readonly #now: () => number;
+  readonly #openedAt: number;
   readonly #unreadEntries: Iterator<JournalEntry>;
-  /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
-  readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
+  /** Outcomes that were read but not yet requested. Lines are in order of completion. */
+  readonly #bufferedOutcomes = new Map<number, Outcome>();
+  #hasAppended = false;
 
-  private constructor(folder: string, head: JournalHeader, size: number, elapsed: number) {
+  /** Opens the journal that has `head`. */
+  constructor(folder: string, head: JournalHeader, now = () => performance.now()) {
     this.folder = folder;
     this.head = head;
-    this.size = size;
-    this.elapsedMs = elapsed;
-    this.#unreadEntries = readJournalEntries(join(folder, JOURNAL_FILE), size);
+    this.#file = join(folder, JOURNAL_FILE);
+    let bytes = 0;
+    for (const line of readCompleteLines(this.#file)) {
+      if (bytes > 0) {
+        const entry = parseJson(line);
+        if (!Array.isArray(entry)) break;
+        this.size++;
+        this.caseCount = Math.max(this.caseCount, entry[0] + 1);
+        this.elapsedMs = entry[2];
+        Object.assign(this.inputs, entry[1].inputs);
+      }
+      bytes += Buffer.byteLength(line) + 1;
+    }
+    // Drop the end that a kill or a power loss has damaged. Its cases run again.
+    if (bytes < statSync(this.#file).size) truncateSync(this.#file, bytes);
+    this.#unreadEntries = readEntries(this.#file, this.size);
+    this.#now = now;
+    this.#openedAt = now();
   }
 
-  static begin(folder: string, head: JournalHeader): Journal {
+  static begin(folder: string, head: JournalHeader, now?: () => number): Journal {
     replaceFile(join(folder, JOURNAL_FILE), `${JSON.stringify(head)}\n`);
-    return new Journal(folder, head, 0, 0);
+    return new Journal(folder, head, now);
   }
 
-  /** Opens the newest unfinished journal under `parent`. Returns undefined if there is none. */
-  static openUnfinished(parent: string): Journal | undefined {
-    if (!existsSync(parent)) return undefined;
-    const folders = readdirSync(parent)
-      .filter((name) => name.startsWith('explored-'))
-      .sort()
-      .reverse()
-      .map((name) => join(parent, name));
-    const folder = folders.find(
-      (path) => isSafeFile(parent, join(path, JOURNAL_FILE)) && !isCampaignFinished(path),
-    );
-    return folder === undefined ? undefined : Journal.#read(folder);
+  /** Returns undefined if the folder has no readable journal. */
+  static readHeader(folder: string): JournalHeader | undefined {
+    const file = join(folder, JOURNAL_FILE);
+    const [first] = isSafeFile(folder, file) ? readCompleteLines(file) : [];
+    return journalHeaderSchema.safeParse(parseJson(first ?? '')).data;
   }
 
-  /** Wraps `runner` to replay each journaled outcome once, and to append new outcomes as they arrive. */
-  wrapRunner(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
-    const begin = now() - this.elapsedMs;
-    return {
-      run: async (plan, signal) => {
-        const recordedOutcome = this.#takeOutcome(plan.seed);
-        // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
-        if (recordedOutcome !== undefined) return setImmediate(recordedOutcome);
-        const outcome = await runner.run(plan, signal);
-        const entry: JournalEntry = [plan.seed, outcome, Math.round(now() - begin)];
-        if (outcome.kind !== 'aborted')
-          appendFileSync(join(this.folder, JOURNAL_FILE), `${JSON.stringify(entry)}\n`);
-        return outcome;
-      },
-    };
+  get isEmpty(): boolean {
+    return this.size === 0 && !this.#hasAppended;
   }
 
-  #takeOutcome(seed: number): SeedOutcome | undefined {
-    while (!this.#bufferedOutcomes.has(seed)) {
+  /** Returns the recorded outcome of a case, or calls `run` and records its outcome. */
+  async outcomeAt<Result extends Judged>(
+    index: number,
+    run: () => Promise<Outcome<Result>>,
+    signal: AbortSignal,
+  ): Promise<Outcome<Result>> {
+    const recorded = this.#takeOutcome(index) as Outcome<Result> | undefined;
+    // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
+    if (recorded !== undefined) return setImmediate(recorded);
+    const outcome = await run();
+    // A run that was cut short may have a verdict, but not that of the whole run.
+    if (outcome.kind === 'aborted' || signal.aborted) return outcome;
+    const elapsed = Math.round(this.elapsedMs + this.#now() - this.#openedAt);
+    appendFileSync(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`);
+    this.#hasAppended = true;
+    return outcome;
+  }
+
+  remove(): void {
+    this.#unreadEntries.return?.();
+    rmSync(this.#file, { force: true });
+  }
+
+  #takeOutcome(index: number): Outcome | undefined {
+    while (!this.#bufferedOutcomes.has(index)) {
       const next = this.#unreadEntries.next();
       if (next.done) return undefined;
       this.#bufferedOutcomes.set(next.value[0], next.value[1]);
     }
-    const outcome = this.#bufferedOutcomes.get(seed);
-    this.#bufferedOutcomes.delete(seed);
+    const outcome = this.#bufferedOutcomes.get(index);
+    this.#bufferedOutcomes.delete(index);
     return outcome;
-  }
-
-  static #read(folder: string): Journal | undefined {
-    const file = join(folder, JOURNAL_FILE);
-    let first: string | undefined;
-    let last = '';
-    let lines = 0;
-    let bytes = 0;
-    for (const line of readCompleteLines(file)) {
-      first ??= line;
-      last = line;
-      lines++;
-      bytes += Buffer.byteLength(line) + 1;
-    }
-    // Drop a partial last line left by a kill. Its seed runs again.
-    if (bytes < statSync(file).size) truncateSync(file, bytes);
-    const head = journalHeaderSchema.safeParse(first ? JSON.parse(first) : undefined);
-    if (!head.success) return undefined;
-    const elapsed = lines > 1 ? (JSON.parse(last) as JournalEntry)[2] : undefined;
-    return new Journal(folder, head.data, lines - 1, elapsed ?? 0);
   }
 }
 
 /** Yields the first `count` entries after the header, ignoring those appended since. */
-function* readJournalEntries(file: string, count: number): Generator<JournalEntry> {
+function* readEntries(file: string, count: number): Generator<JournalEntry> {
   let index = 0;
-  for (const line of readCompleteLines(file)) {
+  for (const line of count === 0 ? [] : readCompleteLines(file)) {
     if (index > 0) yield JSON.parse(line) as JournalEntry;
     if (index++ === count) return;
   }
@@ -141,8 +144,10 @@ function* readCompleteLines(file: string): Generator<string> {
   }
 }
 
-function isCampaignFinished(folder: string): boolean {
-  const report = join(folder, 'report.json');
-  if (!isSafeFile(folder, report)) return false;
-  return (JSON.parse(readFileSync(report, 'utf8')) as { interrupted?: boolean }).interrupted !== true;
+function parseJson(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
 }

@@ -1,13 +1,14 @@
 /** Decides the result of a campaign from its report. The exit code, the summary and the reporters all use it. */
+import type { Verdict } from '../../../checkers/types.ts';
 import { fulfilsExpectation, isExpected } from '../../judge/findings/expectation.ts';
-import { verdictOfSeeds, whyInconclusive } from '../../judge/findings/gate.ts';
+import { verdictOfSeeds, whyInconclusive, type SeedCounts } from '../../judge/findings/gate.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
-import type { CampaignReport } from './report.ts';
+import { unitOf, type CampaignReport } from './report.ts';
 
 export type VerdictFields = Pick<
   CampaignReport,
-  'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded'
+  'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded' | 'tests'
 >;
 
 export interface CampaignResult {
@@ -19,7 +20,7 @@ export interface CampaignResult {
 
 /** A finding takes precedence over an error, which takes precedence over an inconclusive campaign. */
 export function campaignResult(report: VerdictFields): CampaignResult {
-  const { tally, failures, maxUnknown } = report;
+  const { tally, failures } = report;
   const byUser = failures.reduce(
     (sum, group) => sum + (group.checker === USER_CODE_CHECKER ? group.count : 0),
     0,
@@ -27,7 +28,7 @@ export function campaignResult(report: VerdictFields): CampaignResult {
   const error: CampaignResult = { status: tally.crashed > byUser ? 'failed' : 'failed in user code' };
   if (report.expect === 'invalid')
     return searchResult(report) ?? (tally.crashed > 0 ? error : { status: 'unknown' });
-  const verdict = verdictOfSeeds(tally, maxUnknown);
+  const verdict = verdictOf(report);
   if (verdict === 'invalid') return { status: 'violated' };
   if (tally.crashed > 0) return error;
   if (tally.hung > 0)
@@ -35,9 +36,26 @@ export function campaignResult(report: VerdictFields): CampaignResult {
       status: 'unknown',
       reason: `${plural(tally.hung, 'seed')} exceeded the time limit; see --limit`,
     };
-  return verdict === 'valid'
-    ? { status: 'met' }
-    : { status: 'unknown', reason: whyInconclusive(tally, maxUnknown) };
+  return verdict === 'valid' ? { status: 'met' } : { status: 'unknown', reason: inconclusiveReason(report) };
+}
+
+/** A skipped run tested nothing, so it counts neither for nor against the campaign. */
+function testedSeeds({ tally }: VerdictFields): SeedCounts {
+  return { ...tally, seeds: tally.seeds - (tally.skipped ?? 0) };
+}
+
+export function verdictOf(report: VerdictFields): Verdict {
+  return verdictOfSeeds(testedSeeds(report), report.maxUnknown);
+}
+
+/** Returns why the seeds tested too little, whatever they found. */
+export function inconclusiveReason(
+  report: VerdictFields & { readonly interrupted?: boolean },
+): string | undefined {
+  const tested = testedSeeds(report);
+  if (report.tests !== undefined && tested.seeds === 0 && report.interrupted !== true)
+    return 'no test ran, so nothing was tested';
+  return whyInconclusive(tested, report.maxUnknown)?.replace(/\bseed/, unitOf(report));
 }
 
 /** The result of a plan that expects a finding. Undefined if no seed was conclusive. */

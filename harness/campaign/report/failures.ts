@@ -1,13 +1,15 @@
 /** Groups seeds by the signatures of their findings, or by the reason why they have no verdict. */
 import { deriveFindingKind, type Finding } from '../../judge/findings/finding.ts';
-import type { SeedOutcome } from '../outcome.ts';
+import type { LocatedFinding, Outcome } from '../../run/subject.ts';
 
 export interface Failure {
   readonly seed: number;
   /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
-  /** The run folder. Only a group's first seed and one with `withoutRestart` have one, if their nodes were processes. */
+  /** The run folder. Only a group's first seed and one with `withoutRestart` have one, unless they were simulated. */
   readonly folder?: string | undefined;
+  /** The file with the output of a test. */
+  readonly output?: string | undefined;
   /** The seed's choices from `explore.variants`, each as `dimension=choice`. */
   readonly variants?: readonly string[] | undefined;
   /**
@@ -20,6 +22,13 @@ export interface Failure {
 export interface FailureGroup {
   readonly checker: string;
   readonly kind: string;
+  /** Tests have a group for each test and source location. `subtest` is that of the first seed. */
+  readonly test?: string | undefined;
+  readonly subtest?: string | undefined;
+  readonly place?: string | undefined;
+  /** For a test, the command that repeats the first seed, and the end of that seed's output. */
+  readonly repeat?: string | undefined;
+  readonly excerpt?: readonly string[] | undefined;
   /** Summary of the group's first seed. */
   readonly summary: string;
   /** Total number of seeds. `failures` may list only the first few. */
@@ -27,8 +36,23 @@ export interface FailureGroup {
   readonly failures: readonly Failure[];
 }
 
-/** Limit on groups. More than this means that kinds vary from seed to seed. */
-const MAX_KINDS = 500;
+export interface GroupLimits {
+  /** The number of seeds to list per group. */
+  readonly seeds?: number;
+  readonly groups?: number;
+}
+
+/** The default limit on groups. More than this means that kinds vary from seed to seed. */
+const MAX_GROUPS = 500;
+
+export function groupKey({
+  checker,
+  kind,
+  test,
+  place,
+}: Pick<FailureGroup, 'checker' | 'kind' | 'test' | 'place'>): string {
+  return JSON.stringify([test, checker, kind, place]);
+}
 
 /** The `checker` of seeds that ended with an error in the user's own code. */
 export const USER_CODE_CHECKER = 'your code';
@@ -48,11 +72,12 @@ export class Failures {
   /** The groups in which every seed so far had a restart. */
   readonly #groupsWithRestarts = new Set<MutableFailureGroup>();
   readonly #maxKept: number;
+  readonly #maxGroups: number;
   #count = 0;
 
-  /** `maxKept` is the maximum number of seeds to list per group. */
-  constructor(maxKept = Infinity) {
-    this.#maxKept = maxKept;
+  constructor({ seeds = Infinity, groups = MAX_GROUPS }: GroupLimits = {}) {
+    this.#maxKept = seeds;
+    this.#maxGroups = groups;
   }
 
   /** The number of seeds. A seed is in one group for each of its findings. */
@@ -66,10 +91,15 @@ export class Failures {
   }
 
   /** Adds a seed to the group of each cause. Returns whether any refers to its folder. */
-  add(causes: readonly Finding[], { folder, ...failure }: Failure, hasRestart = false): boolean {
+  add(
+    causes: readonly LocatedFinding[],
+    { folder, test, ...failure }: Failure & { readonly test?: string },
+    hasRestart = false,
+  ): boolean {
+    if (causes.length === 0) return false;
     this.#count++;
     let isKept = false;
-    for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause), cause]))) {
+    for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause, test), cause]))) {
       if (group.count === 0 && hasRestart) this.#groupsWithRestarts.add(group);
       const isMilder = !hasRestart && this.#groupsWithRestarts.delete(group);
       const isExample = group.count === 0 || isMilder;
@@ -85,18 +115,27 @@ export class Failures {
     return isKept;
   }
 
-  #groupOf({ checker, kind: given, summary }: Finding): MutableFailureGroup {
-    const nameOf = (kind: string): string => JSON.stringify([checker, kind]);
-    const kind =
-      this.#groups.size < MAX_KINDS || this.#groups.has(nameOf(given)) ? given : 'of any other kind';
-    const group = this.#groups.get(nameOf(kind)) ?? { checker, kind, summary, count: 0, failures: [] };
-    this.#groups.set(nameOf(kind), group);
+  #groupOf(
+    { checker, kind, summary, place, test: subtest }: LocatedFinding,
+    test: string | undefined,
+  ): MutableFailureGroup {
+    const own = { checker, kind, ...(test && { test }), ...(place && { place }) };
+    const hasRoom = this.#groups.size < this.#maxGroups || this.#groups.has(groupKey(own));
+    const identity = hasRoom ? own : { checker, kind: 'of any other kind' };
+    const group = this.#groups.get(groupKey(identity)) ?? {
+      ...identity,
+      ...(subtest && subtest !== test && { subtest }),
+      summary,
+      count: 0,
+      failures: [],
+    };
+    this.#groups.set(groupKey(identity), group);
     return group;
   }
 }
 
 /** Describes a seed that ended without a verdict. */
-export function describeSeedError(outcome: Extract<SeedOutcome, { kind: 'crashed' | 'hung' }>): Finding {
+export function describeSeedError(outcome: Extract<Outcome, { kind: 'crashed' | 'hung' }>): Finding {
   const cause = (checker: string, summary: string): Finding => ({
     checker,
     kind: deriveFindingKind(summary),

@@ -1,15 +1,24 @@
-/** Merges the reports of explorations with disjoint seeds. */
+/** Merges the reports of campaigns with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
-import type { FailureGroup } from './failures.ts';
+import { groupKey, type FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
-import { computeThroughput, type CampaignReport } from './report.ts';
+import {
+  computeThroughput,
+  type CampaignReport,
+  type EarlierFinding,
+  type EarlierReport,
+  type TestsReport,
+} from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
 
-/** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
-export function mergedReport(reports: readonly CampaignReport[]): CampaignReport {
+/** Requires at least one report. The campaigns ran in parallel, so the elapsed time is the maximum. */
+export function mergedReport(
+  reports: readonly CampaignReport[],
+  shards: readonly number[] = reports.map((_, index) => index + 1),
+): CampaignReport {
   const tally = reports.map((report) => report.tally).reduce(addTallies);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
@@ -31,7 +40,41 @@ export function mergedReport(reports: readonly CampaignReport[]): CampaignReport
     known: knownGroups.length > 0 ? knownGroups : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
     traits: mergedTraits(reports.map(({ traits }) => traits)),
+    tests: reports[0]!.tests && mergedTests(reports, shards),
+    earlier: mergedEarlier(reports.flatMap(({ earlier }) => earlier ?? [])),
   };
+}
+
+function mergedTests(reports: readonly CampaignReport[], shards: readonly number[]): TestsReport {
+  const all = reports.flatMap(({ tests }) => tests ?? []);
+  const errors = reports.filter(({ tally }) => tally.seeds > 0).map(({ tests }) => tests?.optionError);
+  // A note that counts seeds is true only of its own shard.
+  const lines = (of: (tests: TestsReport) => readonly string[]): readonly string[] =>
+    all.flatMap((tests, index) => of(tests).map((line) => `Shard ${shards[index]}: ${line}`));
+  return {
+    command: all[0]!.command,
+    folder: all[0]!.folder,
+    notes: lines(({ notes }) => notes),
+    holdNotes: lines(({ holdNotes }) => holdNotes),
+    optionError: errors.includes(undefined) ? undefined : errors[0],
+  };
+}
+
+function mergedEarlier(all: readonly EarlierReport[]): EarlierReport | undefined {
+  if (all.length === 0) return undefined;
+  const findings = new Map<string, EarlierFinding>();
+  for (const { signature, status, reruns } of all.flatMap((earlier) => earlier.findings)) {
+    const other = findings.get(signature) ?? { status, reruns: 0 };
+    const isDecisive = status === 'remains' || other.status === 'unknown';
+    findings.set(signature, {
+      signature,
+      status: isDecisive ? status : other.status,
+      reruns: reruns + other.reruns,
+    });
+  }
+  const sum = (field: 'rerun' | 'kept'): number =>
+    all.reduce((total, { parents }) => total + parents[field], 0);
+  return { findings: [...findings.values()], parents: { rerun: sum('rerun'), kept: sum('kept') } };
 }
 
 function addTallies(a: Tally, b: Tally): Tally {
@@ -82,8 +125,11 @@ function mergedMutators(mutatorResults: readonly MutatorResult[]): readonly Muta
 
 function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] {
   const merged = new Map<string, FailureGroup>();
-  for (const group of groups) {
-    const name = JSON.stringify([group.checker, group.kind]);
+  // A finding of a test is described by its lowest seed, as on one machine.
+  const firstSeed = ({ test, failures }: FailureGroup): number =>
+    test === undefined ? 0 : (failures[0]?.seed ?? 0);
+  for (const group of groups.toSorted((a, b) => firstSeed(a) - firstSeed(b))) {
+    const name = groupKey(group);
     const existing = merged.get(name);
     // Keep the first seed in front, because the group's summary describes that seed.
     const all = [...(existing?.failures ?? []), ...group.failures];

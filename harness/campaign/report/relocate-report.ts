@@ -1,4 +1,4 @@
-/** Rewrites the paths in an exploration report. */
+/** Rewrites the paths in the report of a campaign. */
 import type { FailureGroup } from './failures.ts';
 import type { CampaignReport } from './report.ts';
 
@@ -9,6 +9,7 @@ export function relocateReport(report: CampaignReport, place: (path: string) => 
     failures: group.failures.map((failure) => ({
       ...failure,
       ...(failure.plan !== undefined && { plan: place(failure.plan) }),
+      ...(failure.output !== undefined && { output: place(failure.output) }),
       ...(failure.folder !== undefined && { folder: place(failure.folder) }),
     })),
   });

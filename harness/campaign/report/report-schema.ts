@@ -1,4 +1,4 @@
-/** Schema for reading an exploration report from a file. */
+/** Schema for reading the report of a campaign from a file. */
 import { z } from 'zod';
 import { codeReportSchema } from '../../store/coverage/code-report.ts';
 import type { CampaignReport } from './report.ts';
@@ -8,6 +8,11 @@ const wholeNumber = z.number().int().min(0);
 const groupSchema = z.object({
   checker: z.string(),
   kind: z.string(),
+  test: z.string().optional(),
+  subtest: z.string().optional(),
+  place: z.string().optional(),
+  repeat: z.string().optional(),
+  excerpt: z.array(z.string()).readonly().optional(),
   summary: z.string(),
   count: wholeNumber,
   failures: z
@@ -16,6 +21,7 @@ const groupSchema = z.object({
         seed: wholeNumber,
         plan: z.string().optional(),
         folder: z.string().optional(),
+        output: z.string().optional(),
         variants: z.array(z.string()).readonly().optional(),
         withoutRestart: z.string().optional(),
       }),
@@ -43,6 +49,8 @@ export const campaignReportSchema = z.object({
     crashed: wholeNumber,
     hung: wholeNumber,
     known: wholeNumber.optional(),
+    skipped: wholeNumber.optional(),
+    omitted: wholeNumber.optional(),
     faultless: wholeNumber.optional(),
     offTarget: wholeNumber.optional(),
     ops: wholeNumber,
@@ -92,5 +100,29 @@ export const campaignReportSchema = z.object({
     )
     .readonly(),
   traits: traitReportSchema.optional(),
+  tests: z
+    .object({
+      command: z.enum(['exec', 'go-test']),
+      folder: z.string(),
+      total: wholeNumber.optional(),
+      notes: z.array(z.string()).readonly(),
+      holdNotes: z.array(z.string()).readonly(),
+      optionError: z.string().optional(),
+    })
+    .optional(),
+  earlier: z
+    .object({
+      findings: z
+        .array(
+          z.object({
+            signature: z.string(),
+            status: z.enum(['remains', 'not seen', 'unknown']),
+            reruns: wholeNumber,
+          }),
+        )
+        .readonly(),
+      parents: z.object({ rerun: wholeNumber, kept: wholeNumber }),
+    })
+    .optional(),
   missingShards: z.array(z.string()).readonly().optional(),
 }) satisfies z.ZodType<CampaignReport>;

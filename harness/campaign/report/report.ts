@@ -1,9 +1,8 @@
-/** Exploration report: the output of `--json`, and the source of the human-readable output. */
+/** The report of a campaign: `report.json`. Each command's JSON, text, JUnit report, page and exit code derive from it. */
 import type { CodeReport } from '../../store/coverage/code-report.ts';
-import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
-import type { ExplorationResult } from '../explore.ts';
+import type { CampaignResults } from '../campaign.ts';
 import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
@@ -22,8 +21,40 @@ export interface RecordedFailure {
   readonly confirmed: boolean;
 }
 
+/** A finding of the campaign from which this one started. */
+export interface EarlierFinding {
+  readonly signature: string;
+  /** `remains`: some seed showed it. `unknown`: none did, but none of its own seeds ran to a verdict. */
+  readonly status: 'remains' | 'not seen' | 'unknown';
+  /** The number of its own seeds that ran to a verdict. */
+  readonly reruns: number;
+}
+
+export interface EarlierReport {
+  readonly findings: readonly EarlierFinding[];
+  /** How many parents ran again, and how many of them still reached something rare. */
+  readonly parents: { readonly rerun: number; readonly kept: number };
+}
+
+/** What only a campaign of `exec` or `go-test` has. */
+export interface TestsReport {
+  readonly command: 'exec' | 'go-test';
+  /** The folder of the command or package, relative to the results folder. */
+  readonly folder: string;
+  /** The number of runs that were asked for. Absent if only time limited it, and after `merge`. */
+  readonly total?: number | undefined;
+  /** Sentences about what was not tested. */
+  readonly notes: readonly string[];
+  /** The same about holds. */
+  readonly holdNotes: readonly string[];
+  /** Set if an option had no effect in any seed. */
+  readonly optionError?: string | undefined;
+}
+
 export interface CampaignReport {
+  /** The name of the plan, or of the folder of a command or package. */
   readonly plan: string;
+  /** The plan's file, the command or the package. */
   readonly file: string;
   readonly expect: Plan['expect'];
   /** The signatures that the plan's `expect` lists, if any. */
@@ -37,7 +68,7 @@ export interface CampaignReport {
   readonly interrupted: boolean;
   readonly jobs: number;
   readonly tally: Tally;
-  /** The duration of the exploration, in ms of wall time. */
+  /** The duration of the campaign, in ms of wall time. */
   readonly elapsed: number;
   readonly seedsPerSecond: number;
   /** Ratio of virtual time, summed over all threads, to wall time. */
@@ -63,58 +94,35 @@ export interface CampaignReport {
   readonly recorded: readonly RecordedFailure[];
   /** The traits of passing and failing seeds. Absent in reports of earlier releases. */
   readonly traits?: TraitReport | undefined;
+  readonly tests?: TestsReport | undefined;
+  /** Present with `--from`. */
+  readonly earlier?: EarlierReport | undefined;
   /** The shards that `merge` did not find, such as `3/8`. Absent if there are none. */
   readonly missingShards?: readonly string[] | undefined;
 }
 
-export interface CampaignMetadata extends Pick<
-  CampaignReport,
-  | 'file'
-  | 'host'
-  | 'first'
-  | 'steered'
-  | 'interrupted'
-  | 'jobs'
-  | 'elapsed'
-  | 'peakMemory'
-  | 'recorded'
-  | 'reach'
-  | 'code'
-> {
-  readonly plan: Pick<Plan, 'name' | 'expect' | 'expectedFindings' | 'explore'>;
-}
+type CountedFields = 'tally' | 'unknowns' | 'failures' | 'known' | 'seedsPerSecond' | 'virtualPerWall';
 
-export function buildExplorationReport(
-  {
-    tally,
-    coverage,
-    variationCoverage,
-    mutators,
-    failures,
-    unknownSeeds,
-    knownFailures,
-    traits,
-  }: ExplorationResult,
-  { plan, elapsed, ...rest }: CampaignMetadata,
+export function buildReport(
+  { tally, failures, unknownSeeds, knownFailures }: CampaignResults,
+  fields: Omit<CampaignReport, CountedFields | 'peakMemory'>,
 ): CampaignReport {
   return {
-    plan: plan.name,
-    expect: plan.expect,
-    ...(plan.expectedFindings && { expectedFindings: plan.expectedFindings }),
-    maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN_FRACTION,
-    ...rest,
-    // Round to microseconds: the last digits of the sum depend on the order in which threads finish.
+    ...fields,
+    // Round to microseconds, which hides the error of the sum.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },
-    elapsed,
-    ...computeThroughput(tally, elapsed),
-    marks: coverage.marks,
-    met: variationCoverage.items,
-    ...(mutators.length > 0 && { mutators }),
+    ...computeThroughput(tally, fields.elapsed),
+    // maxRSS is in KiB and includes all threads.
+    peakMemory: process.resourceUsage().maxRSS * 1024,
     unknowns: unknownSeeds.groups,
     failures: failures.groups,
     ...(knownFailures.count > 0 && { known: knownFailures.groups }),
-    traits: traits.report,
   };
+}
+
+/** Returns what the report calls one case. A seed of `go-test` is a run of each test. */
+export function unitOf({ tests }: Pick<CampaignReport, 'tests'>): 'seed' | 'run' {
+  return tests?.command === 'go-test' ? 'run' : 'seed';
 }
 
 export function computeThroughput(

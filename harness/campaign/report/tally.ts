@@ -1,5 +1,5 @@
-/** Running totals of an exploration. */
-import type { FinishedSeed, Triage } from '../triage.ts';
+/** Running totals of a campaign. */
+import type { Finished, Triage } from '../triage.ts';
 
 export interface Tally {
   /** Number of finished seeds, with any outcome. */
@@ -11,6 +11,10 @@ export interface Tally {
   readonly hung: number;
   /** Conclusive seeds whose findings are all known. They are not counted in `invalid`. Absent if there are none. */
   readonly known?: number | undefined;
+  /** Seeds in which no test ran. Absent if there are none. */
+  readonly skipped?: number | undefined;
+  /** Cases that do not count as seeds, because their test hung with an earlier seed. Absent if there are none. */
+  readonly omitted?: number | undefined;
   /** Seeds with a verdict in which no fault was injected. Absent if there are none. */
   readonly faultless?: number | undefined;
   /** Seeds whose faults reached no node that clients depend on. Absent if there are none. */
@@ -33,10 +37,10 @@ export const EMPTY_TALLY: Tally = {
   events: 0,
 };
 
-export function addToTally(tally: Tally, outcome: FinishedSeed, status: Triage['status']): Tally {
+export function addToTally(tally: Tally, outcome: Finished, status: Triage['status']): Tally {
   const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
   if (outcome.kind !== 'judged') return next;
-  const { ops, virtual, events, faults, hitOnlyBystanders } = outcome;
+  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders } = outcome;
   return {
     ...next,
     ...(faults?.length === 0 && { faultless: (tally.faultless ?? 0) + 1 }),

@@ -13,6 +13,13 @@ const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
 const MAX_COUNTED_FEATURES = 500_000;
 
+/** What an earlier campaign has counted weighs as much as this many seeds. */
+const EARLIER_SEEDS = 50;
+const MAX_SAVED_FEATURES = 10_000;
+
+/** The share of the seeds that reached each feature. */
+export type FeatureShares = { readonly [feature: string]: number };
+
 export interface ParentSeed {
   readonly candidate: Candidate;
   /** The rare feature for which the seed was kept. */
@@ -31,9 +38,29 @@ export class Corpus {
   readonly #parents = new Map<string, readonly ParentSeed[]>();
   #seedCount = 0;
 
-  /** The number of seeds that were counted. */
-  get seedCount(): number {
-    return this.#seedCount;
+  /** With the shares of an earlier campaign, the first seeds can already tell rare features from common ones. */
+  constructor(earlier: FeatureShares = {}) {
+    for (const [key, share] of Object.entries(earlier)) {
+      this.#seedCountByFeature.set(key, Math.max(1, Math.round(share * EARLIER_SEEDS)));
+      this.#seedCount = EARLIER_SEEDS;
+    }
+  }
+
+  /** Leaves out blocks, whose addresses change with the build, and features too rare to count in the next campaign. */
+  get shares(): FeatureShares {
+    const common = [...this.#seedCountByFeature]
+      .filter(([key, seeds]) => !key.startsWith('block ') && seeds * EARLIER_SEEDS >= this.#seedCount)
+      .sort(([, a], [, b]) => b - a)
+      .slice(0, MAX_SAVED_FEATURES);
+    return Object.fromEntries(common.map(([key, seeds]) => [key, Math.min(1, seeds / this.#seedCount)]));
+  }
+
+  /** The latest parent of each rare feature, the rarest first. */
+  get parents(): readonly Candidate[] {
+    const rarestFirst = [...this.#parents].sort(
+      ([a], [b]) => this.#countSeedsWithFeature(a) - this.#countSeedsWithFeature(b),
+    );
+    return [...new Set(rarestFirst.map(([, parents]) => parents.at(-1)!.candidate))];
   }
 
   /** Counts the features of a seed. Returns their novelty: 1 for each new one, and less for each rare one. */
@@ -52,8 +79,8 @@ export class Corpus {
     return novelty;
   }
 
-  /** Keeps a counted seed for the rarest of its features. */
-  keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
+  /** Keeps a counted seed for the rarest of its features. Returns whether it has a rare one. */
+  keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): boolean {
     const rare = features
       .filter((feature) => this.#isRare(featureKey(feature)) && (feature.time ?? Infinity) >= seed.start)
       .sort(
@@ -80,6 +107,7 @@ export class Corpus {
         keys.reduce((a, b) => (this.#countSeedsWithFeature(b) > this.#countSeedsWithFeature(a) ? b : a)),
       );
     }
+    return rare.length > 0;
   }
 
   /** Picks a rare feature, and then one of the parents that reached it. */

@@ -5,7 +5,7 @@
  */
 import type { OptionSpec, OptionValue } from '../../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../../plan/index.ts';
-import type { SeedRunner } from '../explore.ts';
+import type { PlanSubject } from '../outcome.ts';
 import { buildSpace } from '../space/space.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { freshCandidate } from '../strategy.ts';
@@ -30,7 +30,7 @@ interface PlanChange {
 const SEEDS_PER_CHANGE = 6;
 
 export interface ReachOptions {
-  readonly runner: SeedRunner;
+  readonly runner: PlanSubject;
   readonly signal: AbortSignal;
   readonly catalogue: Catalogue;
 }

@@ -10,11 +10,12 @@ import { chance, pickWeighted } from '../../plan/faults/draw.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { ReachedCode } from '../../store/coverage/reached-code.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
-import { Corpus } from './corpus.ts';
+import { Corpus, type FeatureShares } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
@@ -42,12 +43,21 @@ export interface MutatorResult {
 
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
+/** Stand-ins for the mutator of a case that an earlier campaign has made. */
+const EARLIER_CASES = {
+  finding: { name: 'earlier finding', weight: 0, propose: () => undefined },
+  parent: { name: 'earlier parent', weight: 0, propose: () => undefined },
+} as const satisfies Record<string, Mutator>;
+
 export class Search implements Strategy {
   readonly #space: SearchSpace;
   readonly #knownSignatures: KnownSignatures;
   readonly #mutators: readonly Mutator[];
   readonly #mutatorWeights: MutatorWeights;
-  readonly #corpus = new Corpus();
+  readonly corpus: Corpus;
+  /** How many parents of an earlier campaign have run again, and how many were kept. */
+  readonly earlierParents = { rerun: 0, kept: 0 };
+  readonly #reachedCode = new ReachedCode();
   readonly #lineages = new Lineages();
   readonly #wasteTracker = new WasteTracker();
   readonly #stepLimits = new StepLimits();
@@ -55,8 +65,15 @@ export class Search implements Strategy {
   readonly #signatures = new Set<string>();
   readonly #results = new Map<string, MutatorResult>();
   #hasRunWithoutFallback = false;
+  #learnedCount = 0;
 
-  constructor(space: SearchSpace, knownSignatures: KnownSignatures, mutators = mutatorsFor(space)) {
+  constructor(
+    space: SearchSpace,
+    knownSignatures: KnownSignatures,
+    mutators = mutatorsFor(space),
+    earlier?: FeatureShares,
+  ) {
+    this.corpus = new Corpus(earlier);
     this.#space = space;
     this.#knownSignatures = knownSignatures;
     this.#mutators = mutators;
@@ -70,7 +87,7 @@ export class Search implements Strategy {
   candidateFor(seed: number): Candidate {
     const random = randomStream(seed, 'explore', 'steer');
     const { hasRoom } = this.#lineages;
-    const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source: seed, random };
+    const request = { space: this.#space, corpus: this.corpus, hasRoom, seed, source: seed, random };
     const first = this.#firstProposal(request);
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
@@ -81,7 +98,18 @@ export class Search implements Strategy {
     return candidate;
   }
 
-  learn(candidate: Candidate, outcome: JudgedSeed): void {
+  /** Makes the search learn from a case of an earlier campaign, which runs instead of a proposal. */
+  adopt(candidate: Candidate, role: keyof typeof EARLIER_CASES): Candidate {
+    this.#lineages.add(candidate, undefined);
+    this.#proposals.set(candidate, { candidate, mutator: EARLIER_CASES[role] });
+    return candidate;
+  }
+
+  learn(candidate: Candidate, reported: JudgedSeed): void {
+    // Which blocks a run skips depends on the runs that had finished in its process, and so on timing and on resumes.
+    const code = reported.code && this.#reachedCode.withoutSettledBlocks(reported.code);
+    const outcome = code === undefined ? reported : { ...reported, code };
+    this.#reachedCode.add(code ?? []);
     const { mutator, onOutcome } = this.#proposals.get(candidate)!;
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
@@ -93,9 +121,9 @@ export class Search implements Strategy {
     this.#stepLimits.add(candidate, outcome);
 
     const features = featuresOf(outcome);
-    const novelty = this.#corpus.recordFeatures(features);
+    const novelty = this.corpus.recordFeatures(features);
     // Everything is new to the first seed, which says nothing about its mutator.
-    const isFirst = this.#corpus.seedCount === 1;
+    const isFirst = ++this.#learnedCount === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
     if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
@@ -109,7 +137,12 @@ export class Search implements Strategy {
       status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
     const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
     const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
-    if (parent !== undefined && !isFirst) this.#corpus.keepSeed(parent, features);
+    const isEarlier = mutator === EARLIER_CASES.parent;
+    // An earlier campaign's counts tell which features of the first seed are rare, except for blocks.
+    const telling = isFirst ? features.filter(({ kind }) => isEarlier && kind !== 'block') : features;
+    const isKept = parent !== undefined && this.corpus.keepSeed(parent, telling);
+    if (isEarlier) this.earlierParents.rerun++;
+    if (isEarlier && isKept) this.earlierParents.kept++;
     for (const one of this.#mutators) one.learn?.(outcome, parent);
   }
 

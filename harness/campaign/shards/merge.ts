@@ -1,8 +1,8 @@
 /** Groups shard records by campaign, and detects missing, duplicate and mismatched shards. */
-import { describeDifference, isSameCampaign, type Campaign, type FoundRecord } from './shard-record.ts';
+import { describeDifference, isSameCampaign, type ShardIdentity, type FoundRecord } from './shard-record.ts';
 
 export interface MergedCampaign {
-  readonly campaign: Campaign;
+  readonly campaign: ShardIdentity;
   /** Sorted by shard number. */
   readonly records: readonly FoundRecord[];
   /** Numbers of the missing shards, counted from 1. */

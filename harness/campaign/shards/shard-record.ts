@@ -18,9 +18,10 @@ const FORMAT_VERSION = 1;
 const SHARDS_FOLDER = 'shards';
 
 const campaignSchema = z.object({
-  command: z.enum(['run', 'explore']),
+  command: z.enum(['run', 'explore', 'exec', 'go-test']),
   faultline: z.string(),
   of: z.number().int().min(1),
+  /** For tests, the command or package, without a text. */
   plans: z.array(z.object({ name: z.string(), seed: z.number(), text: z.string() })),
   /** Options that decide what is run. */
   options: z.record(z.string(), z.json()),
@@ -46,10 +47,13 @@ const recordSchema = z.object({
   interrupted: z.boolean(),
   runs: z.array(runSchema).optional(),
   exploration: campaignReportSchema.optional(),
+  /** The folder of the shard's own campaign. */
+  folder: z.string().optional(),
 });
 
 /** Everything that must match for shards to belong to the same campaign. */
-export type Campaign = z.infer<typeof campaignSchema>;
+export type ShardIdentity = z.infer<typeof campaignSchema>;
+export type ShardRun = z.infer<typeof runSchema>;
 export type ShardRecord = z.infer<typeof recordSchema>;
 
 export interface FoundRecord {
@@ -60,11 +64,11 @@ export interface FoundRecord {
 }
 
 /** `folder` contains the plan file. The path of a user's system is relative to that folder. */
-export function campaignPlan(plan: Plan, folder: string): Campaign['plans'][number] {
+export function campaignPlan(plan: Plan, folder: string): ShardIdentity['plans'][number] {
   return { name: plan.name, seed: plan.seed, text: digest(stringifyPlan(plan, folder)) };
 }
 
-export function addFaultlineVersion(campaign: Omit<Campaign, 'faultline'>): Campaign {
+export function addFaultlineVersion(campaign: Omit<ShardIdentity, 'faultline'>): ShardIdentity {
   return { ...campaign, faultline: packageVersion() };
 }
 
@@ -114,17 +118,17 @@ function readRecord(file: string, resultsFolder: string): RecordOrProblem {
   }
 }
 
-export function isSameCampaign(a: Campaign, b: Campaign): boolean {
+export function isSameCampaign(a: ShardIdentity, b: ShardIdentity): boolean {
   return isDeepStrictEqual(a, b);
 }
 
 /** Describes how `campaign` differs from `other`, such as `seed 2 instead of 1`. */
-export function describeDifference(campaign: Campaign, other: Campaign): string {
+export function describeDifference(campaign: ShardIdentity, other: ShardIdentity): string {
   const describeMismatch = (label: string, value: unknown, otherValue: unknown): readonly string[] =>
     isDeepStrictEqual(value, otherValue)
       ? []
       : [`${label} ${formatSetting(value)} instead of ${formatSetting(otherValue)}`];
-  const names = ({ plans }: Campaign): readonly string[] => plans.map(({ name }) => name);
+  const names = ({ plans }: ShardIdentity): readonly string[] => plans.map(({ name }) => name);
   const differences = [
     ...describeMismatch('command', campaign.command, other.command),
     ...describeMismatch('Faultline', campaign.faultline, other.faultline),

@@ -17,6 +17,16 @@ export function belongsToShard({ index, of }: Shard, place: number): boolean {
   return place % of === index - 1;
 }
 
+/** Returns the zero-based place in the whole campaign of a shard's item with the zero-based index `nth`. */
+export function placeInCampaign({ index, of }: Shard, nth: number): number {
+  return index - 1 + nth * of;
+}
+
+/** Seeds wrap around at the end of their range. */
+export function seedAt(firstSeed: number, place: number): number {
+  return (firstSeed + place) % 2 ** 32;
+}
+
 export function shardName({ index, of }: Shard): string {
   return `${index}/${of}`;
 }

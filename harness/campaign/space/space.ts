@@ -50,6 +50,8 @@ export interface SearchSpace {
   readonly extraFaults?: readonly NemesisEntry[];
   /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
   readonly variants?: readonly string[];
+  /** The number for which `configure` returned this space. */
+  readonly source?: number;
   /** The findings that those choices expect, because the vendor documents them. They count as known. */
   readonly documentedFindings?: Expectation;
   /** Every choice that `configure` may make. */

@@ -60,7 +60,12 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
   spaceFor(0, true);
   // With every subset complete, the resolved plans come from the cache.
   const variantsFor = (seed: number): readonly string[] => spaceFor(seed, true).variants ?? [];
-  return { ...root, allVariants, configure: spaceFor, ...(allVariants.length > 0 && { variantsFor }) };
+  return {
+    ...root,
+    allVariants,
+    configure: (source) => ({ ...spaceFor(source), source }),
+    ...(allVariants.length > 0 && { variantsFor }),
+  };
 }
 
 class Swarm {

@@ -8,10 +8,12 @@ import { enableTracerReuse } from '../../../tracer/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import { createCoverageTrialRunner } from '../../run/plan/trial/covering.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
+import { createNewInputFilter, inputDigestsOf } from '../../store/inputs.ts';
 import { withFallback } from './fallback.ts';
 import { withReducedPlanRetry } from './omissions.ts';
 import { withBreakpointFallback } from './noticed-breakpoints.ts';
-import { folderOf, outcomeOf, type SeedOutcome } from '../outcome.ts';
+import { folderOf } from '../../run/subject.ts';
+import { outcomeOf, type SeedOutcome } from '../outcome.ts';
 import type { SeedRunnerPool } from './threads.ts';
 
 export interface ProcessesOptions {
@@ -35,6 +37,7 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = enableTracerReuse();
   const covering = createCoverageTrialRunner();
+  const newInputs = createNewInputFilter();
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
   const runOnHost = withReducedPlanRetry(withBreakpointFallback(runLimited, discard), discard);
@@ -75,7 +78,11 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
     let folder: string | undefined;
     const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
     const outcome = await covering(plan, { signal, keepFolder })
-      .then((run) => outcomeOf(run, plan.time))
+      .then((run): SeedOutcome => {
+        const result = outcomeOf(run, plan.time);
+        if (result.kind !== 'judged' || folder === undefined) return result;
+        return { ...result, inputs: newInputs(inputDigestsOf(folder)) };
+      })
       .catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };

@@ -8,8 +8,7 @@ import pLimit from 'p-limit';
 import type { Plan } from '../../plan/index.ts';
 import { builtModule } from '../../../platform/node/built.ts';
 import { threadPool } from '../../../platform/node/thread-pool.ts';
-import type { SeedRunner } from '../explore.ts';
-import type { SeedOutcome } from '../outcome.ts';
+import type { PlanSubject, SeedOutcome } from '../outcome.ts';
 
 const WORKER_MODULE = builtModule(import.meta.url, 'seed-worker');
 
@@ -26,7 +25,7 @@ export interface ThreadsOptions {
   readonly worker?: URL;
 }
 
-export interface SeedRunnerPool extends SeedRunner {
+export interface SeedRunnerPool extends PlanSubject {
   /** Terminates all threads immediately. */
   close(): Promise<void>;
 }

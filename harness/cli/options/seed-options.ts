@@ -1,5 +1,6 @@
 /** The options that `exec` and `go-test` share, and the command that repeats one of their seeds. */
 import { Option, type Command } from 'commander';
+import type { Shard } from '../../campaign/shards/shard.ts';
 import { formatDuration } from '../../plan/fields/units.ts';
 import type { RunSettings } from '../../run/command/engine.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
@@ -8,16 +9,19 @@ import { holdsFromOption, holdsInOption } from './holds-options.ts';
 import { maxUnknownOption } from './max-unknown-option.ts';
 import { parseCountArgument, parseDurationArgument, parseSeedArgument } from './parsers.ts';
 import { reporterOption, type Reporter } from './reporter-option.ts';
+import { forOption, fromOption, resumeOption, type LastingOptions } from './campaign-options.ts';
+import type { KnownOptions } from './known-option.ts';
+import { addShardOption } from './shard-option.ts';
 
-export interface SeedOptions extends RunSettings {
+export interface SeedOptions extends RunSettings, KnownOptions, LastingOptions {
   readonly seed?: number;
   readonly seeds?: number;
   readonly failFast?: boolean;
   readonly shrink?: boolean;
   readonly jobs: number;
   readonly out: string;
-  readonly known?: string;
-  readonly updateKnown?: boolean;
+  readonly for?: number;
+  readonly shard?: Shard;
   /** A share between 0 and 1. */
   readonly maxUnknown?: number;
   readonly reporter: readonly Reporter[];
@@ -59,15 +63,20 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
   command
     .option('--seed <number>', help.seed, parseSeedArgument)
     .option('--seeds <count>', help.seeds, parseCountArgument)
+    .addOption(forOption())
     .option('--fail-fast', 'stop at the first failure')
     .option('--jobs <count>', help.jobs, parseCountArgument, defaults.jobs);
   for (const name of SETTING_NAMES) {
     const [option, text] = [SETTING_OPTIONS[name].option(help), settingText(name, defaults)];
     command.addOption(text === undefined ? option : option.default(defaults[name], text));
   }
-  return command
-    .option('--no-holds', 'switch threads only at system calls')
-    .option('--no-shrink', 'do not search for the holds that a failure needs')
+  return addShardOption(
+    command
+      .option('--no-holds', 'switch threads only at system calls')
+      .option('--no-shrink', 'do not search for the holds that a failure needs'),
+  )
+    .addOption(resumeOption())
+    .addOption(fromOption())
     .option(
       '--known <file>',
       'YAML file with the signatures of known findings, which do not fail the command',
@@ -77,6 +86,16 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
     .addOption(reporterOption('also report each finding as a test case: junit=FILE or github'))
     .option('--out <dir>', 'directory for the output of failing seeds', DEFAULT_OUT)
     .option('--json', 'print the summary as JSON; other output goes to stderr');
+}
+
+/** Returns only the options that affect a run. */
+export function runSettingsOf(options: RunSettings): RunSettings {
+  const names = SETTING_NAMES.filter((name) => options[name] !== undefined);
+  return {
+    ...Object.fromEntries(names.map((name) => [name, options[name]])),
+    timeout: options.timeout,
+    limit: options.limit,
+  };
 }
 
 /** Returns the command that runs `seed` again. It includes only the options that differ from their defaults. */

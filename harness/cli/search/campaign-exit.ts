@@ -1,10 +1,11 @@
-/** Computes the exit code of an exploration. */
+/** Computes the exit code of a campaign. */
 import {
   campaignResult,
   type CampaignResult,
   type VerdictFields,
 } from '../../campaign/report/campaign-result.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { printError } from '../output.ts';
 
 const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode } = {
   met: EXIT.met,
@@ -15,5 +16,22 @@ const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode 
 };
 
 export function campaignExitCode(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
-  return report.interrupted ? EXIT.interrupted : EXIT_BY_STATUS[campaignResult(report).status];
+  if (report.interrupted) return EXIT.interrupted;
+  const exit = EXIT_BY_STATUS[campaignResult(report).status];
+  return exit === EXIT.met && report.tests?.optionError !== undefined ? EXIT.usage : exit;
+}
+
+/** Prints why a campaign could not start or use its queue. Throws any other error again. */
+export function campaignErrorExitCode(error: unknown, interruption: AbortSignal): ExitCode {
+  if (error instanceof Error && error.name === 'NoStartError') {
+    printError(error.message);
+    return EXIT.usage;
+  }
+  if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
+  if (interruption.aborted) return EXIT.interrupted;
+  const isResumable = 'isResumable' in error;
+  printError(
+    isResumable ? `${error.message}; once that is fixed, run the same command with --resume` : error.message,
+  );
+  return EXIT.harness;
 }

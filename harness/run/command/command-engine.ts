@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE, compareRuns, dropStackImages, type Comparison } from '../../../tracer/index.ts';
+import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import type { Engine, SeedRun } from './engine.ts';
 import { hadSettings, keepSeed, type SavedCommand } from './saved-command.ts';
@@ -20,6 +21,7 @@ import { digestOfSources } from './sources.ts';
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
   readonly hash: string;
+  readonly inputs: InputDigests;
   /** The file with the command's output. Absent for a seed that passed. */
   readonly output?: string;
   /** The comparison with an earlier failure of this seed. */
@@ -79,6 +81,7 @@ export function commandEngine(
           virtualMs,
           steps,
           hash,
+          inputs: inputDigestsOf(folder),
           ...(comparisonWithEarlier && { comparisonWithEarlier }),
           holds: holds?.count ?? 0,
           ...(holdDropReason && { holdsDropped: holdDropReason }),

@@ -4,7 +4,19 @@ import { plural } from '../../../platform/text/text.ts';
 import type { JudgedRun } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 
+/** What one seed contributes. It is plain JSON, so that a campaign can add up those of its journal and its workers. */
+export interface HoldNote {
+  readonly hasHeld: boolean;
+  readonly isPreempted?: true;
+  readonly isSlowedFailure?: true;
+  readonly dropReason?: HoldDropReason | undefined;
+  readonly compilers?: readonly string[] | undefined;
+  readonly unmatched?: readonly string[] | undefined;
+}
+
 export class HoldNotes {
+  readonly #options: HoldOptions | undefined;
+  readonly #undrained: HoldNote[] = [];
   readonly #droppedCounts = new Map<HoldDropReason, number>();
   readonly #compilers = new Set<string>();
   readonly #failedSeeds = new Set<string>();
@@ -15,6 +27,7 @@ export class HoldNotes {
   #slowedFailureCount = 0;
 
   constructor(options: HoldOptions | undefined) {
+    this.#options = options;
     this.#hasHoldList = (options?.list?.length ?? 0) > 0;
   }
 
@@ -23,13 +36,35 @@ export class HoldNotes {
     if (this.#failedSeeds.has(key)) return;
     if (!run.hasPassed) this.#failedSeeds.add(key);
     const summary = run.holds;
-    if (summary?.hasPreemptedLoops === true) this.#preemptedSeeds++;
-    if (summary?.hasSlowedLoops === true && !run.hasPassed) this.#slowedFailureCount++;
-    if (holdDropReason !== undefined)
-      this.#droppedCounts.set(holdDropReason, (this.#droppedCounts.get(holdDropReason) ?? 0) + 1);
-    for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
-    this.#hasHeld ||= (summary?.count ?? 0) > 0 || holdDropReason !== undefined;
-    const unmatched = summary?.unmatched;
+    const note: HoldNote = {
+      hasHeld: (summary?.count ?? 0) > 0 || holdDropReason !== undefined,
+      ...(summary?.hasPreemptedLoops === true && { isPreempted: true }),
+      ...(summary?.hasSlowedLoops === true && !run.hasPassed && { isSlowedFailure: true }),
+      dropReason: holdDropReason,
+      compilers: summary?.compilers,
+      unmatched: summary?.unmatched,
+    };
+    this.#undrained.push(note);
+    this.addNote(note);
+  }
+
+  /** Returns the notes of the seeds that were added since the last call. */
+  drain(): readonly HoldNote[] {
+    return this.#undrained.splice(0);
+  }
+
+  /** Returns a collection for the same options, without any seed. */
+  emptyCopy(): HoldNotes {
+    return new HoldNotes(this.#options);
+  }
+
+  addNote({ hasHeld, isPreempted, isSlowedFailure, dropReason, compilers = [], unmatched }: HoldNote): void {
+    if (isPreempted) this.#preemptedSeeds++;
+    if (isSlowedFailure) this.#slowedFailureCount++;
+    if (dropReason !== undefined)
+      this.#droppedCounts.set(dropReason, (this.#droppedCounts.get(dropReason) ?? 0) + 1);
+    for (const compiler of compilers) this.#compilers.add(compiler);
+    this.#hasHeld ||= hasHeld;
     if (unmatched !== undefined)
       this.#unmatchedNames = unmatched.filter((name) => this.#unmatchedNames?.includes(name) ?? true);
   }

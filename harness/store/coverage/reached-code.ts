@@ -20,6 +20,11 @@ export const savedCodeSchema = z.array(
 );
 export type SavedCode = z.infer<typeof savedCodeSchema>;
 
+function isSettled({ blocks, seedCountByFunction }: ReachedBinary, address: number): boolean {
+  const seeds = seedCountByFunction.get(address) ?? MAX_SEEDS_PER_FUNCTION;
+  return blocks.has(address) && seeds === MAX_SEEDS_PER_FUNCTION;
+}
+
 export class ReachedCode {
   /** By `Binary.id`. */
   readonly binaries = new Map<string, ReachedBinary>();
@@ -54,12 +59,21 @@ export class ReachedCode {
     return this.binaries.get(binary)?.seedCountByFunction.get(address) ?? 0;
   }
 
+  /** Returns a run's coverage as `nextCoverageOptions` would have limited it. */
+  withoutSettledBlocks(run: RunCoverage): RunCoverage {
+    return run.map((covered) => {
+      const binary = this.binaries.get(covered.id);
+      const isOpen = covered.blocks.map((address) => binary === undefined || !isSettled(binary, address));
+      const open = <T>(values: readonly T[]): T[] => values.filter((_, index) => isOpen[index]);
+      const functions = covered.functions.filter(({ address }) => !binary || !isSettled(binary, address));
+      return { ...covered, blocks: open(covered.blocks), times: open(covered.times), functions };
+    });
+  }
+
   /** Returns the options under which a further seed records only what may change this object. */
   nextCoverageOptions(): CoverageOptions {
-    const skipped = [...this.binaries].map(([id, { blocks, seedCountByFunction }]): [string, number[]] => {
-      const settled = [...blocks].filter(
-        (address) => (seedCountByFunction.get(address) ?? MAX_SEEDS_PER_FUNCTION) === MAX_SEEDS_PER_FUNCTION,
-      );
+    const skipped = [...this.binaries].map(([id, binary]): [string, number[]] => {
+      const settled = [...binary.blocks].filter((address) => isSettled(binary, address));
       return [id, settled.sort((one, other) => one - other)];
     });
     return { level: 'blocks', hasMaps: true, skipped: Object.fromEntries(skipped) };

@@ -13,21 +13,43 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
-import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
+import {
+  campaignResult,
+  coverageWarnings,
+  inconclusiveReason,
+} from '../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
-import type { CampaignReport } from '../../campaign/report/report.ts';
+import { unitOf, type CampaignReport, type TestsReport } from '../../campaign/report/report.ts';
+import {
+  findingText,
+  firstUnknownText,
+  seedsOf,
+  testFindings,
+  uniqueBySignature,
+} from '../../campaign/tests/test-findings.ts';
+import { seedList } from '../terminal/campaign/test-lines.ts';
 
 /** `folder` contains the campaign's report. */
 export function campaignCases(report: CampaignReport, folder: string | undefined): readonly TestCase[] {
-  const { plan: suite, file, failures, known = [] } = report;
+  const { file, failures, known = [], tests } = report;
+  const suite = tests === undefined ? report.plan : file;
   const caseOf = (group: FailureGroup, isKnown: boolean): TestCase =>
     testCaseForFinding(group, {
       file,
       suite,
       isKnown,
       seed: group.failures[0]?.seed,
-      failure: isKnown ? NO_FAILURE : summarizeFailureGroup(group, report),
+      failure: isKnown
+        ? NO_FAILURE
+        : tests
+          ? summarizeTestFinding(group)
+          : summarizeFailureGroup(group, report),
     });
+  if (tests !== undefined)
+    return [
+      ...uniqueBySignature(testFindings(report)).map((group) => caseOf(group, group.isKnown)),
+      conclusivenessCase(report, tests),
+    ];
   const fresh = failures.filter(({ checker }) => hasVerdict(checker));
   const signatures = new Set(fresh.map(signatureOf));
   return [
@@ -71,6 +93,33 @@ function campaignStatusTestCase(report: CampaignReport, folder: string | undefin
     seconds: elapsed / 1000,
     seed: first,
     ops: tally.ops,
+  };
+}
+
+/** The case that says whether the runs of tests have tested enough. */
+function conclusivenessCase(report: CampaignReport, { command, notes, holdNotes }: TestsReport): TestCase {
+  const { file, tally, interrupted, elapsed } = report;
+  const problem = interrupted ? 'interrupted' : inconclusiveReason(report);
+  const caveats = [...notes, ...(command === 'go-test' ? holdNotes : [])];
+  const passed = `${formatWithCommas(tally.valid)} of ${plural(tally.seeds, unitOf(report))} passed`;
+  const reasons = [problem, ...caveats, firstUnknownText(report)].filter((line) => line !== undefined);
+  return {
+    file,
+    suite: file,
+    name: `enough ${unitOf(report)}s are conclusive`,
+    status: problem === undefined ? 'met' : 'unknown',
+    headline: problem ?? [passed, ...caveats].join('. '),
+    failure: { ...NO_FAILURE, reasons },
+    seconds: elapsed / 1000,
+  };
+}
+
+function summarizeTestFinding(group: FailureGroup): FailureSummary {
+  return {
+    reasons: [findingText(group), `in ${plural(group.count, 'seed')}: ${seedList(seedsOf(group), 10)}`],
+    proof: group.excerpt ?? [],
+    commands: group.repeat === undefined ? [] : [group.repeat],
+    folder: group.failures[0]?.output,
   };
 }
 

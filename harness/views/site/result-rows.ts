@@ -1,6 +1,7 @@
 /** Summarizes each run and campaign for the list of results. */
+import { parseStartTime } from '../../campaign/folder/find-campaigns.ts';
 import { campaignStatus } from '../html/campaign/campaign-status.ts';
-import { isFinished, readCampaign, parseStartTime } from '../html/campaign/stored-campaign.ts';
+import { isFinished, readCampaign } from '../html/campaign/stored-campaign.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { Links } from '../html/links.ts';
 import type { ResultRow } from '../html/results-page.ts';

@@ -4,8 +4,9 @@
  */
 import { realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { findCampaigns } from '../../campaign/folder/find-campaigns.ts';
 import { campaignPageHtml } from '../html/campaign/campaign-page.ts';
-import { findCampaigns, readCampaign } from '../html/campaign/stored-campaign.ts';
+import { readCampaign } from '../html/campaign/stored-campaign.ts';
 import { link, note } from '../html/components.ts';
 import { pageHtml } from '../html/document.ts';
 import { fileList } from '../html/files-section.ts';

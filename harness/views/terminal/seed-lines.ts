@@ -21,7 +21,7 @@ import { readStackLines } from '../report/stacks.ts';
 import { changedInputLines } from './change-lines.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { dirname } from 'node:path';
-import type { CommandRun } from '../../run/command/command-engine.ts';
+import type { CommandDetails } from '../../run/command/subject.ts';
 import { debugLines } from './debug-lines.ts';
 
 const SHOWN_LINES = 15;
@@ -71,7 +71,7 @@ export const shrinkProgressText = (name: string, holds: number, runs: number): s
 
 /** Returns what `exec` says about the first seed that did not pass. `repeat` is the command that runs it again. */
 export function failedSeedLines(
-  { seed, status, output, holds }: CommandRun,
+  { seed, status, output, holds }: CommandDetails,
   examined: ExaminedFailure,
   repeat: string,
   { seeds, holdsFrom }: { readonly seeds?: number | undefined; readonly holdsFrom?: string },

@@ -7,8 +7,7 @@
 import type { Job, Queue } from 'bullmq';
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import type { SeedRunner } from '../../explore.ts';
-import type { SeedOutcome } from '../../outcome.ts';
+import type { PlanSubject, SeedOutcome } from '../../outcome.ts';
 import { unlessAborted } from '../../../../platform/node/grace.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
@@ -58,7 +57,7 @@ interface WaitingSeed {
   readonly onOutcome: (outcome: SeedOutcome) => void;
 }
 
-export class QueueClient implements SeedRunner {
+export class QueueClient implements PlanSubject {
   readonly #options: QueueClientOptions;
   readonly #queue: Queue;
   readonly #workerRegistry: WorkerRegistry<WorkerNotice>;

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtModule } from '../../../../platform/node/built.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
-import { folderOf } from '../../outcome.ts';
+import { folderOf } from '../../../run/subject.ts';
 import { createSeedProcessPool } from '../processes.ts';
 import { createSeedThreadPool, type SeedRunnerPool } from '../threads.ts';
 import { abortAfterGrace, unlessAborted } from '../../../../platform/node/grace.ts';

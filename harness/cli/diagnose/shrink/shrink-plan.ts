@@ -4,7 +4,7 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { statusLine } from '../../../../platform/text/status-line.ts';
 import { formatMilliseconds, formatWithCommas, plural } from '../../../../platform/text/text.ts';
-import type { ShrinkRun as ShrinkFound } from '../../search/explore/executor.ts';
+import type { ShrinkRun as ShrinkFound } from '../../search/explore/explore.ts';
 import { hostPhrase, shrinkFirstFailing } from '../../../diagnose/shrink/first-failing.ts';
 import { recordedTarget } from '../../../diagnose/shrink/recorded-target.ts';
 import type { Progress } from '../../../diagnose/shrink/search.ts';

@@ -2,8 +2,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../../history/reader.ts';
+import { campaignFolderAt } from '../../../campaign/folder/find-campaigns.ts';
 import { campaignPageHtml, listLinkedRunFolders } from '../../../views/html/campaign/campaign-page.ts';
-import { campaignFolderAt, readCampaign } from '../../../views/html/campaign/stored-campaign.ts';
+import { readCampaign } from '../../../views/html/campaign/stored-campaign.ts';
 import { createProgress } from '../../../judge/check-progress.ts';
 import type { UserOptions } from '../../../judge/interpret/interpretation.ts';
 import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../../judge/limits.ts';

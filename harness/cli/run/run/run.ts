@@ -3,15 +3,15 @@ import { relative } from 'node:path';
 import { belongsToShard, shardName, type Shard } from '../../../campaign/shards/shard.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hosts, isSimulator } from '../../../hosts/registry.ts';
-import { readKnownSignatures, type KnownSignatures } from '../../../judge/findings/known.ts';
+import type { KnownSignatures } from '../../../judge/findings/known.ts';
 import { NO_FAILURE, type TestCase } from '../../../views/ci/test-case.ts';
-import { withContinueOnViolation } from '../../options/known-option.ts';
+import { readKnownOption, withContinueOnViolation } from '../../options/known-option.ts';
 import { estimateNeeds, availableResourcesAt } from '../../../judge/needs.ts';
 import type { LogSource } from '../../../run/plan/events.ts';
 import { runPlan } from '../../../run/plan/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
-import { runInParallel } from './parallel.ts';
+import { runInOrder } from '../../../campaign/loop.ts';
 import { overridesOf, formatOverrideArguments, type OverrideOptions } from '../../options/overrides.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../../options/plan-files.ts';
@@ -19,13 +19,13 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { classifyError, addRunFolderTracking } from '../../failure.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { plural } from '../../../../platform/text/text.ts';
-import { recordRuns } from '../../shared/shard-records.ts';
+import { saveRunsShard, shardPlanOf } from '../../../campaign/shards/save-shard.ts';
 import { checkSharedSeed } from '../../options/shard-option.ts';
 import type { Reporter } from '../../options/reporter-option.ts';
 import { report, whyUnwritable } from '../../../views/ci/reporters.ts';
-import { testCaseForRun } from '../../../views/ci/outcome.ts';
+import { testCaseForRun, type ReportedRun } from '../../../views/ci/outcome.ts';
 import { canShowDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
-import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
+import { outcomeLines, summaryLines } from '../../../views/terminal/run-summary.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
@@ -50,6 +50,10 @@ export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly log?: readonly LogSource[];
   /** Returns the command that reruns a seed. Defaults to `faultline run` with the plan file. */
   readonly again?: (seed: number) => string;
+}
+
+interface PlanOutcome extends ReportedRun {
+  readonly exit: ExitCode;
 }
 
 export async function run(planArguments: readonly string[], options: RunCliOptions): Promise<ExitCode> {
@@ -91,10 +95,9 @@ export async function runLoadedPlans(
     printError(unwritable);
     return EXIT.usage;
   }
-  const read =
-    options.known === undefined ? { knownSignatures: new Set<string>() } : readKnownSignatures(options.known);
+  const read = readKnownOption(options);
   if ('problem' in read) {
-    printError(`--known: ${read.problem}`);
+    printError(read.problem);
     return EXIT.usage;
   }
   const { knownSignatures } = read;
@@ -119,14 +122,18 @@ export async function runLoadedPlans(
   const isAlone = Math.min(jobs, turns.length) === 1;
   const { signal } = interrupt;
   const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
-  const outcomes = await runInParallel(turns, {
+  const outcomes: PlanOutcome[] = [];
+  await runInOrder<ScheduledRun, PlanOutcome>({
     jobs,
-    skipReason: (turn) => {
-      if (signal.aborted) return 'not run: interrupted';
-      const fits = fitsBudget(turn, Date.now() - startedAt.getTime(), options.budget);
-      return fits ? undefined : 'not run: the budget was used up';
+    caseAt: (index) => turns[index],
+    take: (_, outcome) => {
+      outcomes.push(outcome);
+      return false;
     },
     run: async (turn) => {
+      if (signal.aborted) return skippedRunOutcome(turn, 'not run: interrupted');
+      if (!fitsBudget(turn, Date.now() - startedAt.getTime(), options.budget))
+        return skippedRunOutcome(turn, 'not run: the budget was used up');
       if (!isAlone || isQuiet) {
         const outcome = isAlone
           ? await runOne(turn, options, knownSignatures, signal, (view = quietView(write)))
@@ -144,7 +151,6 @@ export async function runLoadedPlans(
       view = undefined;
       return outcome;
     },
-    skippedOutcome: skippedRunOutcome,
   });
   interrupt.dispose();
   if (turns.length > 1) for (const line of ['', ...summaryLines(outcomes, isQuiet)]) write(line);
@@ -160,11 +166,16 @@ export async function runLoadedPlans(
   report(options.reporter, outcomes.map(testCaseForRun), startedAt, output);
   if (shard !== undefined)
     write(
-      recordRuns(
-        shard,
-        plans,
+      saveRunsShard(
+        {
+          command: 'run',
+          plans: plans.map(shardPlanOf),
+          options: { repeat: options.repeat },
+          shard,
+          out: options.out,
+          knownSignatures,
+        },
         outcomes,
-        { ...options, known: knownSignatures },
         { startedAt, interrupted: signal.aborted },
       ),
     );

@@ -12,7 +12,7 @@ export function execCommand(): Command {
     .usage('[options] -- <command> [arguments...]')
     .argument('<command...>', 'the program and its arguments');
   return addSeedOptions(command, EXEC_DEFAULTS, {
-    seed: "first seed, 1 by default; without --seeds, run only this seed and print the command's output",
+    seed: "first seed, 1 by default; without --seeds or --for, run only this seed and print the command's output",
     seeds: 'number of seeds to try',
     jobs: 'number of seeds to run at a time; they share the files outside /tmp',
     timeout: 'virtual time limit per seed',
@@ -41,6 +41,8 @@ Examples:
   faultline exec --seeds 100 -- go test ./...
   faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
   faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
+  faultline exec --for 10m --shard 3/8 -- ./server.test           # then: faultline merge
+  faultline exec --for 1h --from results -- ./server.test         # continue last night's seeds
   faultline exec --seeds 50 --known known.yaml --reporter junit=junit.xml -- ./server.test
 
 Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 too many seeds were unknown, because the

@@ -28,9 +28,10 @@ describe.runIf(available)('faultline exec', () => {
       expect(failures.length).toBeLessThan(12);
       const output = join(folder, failures[0].output);
       expect(readFileSync(output, 'utf8')).toBe('count 1\n');
-      expect(readdirSync(dirname(dirname(output))), 'only failing seeds are kept').toHaveLength(
-        failures.length,
-      );
+      expect(
+        readdirSync(dirname(dirname(output))).filter((name) => !name.startsWith('explored-')),
+        'only failing seeds are kept',
+      ).toHaveLength(failures.length);
 
       const rerun = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACY_SCRIPT);
       expect(rerun.stdout).toMatch(

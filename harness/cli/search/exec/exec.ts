@@ -1,32 +1,26 @@
 /** Implements `faultline exec`. */
 import { basename, dirname } from 'node:path';
-import type { KnownSignatures } from '../../../judge/findings/known.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
-import {
-  commandEngine,
-  commandFolder,
-  prepareCommand,
-  type CommandEngine,
-  type CommandRun,
-} from '../../../run/command/command-engine.ts';
+import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
+import { verdictOf } from '../../../campaign/report/campaign-result.ts';
+import { listedFindings } from '../../../campaign/tests/test-findings.ts';
+import { openCommand, type CommandDetails, type CommandSubject } from '../../../run/command/subject.ts';
+import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
-import { BuildError, needsBuildStep } from '../../../run/runners/build/build-tests.ts';
-import { shellWord } from '../../../../platform/text/shell-words.ts';
+import { BuildError } from '../../../run/runners/build/build-tests.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
-import { runCampaign } from '../../shared/seed-campaign.ts';
-import { type SeedOptions } from '../../options/seed-options.ts';
-import {
-  finishCampaign,
-  listedFindings,
-  prepareVerdict,
-  type TestSubject,
-} from '../../shared/seed-verdict.ts';
+import { runSettingsOf, type SeedOptions } from '../../options/seed-options.ts';
+import { campaignErrorExitCode } from '../campaign-exit.ts';
+import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
 import { formatExecCommand } from './rerun-command.ts';
+import { isReproduced } from '../../../diagnose/replay/confirm.ts';
+import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
+import { examineFailures } from '../examine-failures.ts';
 import {
   campaignLines,
   crashNotes,
@@ -35,133 +29,130 @@ import {
   perSeedLines,
   skipNotes,
   type SeedResult,
-} from './summary.ts';
-import { isReproduced, type ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
-import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
-import { examineFailures } from '../examine-failures.ts';
+} from '../../../views/terminal/campaign/exec-lines.ts';
 
 export interface ExecOptions extends SeedOptions {
   readonly failOnCrash?: boolean;
 }
 
 export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
-  const prepared = (await whyCannotRun(argv[0]!)) ?? prepareVerdict(options);
-  if ('problem' in prepared) {
-    printError(prepared.problem);
+  const settings = (await whyCannotRun(argv[0]!)) ?? campaignSettingsOf(options, undefined);
+  if ('problem' in settings) {
+    printError(settings.problem);
     return EXIT.usage;
   }
   const interrupt = listenForInterruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const output = humanOutput(options.json);
-  const parent = commandFolder(argv, options.out);
-  let engine: CommandEngine | undefined;
+  let subject: CommandSubject | undefined;
   try {
-    if (needsBuildStep(argv)) output.line('building once, outside the seeds');
-    const command = await prepareCommand(argv, parent, signal);
-    const onOutput = options.seeds === undefined ? output.printProgramOutput : undefined;
-    engine = commandEngine(command, options, { parent, onOutput });
-    return await runAndReport({ engine, argv, knownSignatures: prepared.knownSignatures, signal }, options);
+    const { failOnCrash } = options;
+    subject = await openCommand(
+      { command: 'exec', argv, settings: { ...runSettingsOf(options), ...(failOnCrash && { failOnCrash }) } },
+      {
+        ...settings,
+        signal,
+        onNote: output.line,
+        onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
+      },
+    );
+    return await runAndReport({ subject, argv, settings, signal }, options);
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
-    if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
+    if (!(error instanceof BuildError || error instanceof HoldSettingsError))
+      return campaignErrorExitCode(error, signal);
     stderr.printProgramOutput(`faultline: ${error.message}`);
     return EXIT.usage;
   } finally {
-    await engine?.close();
+    await subject?.close();
     interrupt.dispose();
   }
 }
 
 interface Context {
-  readonly engine: CommandEngine;
+  readonly subject: CommandSubject;
   /** The command as the user gave it. */
   readonly argv: readonly string[];
-  readonly knownSignatures: KnownSignatures;
+  readonly settings: TestCampaignSettings;
   readonly signal: AbortSignal;
 }
 
-async function runAndReport(context: Context, options: ExecOptions): Promise<ExitCode> {
-  const { engine, argv, knownSignatures, signal } = context;
+async function runAndReport(
+  { subject, argv, settings, signal }: Context,
+  options: ExecOptions,
+): Promise<ExitCode> {
   const output = humanOutput(options.json);
-  const isCampaign = options.seeds !== undefined;
+  const progress = createTestProgress(stderr, output.line, { unit: 'seed', duration: settings.for });
   const results: SeedResult[] = [];
-  const campaign = await runCampaign(engine, options, {
-    unit: 'seed',
-    knownSignatures,
+  const campaign = await runTestCampaign(subject, settings, {
     signal,
-    onRun(run, { result, counts, print }) {
-      results.push({ ...run, result });
-      if (
-        isCampaign &&
-        (result === 'failed' || result === 'unknown') &&
-        counts.failed + counts.unknown <= MAX_LISTED_SEEDS
-      )
-        print().line(`seed ${run.seed}: ${elideMiddle(run.reason)}`);
+    listener: progress,
+    rerunCommand: ({ seed }) => formatExecCommand(argv, seed, options),
+    notes: () => [...crashNotes(results), ...skipNotes(results)],
+    onRun({ outcome: { details: run }, status }, { tally }) {
+      results.push({ ...run, result: status });
+      const isListed =
+        (status === 'invalid' || status === 'unknown') && tally.invalid + tally.unknown <= MAX_LISTED_SEEDS;
+      if (isListed && !settings.isSingleSeed) progress.onNote(`seed ${run.seed}: ${elideMiddle(run.reason)}`);
     },
-  });
+  }).finally(progress.clear);
+  const { report } = campaign;
   results.sort((a, b) => a.seed - b.seed);
-
-  const subject: TestSubject = {
-    name: argv.map(shellWord).join(' '),
-    notes: [...crashNotes(results), ...skipNotes(results)],
-    outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
-    rerunCommandFor: ({ seed }) => formatExecCommand(argv, seed, options),
-  };
-  output.lines((isCampaign ? campaignLines : perSeedLines)(results, campaign, subject));
-  const [first] = decisiveSeeds(results, campaign);
-  const newGroups = campaign.groups.filter(({ isKnown }) => !isKnown);
-  const failedSeeds = [...(first ? [first] : []), ...newGroups.map(({ firstCase }) => firstCase)].map(
-    (run) => ({
-      folder: dirname(subject.outputOf(run)),
-      name: `seed ${run.seed}`,
-      shrinks: run === first && isCampaign && options.shrink === true,
-    }),
+  output.lines((settings.isSingleSeed ? perSeedLines : campaignLines)(results, report));
+  const [first] = decisiveSeeds(results, report);
+  const findings = listedFindings(report);
+  const examples = findings.flatMap(({ known, output }) =>
+    known ? [] : results.filter((run) => run.output === output),
   );
+  const failedSeeds = [...new Set([...(first ? [first] : []), ...examples])].map((run) => ({
+    folder: dirname(run.output!),
+    name: `seed ${run.seed}`,
+    shrinks: run === first && !settings.isSingleSeed && options.shrink === true,
+  }));
   const examined = await examineFailures(failedSeeds, options.out, signal);
-  const examinedOf = (outputFile: string | undefined): ExaminedFailure | undefined =>
-    examined.get(dirname(outputFile ?? ''));
+  const examinedOf = (outputFile: string | undefined) => examined.get(dirname(outputFile ?? ''));
   const { shrunk, dumps = [] } = examinedOf(first?.output) ?? {};
   const stacks = dumps.length === 0 ? undefined : dumps;
   if (first !== undefined)
-    output.lines(failedSeedLines(first, examinedOf(first.output)!, subject.rerunCommandFor(first), options));
-  for (const { folder, name } of failedSeeds.filter(
-    (seed, at) => at > 0 && failedSeeds.findIndex((other) => other.folder === seed.folder) === at,
-  ))
+    output.lines(
+      failedSeedLines(
+        first,
+        examinedOf(first.output)!,
+        formatExecCommand(argv, first.seed, options),
+        options,
+      ),
+    );
+  for (const { folder, name } of failedSeeds.slice(1))
     output.lines(repetitionLines(examined.get(folder)!, name));
-  const { ineffectiveOptionError, lines: notes } = engine.runs.notes;
+  const notes = report.tests!.holdNotes;
   output.lines(notes);
-  if (ineffectiveOptionError !== undefined) printError(ineffectiveOptionError);
-  if (options.json === true) {
-    const { verdict, wasInterrupted, elapsedMs } = campaign;
-    const failures = results
-      .filter(({ status }) => status !== 'passed')
-      .map((run) => ({
-        ...failureJson(run, subject),
-        reproduced: isReproduced(examinedOf(run.output)),
-        ...(run === first && { shrunk, stacks }),
-      }));
-    const hashes = Object.fromEntries(results.map(({ seed, hash }) => [seed, hash]));
-    const findings = listedFindings(campaign, subject).map((finding) => ({
-      ...finding,
-      reproduced: isReproduced(examinedOf(finding.output)),
-    }));
+  if (options.json === true)
     stdout.json({
       command: argv,
-      verdict,
+      verdict: verdictOf(report),
       runs: results.length,
-      interrupted: wasInterrupted,
-      elapsedMs,
-      findings,
-      failures,
-      hashes,
+      interrupted: report.interrupted,
+      elapsedMs: report.elapsed,
+      findings: findings.map((finding) => ({
+        ...finding,
+        reproduced: isReproduced(examinedOf(finding.output)),
+      })),
+      failures: results
+        .filter(({ status }) => status !== 'passed')
+        .map((run) => ({
+          ...failureJson(run, argv, options),
+          reproduced: isReproduced(examinedOf(run.output)),
+          ...(run === first && { shrunk, stacks }),
+        })),
+      hashes: Object.fromEntries(results.map(({ seed, hash }) => [seed, hash])),
       notes,
+      campaign: campaign.folder,
+      earlierFindings: report.earlier?.findings,
     });
-  }
-  const code = finishCampaign(campaign, subject, options);
-  return code === EXIT.met && ineffectiveOptionError !== undefined ? EXIT.usage : code;
+  return finishTestCampaign(campaign, subject, settings, options);
 }
 
-function failureJson(run: CommandRun, subject: TestSubject): object {
+function failureJson(run: CommandDetails, argv: readonly string[], options: ExecOptions): object {
   const { seed, status, reason, virtualMs, steps, hash, output, comparisonWithEarlier, holds, holdsDropped } =
     run;
   return {
@@ -175,7 +166,7 @@ function failureJson(run: CommandRun, subject: TestSubject): object {
     earlier: comparisonWithEarlier,
     holds,
     holdsDropped,
-    repeat: subject.rerunCommandFor(run),
+    repeat: formatExecCommand(argv, seed, options),
   };
 }
 

@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { DATA_LOSS_KINDS } from '../../../../nemesis/entry.ts';
 import { MAX_SEEDS_IN_FLIGHT } from '../../../campaign/seeds-in-flight.ts';
 import { formatDuration } from '../../../plan/fields/units.ts';
+import { forOption, fromOption, resumeOption } from '../../options/campaign-options.ts';
 import { addOverridesExceptHost } from '../../options/overrides.ts';
 import { addShardOption } from '../../options/shard-option.ts';
 import { PLAN_HELP } from '../../options/plan-argument.ts';
@@ -22,11 +23,7 @@ export function exploreCommand(): Command {
       `maximum number of seeds; without --for, defaults to ${DEFAULTS.thread.seeds} for a simulation and ${DEFAULTS.processes.seeds} for an external program`,
       parseCountArgument,
     )
-    .option(
-      '--for <duration>',
-      'stop starting new seeds after this much wall-clock time, such as 10m',
-      parseDurationArgument,
-    )
+    .addOption(forOption())
     .option(
       '--jobs <count>',
       'number of seeds to run at a time; always 1 with system.at or system.machines',
@@ -50,7 +47,7 @@ export function exploreCommand(): Command {
       new Option(
         '--moments',
         'run an external program once to record its file operations, then repeat the run with power losses at each distinct moment, such as just before the rename of a snapshot',
-      ).conflicts(['steer', 'shard', 'resume', 'reach']),
+      ).conflicts(['steer', 'shard', 'resume', 'from', 'reach']),
     )
     .addOption(
       new Option(
@@ -74,7 +71,8 @@ export function exploreCommand(): Command {
       parseDurationArgument,
     )
     .addOption(queueOption())
-    .option('--resume', "resume this plan's unfinished campaign on --queue")
+    .addOption(resumeOption())
+    .addOption(fromOption())
     .option(
       '--host <name>',
       'how nodes run; defaults to a deterministic mode (sim or lockstep) if one can run the plan; use netns to run a program in real time',
@@ -113,6 +111,7 @@ Values of --loses:
 Examples:
   faultline explore etcd --bin DIR --for 10m
   faultline explore my-server.yaml --for 10m --keep-going --known known.yaml --reporter junit=junit.xml
+  faultline explore my-server.yaml --for 2h --keep-going --from results    # continue last night's search
   faultline explore my-server.yaml --moments --loses names
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going

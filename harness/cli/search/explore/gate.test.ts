@@ -7,7 +7,7 @@ import { mergedReport } from '../../../campaign/report/merged-report.ts';
 import type { SeedOutcome } from '../../../campaign/outcome.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
 import { campaignReportSchema } from '../../../campaign/report/report-schema.ts';
-import { buildExplorationReport } from '../../../campaign/report/report.ts';
+import { buildReport } from '../../../campaign/report/report.ts';
 import { buildSpace, type SearchSpace } from '../../../campaign/space/space.ts';
 import { isFailingStatus } from '../../../views/ci/test-case.ts';
 import { campaignExitCode } from '../campaign-exit.ts';
@@ -122,9 +122,13 @@ test(
             peakMemory: 1,
             recorded: [],
           };
-          const report = buildExplorationReport(explored, {
+          const report = buildReport(explored, {
             ...run,
-            plan: { ...plan, explore: { maxUnknown: percent / 100 } },
+            plan: plan.name,
+            expect: plan.expect,
+            maxUnknown: percent / 100,
+            marks: [],
+            met: [],
           });
           reports.push(campaignReportSchema.parse(JSON.parse(JSON.stringify(report))));
         }

@@ -1,40 +1,20 @@
 /** The options of `faultline explore`. */
-import type { Losses } from '../../../../nemesis/host.ts';
-import type { Shard } from '../../../campaign/shards/shard.ts';
+import type { ExplorationSettings } from '../../../campaign/plans/exploration.ts';
+import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import type { LastingOptions } from '../../options/campaign-options.ts';
+import type { KnownOptions } from '../../options/known-option.ts';
 import type { OverrideOptions } from '../../options/overrides.ts';
 import type { Reporter } from '../../options/reporter-option.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 
-export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
+export interface ExploreCliOptions
+  extends ExplorationSettings, OverrideOptions, VerboseOptions, KnownOptions, LastingOptions {
   readonly seeds?: number;
-  readonly for?: number;
-  readonly jobs: number;
-  readonly keepGoing?: boolean;
-  readonly steer: boolean;
   readonly coverage?: boolean;
-  /**
-   * Whether to inject a power loss at each kind of file operation that a first run performs, instead of generating
-   * variations.
-   */
-  readonly moments?: boolean;
-  readonly loses?: Losses | 'nothing';
   readonly limit?: number;
-  readonly out: string;
   readonly json?: boolean;
   readonly reporter: readonly Reporter[];
-  readonly shard?: Shard;
-  /** URL of the Redis server from which workers take seeds. */
-  readonly queue?: string;
-  readonly resume?: boolean;
-  /** Whether to search for variations that reach the marks no seed reached. */
-  readonly reach?: boolean;
   /** File to which a coverage record is appended. */
   readonly trend?: string;
-  /** Fixes choices of `explore.variants`: maps the name of a dimension to the only choice to use. */
-  readonly variant?: { readonly [dimension: string]: string };
-  /** File of known findings. */
-  readonly known?: string;
-  readonly updateKnown?: boolean;
 }
 
 /**

@@ -17,8 +17,8 @@ export function goTestCommand(): Command {
     .argument('[package]', 'directory of the package', '.')
     .option('--run <pattern>', 'run only the tests that match this regular expression, as in "go test -run"');
   return addSeedOptions(command, DEFAULTS, {
-    seed: "first seed; without --seeds, run only this seed and print the tests' output",
-    seeds: `number of seeds per test; defaults to ${DEFAULT_SEEDS}, or 1 with --seed`,
+    seed: "first seed; without --seeds or --for, run only this seed and print the tests' output",
+    seeds: `number of seeds per test; without --for, defaults to ${DEFAULT_SEEDS}, or 1 with --seed`,
     jobs: 'number of tests to run at a time',
     timeout: 'virtual time limit per test',
     limit: 'CPU time for which a goroutine may run without blocking',
@@ -37,16 +37,15 @@ Examples:
   faultline go-test ./cache --holds                                       # find races between threads
   faultline go-test src/raft1 --run 3C --seeds 1000
   faultline go-test src/raft1 --run TestFigure8Unreliable3C --seed 417    # repeat one seed
+  faultline go-test src/raft --for 1h --from results                      # continue last night's seeds
   faultline go-test src/raft --known known.yaml --reporter junit=junit.xml
 
 Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 every test was skipped or left out of the
 build, or too many runs were unknown; 130 interrupted; 254 invalid arguments or the package does not
 compile; 255 internal error.`,
     )
-    .action(async (path: string, options: Omit<GoTestOptions, 'seeds'> & { seeds?: number }) => {
+    .action(async (path: string, options: GoTestOptions) => {
       const { goTest } = await import('./go-test.ts');
-      const seeds = options.seeds ?? (options.seed === undefined ? DEFAULT_SEEDS : 1);
-      const showsOutput = options.seed !== undefined && options.seeds === undefined;
-      process.exitCode = await goTest(path, { ...options, seeds, showsOutput }, DEFAULTS);
+      process.exitCode = await goTest(path, options, { ...DEFAULTS, seeds: DEFAULT_SEEDS });
     });
 }

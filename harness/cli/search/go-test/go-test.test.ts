@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createFixtureFolder, needsGo } from '../../../run/go/testing/go.ts';
 import { shellWords } from '../../../../platform/text/shell-words.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
-import type { Summary } from './summary.ts';
+import type { Summary } from '../../../views/terminal/campaign/go-test-lines.ts';
 
 async function runGoTest(
   folder: string,

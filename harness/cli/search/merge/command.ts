@@ -22,6 +22,7 @@ export function mergeCommand(): Command {
 Examples:
   faultline explore raft-kv --seeds 8000 --seed 1 --shard 3/8 --out shard-3      # on each of 8 machines
   faultline merge shard-1 shard-2 shard-3 shard-4 shard-5 shard-6 shard-7 shard-8
+  faultline exec --for 1h --shard 3/8 --out shard-3 -- ./server.test             # the same for tests
   faultline merge downloaded --reporter junit=results/junit.xml --reporter github
   faultline merge downloaded --trend coverage.jsonl
 

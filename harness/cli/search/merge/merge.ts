@@ -1,32 +1,25 @@
 /** Implements `faultline merge`: combines the shards of a campaign as if it had run on one machine. */
 import chalk from 'chalk';
-import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
-import { mergeShards, type MergedCampaign } from '../../../campaign/shards/merge.ts';
-import { findShards, type FoundRecord } from '../../../campaign/shards/shard-record.ts';
-import { CampaignFolder } from '../../../campaign/folder/campaign-folder.ts';
-import { saveMergedCodeCoverage } from '../../../store/coverage/code-files.ts';
-import { mergedReport } from '../../../campaign/report/merged-report.ts';
-import { relocateReport } from '../../../campaign/report/relocate-report.ts';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { isComplete, mergeReports, mergeRuns } from '../../../campaign/shards/merge-reports.ts';
+import { mergeShards, type MergedCampaign } from '../../../campaign/shards/merge.ts';
+import { findShards } from '../../../campaign/shards/shard-record.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
-import { testCaseForRun, runStatusOf, type ReportedRun } from '../../../views/ci/outcome.ts';
+import { runStatusOf, testCaseForRun, type ReportedRun } from '../../../views/ci/outcome.ts';
+import { report, whyUnwritable, type Reporter } from '../../../views/ci/reporters.ts';
 import type { RunStatus, TestCase } from '../../../views/ci/test-case.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
-import { isInside } from '../../../store/run-files.ts';
-import { RunFolder } from '../../../store/run-folder.ts';
-import { safeCommands, followUpCommands } from '../../../store/follow-up-commands.ts';
-import { shrunkRunsOf } from '../../../store/shrunk-runs.ts';
-import { plural } from '../../../../platform/text/text.ts';
-import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
-import { campaignExitCode } from '../campaign-exit.ts';
-import { explorationLines } from '../../../views/terminal/explore-lines.ts';
-import { humanOutput, printError, stdout } from '../../output.ts';
-import type { Reporter } from '../../options/reporter-option.ts';
-import { report, whyUnwritable } from '../../../views/ci/reporters.ts';
-import { outcomeLines, summaryLines } from '../../run/run/summary.ts';
+import { pageLine } from '../../../views/terminal/campaign/earlier-lines.ts';
+import { explorationLines } from '../../../views/terminal/campaign/explore-lines.ts';
+import { mergeHeadline, missingShardLines } from '../../../views/terminal/campaign/merge-lines.ts';
+import { mergedTestLines } from '../../../views/terminal/campaign/test-lines.ts';
 import { recordTrend, whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
+import { outcomeLines, summaryLines } from '../../../views/terminal/run-summary.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
+import { humanOutput, printError, stdout } from '../../output.ts';
+import { campaignExitCode } from '../campaign-exit.ts';
 
 export interface MergeCliOptions extends VerboseOptions {
   readonly out: string;
@@ -66,7 +59,7 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   );
   if (records.size === 0) {
     printError(
-      `no shard in ${folders.join(', ')}: run and explore write one to shards/ in their --out directory when given --shard 3/8`,
+      `no shard in ${folders.join(', ')}: run, explore, exec and go-test write one to shards/ in their --out directory when given --shard 3/8`,
     );
     return EXIT.usage;
   }
@@ -75,8 +68,12 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     printError(merging.problem);
     return EXIT.usage;
   }
-  if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
-    printError('--trend: these shards come from "run", which records no coverage; remove --trend');
+  if (
+    options.trend !== undefined &&
+    merging.campaigns.every(({ campaign }) => campaign.command !== 'explore')
+  ) {
+    const { command } = merging.campaigns[0]!.campaign;
+    printError(`--trend: these shards come from "${command}", which records no coverage; remove --trend`);
     return EXIT.usage;
   }
   const output = humanOutput(options.json);
@@ -115,41 +112,15 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   return worstExit(wholes.map(({ exit }) => exit));
 }
 
-function mergeHeadline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
-  const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
-  return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
-}
-
-function missingShardLines({
-  campaign: { of },
-  missing,
-  records,
-  differenceFromLargest,
-}: MergedCampaign): readonly string[] {
-  const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
-  const formatShards = (shards: readonly number[]): string =>
-    shards.map((shard) => `${shard}/${of}`).join(', ');
-  return [
-    ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${formatShards(interrupted)}`)] : []),
-    ...(missing.length > 0
-      ? [chalk.red(`✗ missing: ${formatShards(missing)}; their results are unknown`)]
-      : []),
-    ...(differenceFromLargest === undefined
-      ? []
-      : [
-          chalk.red(
-            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differenceFromLargest}`,
-          ),
-        ]),
-  ];
-}
-
 type ResultWithLines = CampaignResult & { readonly lines: readonly string[] };
 
 function mergedRuns(mergedCampaign: MergedCampaign, { out, verbose }: MergeCliOptions): ResultWithLines {
-  const runs = mergedCampaign.records
-    .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
-    .sort((a, b) => a.round - b.round);
+  const runs = mergeRuns(mergedCampaign, out).map(({ folder, verdict, failure, ...run }) => ({
+    ...run,
+    folder,
+    verdict,
+    failure,
+  }));
   const outcomes = runs.map((run) => ({ ...run, exit: EXIT_BY_STATUS[runStatusOf(run)] }));
   const lines = [
     ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
@@ -174,78 +145,28 @@ const EXIT_BY_STATUS: { readonly [standing in RunStatus]: ExitCode } = {
   failed: EXIT.harness,
 };
 
-/** Copies a shard's run folder to `resultsFolder` and updates the run's path and reproduction commands. */
-function copyShardRun(
-  run: NonNullable<FoundRecord['record']['runs']>[number],
-  from: FoundRecord,
-  resultsFolder: string,
-): ReportedRun {
-  const { folder, verdict, failure } = run;
-  const localFolder = folder === undefined ? undefined : copyShardFile(resultsFolder, folder, from);
-  const commands = (written: readonly string[]): readonly string[] =>
-    localFolder !== undefined && existsSync(localFolder)
-      ? followUpCommands(new RunFolder(localFolder), written)
-      : safeCommands(written);
-  const relocatedVerdict = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
-  return { ...run, folder: localFolder, verdict: relocatedVerdict, failure };
-}
-
-/** Copies a file or folder of a shard into `resultsFolder`, if the shard uploaded it, and returns its path. */
-function copyShardFile(resultsFolder: string, path: string, foundRecord: FoundRecord): string {
-  const { out: from } = foundRecord;
-  const [source, target] = [resolve(from, path), resolve(resultsFolder, path)];
-  // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `resultsFolder`.
-  const isCopied =
-    existsSync(source) &&
-    isInside(realpathSync(from), realpathSync(source)) &&
-    isInside(resultsFolder, target);
-  if (!isCopied) return relative(process.cwd(), source);
-  if (lstatSync(target, { throwIfNoEntry: false }) === undefined) {
-    makeFolder(join(target, '..'));
-    const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
-    cpSync(realpathSync(source), target, { recursive: true, filter });
-    for (const shrunk of shrunkRunsOf(source))
-      copyShardFile(resultsFolder, relative(from, shrunk), foundRecord);
-  }
-  return relative(process.cwd(), target);
-}
-
 function mergedExploration(
   mergedCampaign: MergedCampaign,
   { out, trend, verbose }: MergeCliOptions,
 ): ResultWithLines {
-  const reports = mergedCampaign.records.flatMap((found) => {
-    const { exploration } = found.record;
-    return exploration === undefined
-      ? []
-      : [relocateReport(exploration, (path) => copyShardFile(out, path, found))];
-  });
-  const { plan, first } = reports[0]!;
-  const folder = new CampaignFolder(out, plan, first, new Date());
-  const shards = reports.flatMap(({ code }) => code ?? []);
-  const code = saveMergedCodeCoverage(shards, () => relative(process.cwd(), folder.ensureCreated()));
-  const exploration = { ...mergedReport(reports), code };
-  const missingShards = mergedCampaign.missing.map((shard) => `${shard}/${mergedCampaign.campaign.of}`);
-  folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });
-  const { started } = mergedCampaign.records[0]!.record;
-  const lines = [
-    ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
-    ...recordTrend(trend, exploration, {
-      startedAt: new Date(started),
-      isComplete: isComplete(mergedCampaign),
-    }),
-  ];
+  const { report: exploration, folder, startedAt } = mergeReports(mergedCampaign, out);
+  const { tests } = exploration;
+  const lines =
+    tests === undefined
+      ? [
+          ...explorationLines(exploration, folder, { verbose }),
+          ...recordTrend(trend, exploration, { startedAt, isComplete: isComplete(mergedCampaign) }),
+        ]
+      : [
+          ...mergedTestLines(exploration),
+          ...(tests.optionError === undefined ? [] : [tests.optionError]),
+          pageLine(folder),
+        ];
   const exit = downgradeExitIfIncomplete(
     campaignExitCode({ ...exploration, interrupted: false }),
     mergedCampaign,
   );
-  return {
-    runs: [],
-    cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
-    exploration,
-    lines,
-    exit,
-  };
+  return { runs: [], cases: campaignCases(exploration, folder), exploration, lines, exit };
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
@@ -256,10 +177,6 @@ function downgradeExitIfIncomplete(exit: ExitCode, mergedCampaign: MergedCampaig
   );
   // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
-}
-
-function isComplete({ missing, records }: MergedCampaign): boolean {
-  return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 
 function placeholderForMissingShard(shard: number, { campaign }: MergedCampaign): ReportedRun {

@@ -1,7 +1,8 @@
 /** Renders the page of a campaign. */
+import { parseStartTime } from '../../../campaign/folder/find-campaigns.ts';
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
-import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
 import { pageHtml, type Section, type Tone } from '../document.ts';
@@ -15,8 +16,9 @@ import { codeGrowthChart, codeSection } from './code-section.ts';
 import { coverageSection, coverageGrowthChart, neverReachedSection } from './coverage-sections.ts';
 import { findingSection, seedList, whyChartId } from './finding-section.ts';
 import { listCampaignFindings, groupByCause, listRecordedRuns, type CampaignFinding } from './findings.ts';
-import { causeSection, overviewSection } from './overview-sections.ts';
-import { parseStartTime, type StoredCampaign } from './stored-campaign.ts';
+import { causeSection, earlierSection, overviewSection } from './overview-sections.ts';
+import type { StoredCampaign } from './stored-campaign.ts';
+import { testFindingSection } from './test-finding-section.ts';
 
 /** Further findings appear only in the overview. */
 const MAX_SECTIONS = 50;
@@ -25,7 +27,7 @@ const MAX_EXAMPLE_SEEDS = 5;
 
 export function campaignPageHtml(campaign: StoredCampaign, links: Links): string {
   const { path, report } = campaign;
-  const { plan, file, host, first, steered, tally, elapsed, unknowns, failures } = report;
+  const { plan, file, host, first, steered, tally, elapsed, unknowns, failures, tests } = report;
   const findings = listCampaignFindings(campaign);
   const detailed = findings.slice(0, MAX_SECTIONS);
   const groups = groupByCause(detailed);
@@ -34,23 +36,31 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
   return pageHtml({
     kind: 'Campaign',
-    title: plan,
+    title: tests === undefined ? plan : truncateText(file),
     status: campaignStatus(report),
     home: links.home,
     facts: [
-      ['Plan', code(file)],
+      [
+        tests === undefined ? 'Plan' : 'Tested with',
+        code(tests === undefined ? file : `faultline ${tests.command}`),
+      ],
       ['Host', host],
       ['Seeds', `from ${first}${steered ? ', steered' : ''}`],
-      ['Operations', formatWithCommas(tally.ops)],
+      tests === undefined
+        ? ['Operations', formatWithCommas(tally.ops)]
+        : ['Virtual time', formatWallTime(tally.virtual)],
       ['Duration', formatWallTime(elapsed)],
       ...(start ? [['Started (UTC)', formatUtc(start)] as const] : []),
     ],
     introduction: [totalsContent(report, findings), warningsContent(report)],
     sections: [
       overviewSection(report, groups, findings.slice(MAX_SECTIONS)),
+      earlierSection(report),
       ...groups.flatMap((group, index) => [
         causeSection(group, index),
-        ...group.findings.map((finding) => findingSection(finding, campaign, links)),
+        ...group.findings.map((finding) =>
+          (tests === undefined ? findingSection : testFindingSection)(finding, campaign, links),
+        ),
       ]),
       reasonsSection(
         { id: 'errors', title: 'Seeds without a verdict', label: 'Errors' },
@@ -64,8 +74,7 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
         campaign,
         links,
       ),
-      coverageSection(report, growth),
-      neverReachedSection(report),
+      ...(tests === undefined ? [coverageSection(report, growth), neverReachedSection(report)] : []),
       codeSection(campaign, codeGrowth, links),
       filesSection(path, links),
     ],
@@ -88,15 +97,16 @@ export function listLinkedRunFolders(campaign: StoredCampaign): readonly string[
   return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];
 }
 
-function totalsContent({ tally }: CampaignReport, findings: readonly CampaignFinding[]): Content {
-  const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
+function totalsContent(report: CampaignReport, findings: readonly CampaignFinding[]): Content {
+  const { seeds, valid, invalid, unknown, crashed, hung, known = 0, skipped = 0 } = report.tally;
   const isNew = findings.some(({ status }) => status.tone === 'invalid');
   const all: readonly (readonly [string, number, Tone?])[] = [
-    ['Seeds', seeds],
-    ['Valid', valid, 'valid'],
-    ['Violations', invalid, isNew ? 'invalid' : 'expected'],
+    [unitOf(report) === 'run' ? 'Runs' : 'Seeds', seeds],
+    [report.tests ? 'Passed' : 'Valid', valid, 'valid'],
+    [report.tests ? 'Failed' : 'Violations', invalid, isNew ? 'invalid' : 'expected'],
     ...(known > 0 ? [['Known', known, 'expected'] as const] : []),
     ['Unknown', unknown, 'unknown'],
+    ...(skipped > 0 ? [['Skipped', skipped, 'unknown'] as const] : []),
     ...(crashed > 0 ? [['Crashed', crashed, 'invalid'] as const] : []),
     ...(hung > 0 ? [['Timed out', hung, 'unknown'] as const] : []),
   ];
@@ -119,7 +129,13 @@ function warningsContent(report: CampaignReport): Content {
       confirmed ? [] : `seed ${seed} did not fail again when it was recorded`,
     ),
   ];
-  const sentences = lines.map((line) => `${line[0]!.toUpperCase()}${line.slice(1)}.`);
+  const { notes = [], holdNotes = [], optionError } = report.tests ?? {};
+  const sentences = [
+    ...lines.map((line) => `${line[0]!.toUpperCase()}${line.slice(1)}.`),
+    ...notes,
+    ...holdNotes,
+    ...(optionError === undefined ? [] : [optionError]),
+  ];
   return sentences.length > 0 && callout('unknown', undefined, sentences);
 }
 

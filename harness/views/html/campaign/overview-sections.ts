@@ -8,6 +8,12 @@ import { necessaryFactors, type CampaignFinding, type CauseGroup } from './findi
 
 const MAX_ROWS = 20;
 
+const EARLIER_STATUSES = {
+  remains: { text: 'remains', tone: 'invalid' },
+  'not seen': { text: 'not seen', tone: 'valid' },
+  unknown: { text: 'not tested', tone: 'unknown' },
+} as const;
+
 /** `others` are the findings without a section of their own. */
 export function overviewSection(
   { tally, traits }: CampaignReport,
@@ -43,6 +49,24 @@ export function overviewSection(
       ],
   ];
   return { ...heading, body };
+}
+
+/** Says what became of the findings of the campaign from which this one started. */
+export function earlierSection({ earlier }: CampaignReport): Section | undefined {
+  if (earlier === undefined || earlier.findings.length === 0) return undefined;
+  const rows = earlier.findings.map(({ status, signature, reruns }) => [
+    badge(EARLIER_STATUSES[status]),
+    signature,
+    reruns,
+  ]);
+  return {
+    id: 'earlier',
+    title: 'Earlier findings',
+    body: [
+      longTable([narrowColumn('Status'), 'Finding', numberColumn('Seeds rerun')], rows, MAX_ROWS),
+      note('A change may only have altered the schedule of a seed, so only many seeds confirm a fix.'),
+    ],
+  };
 }
 
 function causesOf(finding: CampaignFinding): Content {

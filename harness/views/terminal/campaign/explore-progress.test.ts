@@ -17,7 +17,6 @@ const explorationResult: ExplorationResult = {
   tally: { ...EMPTY_TALLY, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
   code: new ReachedCode(),
-  mutators: [],
   variationCoverage: new VariationCoverage(buildSpace(planFrom(SMALL_PLAN), catalogue)),
   failures: new Failures(),
   unknownSeeds: new Failures(),

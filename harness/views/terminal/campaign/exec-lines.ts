@@ -1,9 +1,9 @@
 /** The result of `faultline exec`, as text. */
 import chalk from 'chalk';
+import { existsSync } from 'node:fs';
 import { quotedSignature } from '../../../judge/findings/finding.ts';
-import type { CommandRun } from '../../../run/command/command-engine.ts';
+import type { CommandDetails } from '../../../run/command/subject.ts';
 import { lastLines } from '../../../run/command/output-file.ts';
-import type { RunCategory } from '../../../run/command/seed-loop.ts';
 import {
   formatWithCommas,
   elideMiddle,
@@ -11,12 +11,15 @@ import {
   formatMilliseconds,
   plural,
 } from '../../../../platform/text/text.ts';
-import { comparisonLines } from '../../../views/terminal/comparison-lines.ts';
-import type { Campaign } from '../../shared/seed-campaign.ts';
-import { caveatLines, findingText, seedList, type TestSubject } from '../../shared/seed-verdict.ts';
+import { comparisonLines } from '../comparison-lines.ts';
+import { verdictOf } from '../../../campaign/report/campaign-result.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { findingText, seedsOf, testFindings } from '../../../campaign/tests/test-findings.ts';
+import type { Triage } from '../../../campaign/triage.ts';
+import { caveatLines, seedList } from './test-lines.ts';
 
-export interface SeedResult extends CommandRun {
-  readonly result: RunCategory;
+export interface SeedResult extends CommandDetails {
+  readonly result: Triage['status'];
 }
 
 export const MAX_LISTED_SEEDS = 30;
@@ -24,53 +27,43 @@ const MAX_LISTED_FINDINGS = 10;
 const SHOWN_LINES = 15;
 
 /** Returns the seeds that keep the campaign from passing. `results` is in order of seeds, here and below. */
-export function decisiveSeeds(
-  results: readonly SeedResult[],
-  { verdict }: Campaign<CommandRun>,
-): readonly SeedResult[] {
+export function decisiveSeeds(results: readonly SeedResult[], report: CampaignReport): readonly SeedResult[] {
+  const verdict = verdictOf(report);
   return verdict === 'valid'
     ? []
     : results.filter(({ result }) =>
-        verdict === 'invalid' ? result === 'failed' : result === 'unknown' || result === 'skipped',
+        verdict === 'invalid' ? result === 'invalid' : result === 'unknown' || result === 'skipped',
       );
 }
 
-export function perSeedLines(
-  results: readonly SeedResult[],
-  campaign: Campaign<CommandRun>,
-  subject: TestSubject,
-): readonly string[] {
+export function perSeedLines(results: readonly SeedResult[], report: CampaignReport): readonly string[] {
   return results.flatMap((run) => {
     const { seed, reason, virtualMs, steps, comparisonWithEarlier } = run;
     const facts = `${formatMilliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
     return [
       '',
-      `${verdictHeading(campaign)} seed ${seed} · ${reason} · ${facts}`,
+      `${verdictHeading(report)} seed ${seed} · ${reason} · ${facts}`,
       ...(comparisonWithEarlier === undefined
         ? []
         : comparisonLines(comparisonWithEarlier, "this seed's last failure")),
-      ...findingLines(campaign),
-      ...caveatLines(campaign, subject),
+      ...findingLines(report),
+      ...caveatLines(report),
     ];
   });
 }
 
-export function campaignLines(
-  results: readonly SeedResult[],
-  campaign: Campaign<CommandRun>,
-  subject: TestSubject,
-): readonly string[] {
-  const { runs, virtualMs, elapsedMs } = campaign;
-  const untested = campaign.unknown + campaign.skipped;
-  const times = `${formatMilliseconds(virtualMs)} of virtual time in ${formatMilliseconds(elapsedMs)}`;
-  const shownResults = decisiveSeeds(results, campaign);
+export function campaignLines(results: readonly SeedResult[], report: CampaignReport): readonly string[] {
+  const { seeds: runs, virtual: virtualMs, unknown, skipped = 0 } = report.tally;
+  const untested = unknown + skipped;
+  const times = `${formatMilliseconds(virtualMs)} of virtual time in ${formatMilliseconds(report.elapsed)}`;
+  const shownResults = decisiveSeeds(results, report);
   const [first] = shownResults;
   if (first === undefined) {
     const seeds =
       untested === 0
         ? plural(runs, 'seed')
         : `${formatWithCommas(runs - untested)} of ${plural(runs, 'seed')}`;
-    return [...caveatLines(campaign, subject), `${verdictHeading(campaign)} ${seeds} · ${times}`];
+    return [...caveatLines(report), `${verdictHeading(report)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
     shownResults.map(({ seed }) => seed),
@@ -78,11 +71,11 @@ export function campaignLines(
   );
   return [
     '',
-    `${verdictHeading(campaign)} ${formatWithCommas(shownResults.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
-    ...findingLines(campaign),
-    ...caveatLines(campaign, subject),
+    `${verdictHeading(report)} ${formatWithCommas(shownResults.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
+    ...findingLines(report),
+    ...caveatLines(report),
     `seed ${first.seed}: ${first.reason}`,
-    ...lastLines(first.output!, SHOWN_LINES).map(
+    ...(existsSync(first.output!) ? lastLines(first.output!, SHOWN_LINES) : []).map(
       (line) => `  ${chalk.dim('│')} ${elideMiddle(line.replaceAll('\t', '    '))}`,
     ),
   ];
@@ -106,24 +99,27 @@ export function skipNotes(results: readonly SeedResult[]): readonly string[] {
   return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
-function verdictHeading({ verdict, wasInterrupted }: Campaign<CommandRun>): string {
+function verdictHeading(report: CampaignReport): string {
+  const verdict = verdictOf(report);
   if (verdict === 'invalid') return chalk.red('FAILED');
-  return wasInterrupted
+  return report.interrupted
     ? chalk.yellow('INTERRUPTED')
     : verdict === 'valid'
       ? chalk.green('PASSED')
       : chalk.yellow('UNKNOWN');
 }
 
-function findingLines({ groups, total }: Campaign<CommandRun>): readonly string[] {
-  const found = groups.filter(({ isKnown }) => !isKnown);
+function findingLines(report: CampaignReport): readonly string[] {
+  const found = testFindings(report).filter(({ isKnown }) => !isKnown);
   const omittedCount = found.length - MAX_LISTED_FINDINGS;
   return [
     ...found
       .slice(0, MAX_LISTED_FINDINGS)
-      .flatMap(({ finding, seeds }) => [
+      .flatMap((finding) => [
         `${chalk.red('✗')} ${elidedSummary(findingText(finding))}`,
-        ...(total === 1 ? [] : [`    ${plural(seeds.length, 'seed')}: ${seedList(seeds, 8)}`]),
+        ...(report.tests?.total === 1
+          ? []
+          : [`    ${plural(finding.count, 'seed')}: ${seedList(seedsOf(finding))}`]),
         `    signature: ${quotedSignature(finding)}`,
       ]),
     ...(omittedCount > 0 ? [`and ${plural(omittedCount, 'more finding')}; --json lists all`] : []),

@@ -1,25 +1,21 @@
 /** The result of `faultline go-test`, as JSON and as text. */
-import chalk from 'chalk';
 import type { Verdict } from '../../../../checkers/types.ts';
-import { quotedSignature } from '../../../judge/findings/finding.ts';
-import type { GoEngine, SkippedTest, TestRun } from '../../../run/go/engine.ts';
+import { elideMiddle, formatWithCommas, plural } from '../../../../platform/text/text.ts';
+import { verdictOf } from '../../../campaign/report/campaign-result.ts';
+import type { CampaignReport, EarlierFinding } from '../../../campaign/report/report.ts';
+import {
+  listedFindings,
+  seedsOf,
+  testFindings,
+  type ListedFinding,
+} from '../../../campaign/tests/test-findings.ts';
+import type { TestCase } from '../../../run/command/engine.ts';
+import { isReproduced, type ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
+import type { ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
+import type { GoEngine, SkippedTest } from '../../../run/go/engine.ts';
 import type { Failure } from '../../../run/go/failure.ts';
 import type { Recurrence } from '../../../run/go/kept-failures.ts';
-import type { TestCase } from '../../../run/command/engine.ts';
-import type { FindingGroup } from '../../../run/command/finding-groups.ts';
-import { formatWithCommas, elideMiddle, plural } from '../../../../platform/text/text.ts';
-import { roughDuration, type Campaign } from '../../shared/seed-campaign.ts';
-import {
-  caveatLines,
-  findingText,
-  seedList,
-  type ListedFinding,
-  type TestSubject,
-} from '../../shared/seed-verdict.ts';
-import type { ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
-import type { ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
-import { formatPathArgument } from '../../../store/follow-up-commands.ts';
-import { repetitionLines, shrunkHoldLines } from '../../../views/terminal/seed-lines.ts';
+import { caveatLines, findingGroupLines, verdictLine } from './test-lines.ts';
 
 /** The failures of one test with the same message and place. `message`, `output` and `repeat` are of the lowest seed. */
 interface FailureGroup extends Failure {
@@ -41,6 +37,7 @@ export interface Summary {
   readonly verdict: Verdict;
   readonly tests: readonly string[];
   readonly firstSeed: number;
+  /** The number of seeds that were asked for, or that ran if only time limited them. */
   readonly seeds: number;
   readonly runs: number;
   readonly passed: number;
@@ -60,9 +57,54 @@ export interface Summary {
   readonly failures: readonly FailureGroup[];
   /** The tests and seeds that failed before the Go code last changed, and whether each still fails. */
   readonly earlierFailures: readonly (TestCase & { readonly now: Recurrence })[];
+  /** The folder of the campaign. */
+  readonly campaign: string | undefined;
+  /** Present with `--from`. */
+  readonly earlierFindings: readonly EarlierFinding[] | undefined;
 }
 
-const SHOWN_SEEDS = 8;
+type RunFields = 'engine' | 'tests' | 'seeds' | 'skippedTests' | 'leftOut' | 'earlierFailures' | 'campaign';
+
+/** `examined` has the first run of each new finding, by its folder. */
+export function summaryOf(
+  report: CampaignReport,
+  fields: Pick<Summary, RunFields>,
+  examined: ReadonlyMap<string, ExaminedFailure>,
+): Summary {
+  const { tally } = report;
+  const failures = testFindings(report)
+    .filter(({ isKnown }) => !isKnown)
+    .map((group) => ({
+      test: group.test ?? '',
+      ...(group.subtest !== undefined && { subtest: group.subtest }),
+      message: group.summary,
+      ...(group.place !== undefined && { place: group.place }),
+      seeds: seedsOf(group),
+      output: group.failures[0]!.output!,
+      repeat: group.repeat!,
+      folder: group.failures[0]!.folder!,
+      reproduced: isReproduced(examined.get(group.failures[0]!.folder!)),
+      shrunk: examined.get(group.failures[0]!.folder!)?.shrunk,
+    }));
+  return {
+    package: report.file,
+    verdict: verdictOf(report),
+    firstSeed: report.first,
+    runs: tally.seeds,
+    passed: tally.valid,
+    failed: tally.invalid,
+    unknown: tally.unknown,
+    skipped: tally.omitted ?? 0,
+    interrupted: report.interrupted,
+    virtualMs: Math.round(tally.virtual),
+    elapsedMs: report.elapsed,
+    findings: listedFindings(report),
+    failures,
+    earlierFindings: report.earlier?.findings,
+    ...fields,
+  };
+}
+
 const SHOWN_SKIPS = 10;
 
 const RECURRENCE_TEXTS: { readonly [kind in Recurrence]: string } = {
@@ -74,25 +116,23 @@ const RECURRENCE_TEXTS: { readonly [kind in Recurrence]: string } = {
 
 export function summaryLines(
   summary: Summary,
-  campaign: Campaign<TestRun>,
-  subject: TestSubject,
+  report: CampaignReport,
   examined: ReadonlyMap<string, ExaminedFailure>,
 ): readonly string[] {
-  const { verdict, omitted, wasInterrupted, virtualMs, elapsedMs, groups } = campaign;
+  const { verdict, skipped, interrupted } = summary;
+  const { notes = [], holdNotes = [] } = report.tests ?? {};
   return [
     '',
-    ...groups
+    ...testFindings(report)
       .filter(({ isKnown }) => !isKnown)
-      .flatMap((group, index) =>
-        formatFindingGroup(group, subject, summary.failures[index]!.folder, examined),
-      ),
+      .flatMap((group) => findingGroupLines(group, examined.get(group.failures[0]!.folder!))),
     ...recurrenceLines(summary),
-    ...(omitted > 0
-      ? [`Skipped ${plural(omitted, 'run')} of tests in which a goroutine never blocked.`]
+    ...(skipped > 0
+      ? [`Skipped ${plural(skipped, 'run')} of tests in which a goroutine never blocked.`]
       : []),
-    ...caveatLines(campaign, subject),
-    `${verdictText(campaign)}, ${roughDuration(virtualMs)} of virtual time in ${roughDuration(elapsedMs)}`,
-    ...(verdict === 'valid' && !wasInterrupted
+    ...caveatLines(report, [...notes, ...holdNotes]),
+    verdictLine(report),
+    ...(verdict === 'valid' && !interrupted
       ? ['Data races are not detected; also run "go test -race".']
       : []),
   ];
@@ -110,51 +150,6 @@ export function untestedNotes(skips: Summary['skippedTests'], leftOut: readonly 
     ...(leftOut.length > 0
       ? [`Build constraints left out the tests in ${leftOut.join(', ')}; GOFLAGS=-tags=TAG sets a build tag`]
       : []),
-  ];
-}
-
-function verdictText({
-  verdict,
-  runs,
-  passed,
-  failed,
-  known,
-  unknown,
-  skipped,
-  wasInterrupted,
-}: Campaign<TestRun>): string {
-  const others = Object.entries({ known, unknown, skipped }).filter(([, number]) => number > 0);
-  const rest =
-    others.length === 0
-      ? ''
-      : ` (${others.map(([name, number]) => `${formatWithCommas(number)} ${name}`).join(', ')})`;
-  const share = (number: number): string => `${formatWithCommas(number)} of ${plural(runs, 'run')}`;
-  if (verdict === 'invalid') return `${chalk.bold.red('FAILED')}  ${share(failed)}${rest}`;
-  if (wasInterrupted) return `${chalk.bold.yellow('INTERRUPTED')}  ${plural(runs, 'run')}${rest}`;
-  if (verdict === 'unknown') return `${chalk.bold.yellow('UNKNOWN')}  ${plural(runs, 'run')}${rest}`;
-  return `${chalk.bold.green('PASSED')}  ${passed === runs ? plural(runs, 'run') : share(passed)}${rest}`;
-}
-
-function formatFindingGroup(
-  { finding, firstCase, seeds }: FindingGroup<TestRun>,
-  subject: TestSubject,
-  folder: string,
-  examined: ReadonlyMap<string, ExaminedFailure>,
-): readonly string[] {
-  const failure = examined.get(folder)!;
-  const details = [
-    ...(failure.shrunk ? shrunkHoldLines(failure.shrunk) : []),
-    ...repetitionLines(failure, `seed ${firstCase.seed}`),
-  ];
-  return [
-    `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,
-    `    ${findingText(finding)}`,
-    `    signature: ${quotedSignature(finding)}`,
-    ...details.map((line) => `    ${line}`),
-    `    output: ${subject.outputOf(firstCase)}`,
-    `    repeat: ${subject.rerunCommandFor(firstCase)}`,
-    ...(failure.repeats === 'exactly' ? [`    explain: faultline why ${formatPathArgument(folder)}`] : []),
-    '',
   ];
 }
 

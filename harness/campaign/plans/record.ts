@@ -4,15 +4,15 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { signatureOf } from '../judge/findings/finding.ts';
-import { updateLatestLink, RunFolder } from '../store/run-folder.ts';
-import { runVerdictSchema } from '../store/verdict.ts';
-import type { RunEvent } from '../run/plan/events.ts';
-import type { RunOutcome } from '../run/plan/run.ts';
-import type { RunOptions } from '../run/plan/executor.ts';
-import type { Plan } from '../plan/index.ts';
-import { hasVerdict, type FailureGroup } from './report/failures.ts';
-import type { RecordedFailure } from './report/report.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { updateLatestLink, RunFolder } from '../../store/run-folder.ts';
+import { runVerdictSchema } from '../../store/verdict.ts';
+import type { RunEvent } from '../../run/plan/events.ts';
+import type { RunOutcome } from '../../run/plan/run.ts';
+import type { RunOptions } from '../../run/plan/executor.ts';
+import type { Plan } from '../../plan/index.ts';
+import { hasVerdict, type FailureGroup } from '../report/failures.ts';
+import type { RecordedFailure } from '../report/report.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
 const MAX_RECORDED_KINDS = 5;

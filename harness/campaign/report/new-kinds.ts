@@ -1,5 +1,5 @@
 /** Detects the kinds of failure that appear while an exploration runs. */
-import type { Failure, FailureGroup, Failures } from '../../../campaign/report/failures.ts';
+import type { Failure, FailureGroup, Failures } from './failures.ts';
 
 /**
  * Returns a function that calls `onKind` for the first seed of each group of the failures that it is given, and again

@@ -1,22 +1,23 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
-import type { CampaignReport } from '../../campaign/report/report.ts';
-import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
-import { campaignResult, coverageWarnings } from '../../campaign/report/campaign-result.ts';
-import { quotedSignature, signatureOf } from '../../judge/findings/finding.ts';
-import { findHost, isSimulator } from '../../hosts/registry.ts';
-import { formatCodeCoverage } from './code-lines.ts';
-import { unreachedCoverageLines, formatMarkSearchResults } from './unreached.ts';
-import { printableLine } from '../../../platform/text/printable.ts';
-import { shellWord } from '../../../platform/text/shell-words.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
+import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
+import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
+import { findHost, isSimulator } from '../../../hosts/registry.ts';
+import { formatCodeCoverage } from '../code-lines.ts';
+import { earlierLines, pageLine } from './earlier-lines.ts';
+import { unreachedCoverageLines, formatMarkSearchResults } from '../unreached.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
 import {
   formatWithCommas,
   elideMiddle,
   elidedSummary,
   formatMilliseconds,
   plural,
-} from '../../../platform/text/text.ts';
-import type { VerboseOptions } from './verbose.ts';
+} from '../../../../platform/text/text.ts';
+import type { VerboseOptions } from '../verbose.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
 const MAX_SEEDS = 10;
@@ -41,6 +42,7 @@ export function explorationLines(
     ...resultLines(report),
     ...unknownVerdictLines(report),
     ...knownFindingLines(report),
+    ...earlierLines(report),
     ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
     ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
@@ -56,9 +58,7 @@ export function explorationLines(
         ]
       : []),
     ...(verbose && failures.length > 0 ? ['', ...repeatHintLines(report)] : []),
-    ...(folder === undefined
-      ? []
-      : [chalk.dim(`full report:   faultline report ${printableLine(shellWord(folder))} --open`)]),
+    ...(folder === undefined ? [] : [pageLine(folder)]),
   ];
 }
 

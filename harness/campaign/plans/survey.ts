@@ -3,18 +3,18 @@
  * (moments) at which the later runs inject a power loss.
  */
 import { rmSync } from 'node:fs';
-import { momentText } from '../../../../nemesis/moments/moment.ts';
-import type { ExploreOptions, SeedRunner } from '../../../campaign/explore.ts';
-import { withPowerLossAt, candidateMoments, momentStrategy } from '../../../campaign/search/moments.ts';
-import { folderOf, type SeedOutcome } from '../../../campaign/outcome.ts';
-import { UnexplorableError } from '../../../campaign/space/space.ts';
-import { freshCandidate } from '../../../campaign/strategy.ts';
-import type { Plan } from '../../../plan/index.ts';
-import { whyNotCopied } from '../../../run/plan/sandbox/from-copy.ts';
-import { printableLine } from '../../../../platform/text/printable.ts';
-import { plural } from '../../../../platform/text/text.ts';
-import type { Campaign } from './campaign.ts';
-import type { ExploreCliOptions } from './options.ts';
+import { momentText } from '../../../nemesis/moments/moment.ts';
+import type { ExploreOptions } from '../explore.ts';
+import { withPowerLossAt, candidateMoments, momentStrategy } from '../search/moments.ts';
+import { folderOf } from '../../run/subject.ts';
+import type { PlanSubject, SeedOutcome } from '../outcome.ts';
+import { UnexplorableError } from '../space/space.ts';
+import { freshCandidate } from '../strategy.ts';
+import type { Plan } from '../../plan/index.ts';
+import { whyNotCopied } from '../../run/plan/sandbox/from-copy.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { plural } from '../../../platform/text/text.ts';
+import type { Exploration, ExplorationSettings } from './exploration.ts';
 
 export type MomentSurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
@@ -23,9 +23,9 @@ export type MomentSurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'run
  * moments.
  */
 export async function discoverFaultMoments(
-  { plan: written, space }: Campaign,
-  runner: SeedRunner,
-  { loses = 'unsynced', seeds = Infinity }: ExploreCliOptions,
+  { plan: written, space, seeds }: Exploration,
+  runner: PlanSubject,
+  { loses = 'unsynced' }: ExplorationSettings,
   { signal, write }: { readonly signal: AbortSignal; readonly write: (line: string) => void },
 ): Promise<MomentSurveyResult> {
   if (!space.isProgram)

@@ -1,16 +1,11 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
-import { headlineOf, runStatusOf, type ReportedRun } from '../../../views/ci/outcome.ts';
-import { isFailingStatus, type RunStatus } from '../../../views/ci/test-case.ts';
-import type { ExitCode } from '../../exit-codes.ts';
-import { printableLine } from '../../../../platform/text/printable.ts';
-import { verdictLines } from '../../../views/terminal/verdict.ts';
-import { plural } from '../../../../platform/text/text.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
-
-export interface PlanOutcome extends ReportedRun {
-  readonly exit: ExitCode;
-}
+import { headlineOf, runStatusOf, type ReportedRun } from '../ci/outcome.ts';
+import { isFailingStatus, type RunStatus } from '../ci/test-case.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { verdictLines } from './verdict.ts';
+import { plural } from '../../../platform/text/text.ts';
+import type { VerboseOptions } from './verbose.ts';
 
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: chalk.green('✓'),
@@ -23,7 +18,7 @@ const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
 };
 
 /** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
-export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {}): readonly string[] {
+export function outcomeLines(run: ReportedRun, { verbose }: VerboseOptions = {}): readonly string[] {
   const { plan, seed, verdict, folder, seconds } = run;
   const row = `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
   const isTold = verdict === undefined || folder === undefined || verdict.met;
@@ -34,10 +29,10 @@ export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {})
  * Skipped repetitions are counted but not listed. If `isTold` is true, passing runs were already printed and are not
  * listed again.
  */
-export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): readonly string[] {
+export function summaryLines(outcomes: readonly ReportedRun[], isTold = false): readonly string[] {
   const done = outcomes.filter((run) => runStatusOf(run) !== 'left out');
   const isRepeated = done.some(({ round }) => round > 0);
-  const nameOf = ({ plan, seed }: PlanOutcome): string =>
+  const nameOf = ({ plan, seed }: ReportedRun): string =>
     isRepeated ? `${printableLine(plan)}, seed ${seed}` : printableLine(plan);
   const width = Math.max(...done.map((run) => nameOf(run).length));
   const rows = done

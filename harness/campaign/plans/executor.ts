@@ -2,36 +2,37 @@
  * The interface for executing the seeds of an exploration, and its implementation on this machine.
  * `queue-executor.ts` implements it with remote workers.
  */
-import type { SeedRunner } from '../../../campaign/explore.ts';
-import { MAX_SEEDS_IN_FLIGHT } from '../../../campaign/seeds-in-flight.ts';
-import { seedRunner } from '../../../campaign/workers/runners.ts';
-import type { Plan } from '../../../plan/index.ts';
-import { runPlan, type RunOutcome } from '../../../run/plan/run.ts';
-import type { RunOptions } from '../../../run/plan/executor.ts';
-import { replayCommandFor } from '../../../store/follow-up-commands.ts';
-import type { Campaign } from './campaign.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { RunOptions } from '../../run/plan/executor.ts';
+import { runPlan, type RunOutcome } from '../../run/plan/run.ts';
+import type { Trial } from '../../run/plan/trial/index.ts';
+import { replayCommandFor } from '../../store/follow-up-commands.ts';
+import type { PlanSubject } from '../outcome.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../seeds-in-flight.ts';
+import { seedRunner } from '../workers/runners.ts';
+import type { Exploration, ExplorationSettings } from './exploration.ts';
 
-/** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
+/** The number of seeds on real processes that the workers of a queue run at the same time. */
+const MAX_QUEUED_PROCESS_SEEDS = 32;
+
+/** Shrinks a recorded run so that it keeps a finding, and prints the result. Resolves to false if nothing was printed. */
 export type ShrinkRun = (
   folder: string,
-  options: VerboseOptions & {
-    /** The finding to preserve. */
-    readonly signature: string | undefined;
-    readonly resultsFolder: string;
-    readonly signal: AbortSignal;
-    readonly write: (line: string) => void;
-  },
+  signature: string | undefined,
+  signal: AbortSignal,
 ) => Promise<boolean>;
 
+/** Returns how many seeds may start before the result of an earlier seed is used to choose new variations. */
+export function steeringLagOf({ cost }: Trial, { jobs, queue }: ExplorationSettings): number {
+  if (cost === 'thread') return MAX_SEEDS_IN_FLIGHT;
+  // A campaign of real processes runs few seeds, so each result should count as early as possible.
+  return queue === undefined ? 2 * jobs - 1 : MAX_QUEUED_PROCESS_SEEDS;
+}
+
 export interface Executor {
-  readonly runner: SeedRunner;
-  /** Runs extra plans that are not part of the campaign, such as those of `--reach`. */
-  readonly trial: SeedRunner;
+  readonly runner: PlanSubject;
   /** The number of seeds to keep in flight. */
   readonly jobs: number;
-  /** How many seeds may start before the result of an earlier seed is used to choose new variations. */
-  readonly maxSeedsInFlight: number;
   /** Returns the number of threads that were used, for the report. */
   readonly threads: () => number;
   /**
@@ -52,7 +53,7 @@ export interface Executor {
 }
 
 export function localExecutor(
-  { trial, limit, fallback }: Campaign,
+  { trial, limit, fallback }: Exploration,
   { jobs, out }: { readonly jobs: number; readonly out: string },
   shrink: ShrinkRun | undefined,
   interruption: AbortSignal,
@@ -67,11 +68,7 @@ export function localExecutor(
   });
   return {
     runner: threads,
-    trial: threads,
     jobs,
-    // A campaign of real processes runs few seeds, so let each result influence the choice of new seeds as early as
-    // possible.
-    maxSeedsInFlight: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : 2 * jobs - 1,
     record: runPlan,
     shrink,
     threads: () => jobs,

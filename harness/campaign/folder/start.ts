@@ -1,0 +1,127 @@
+/** Finds where a campaign starts: anew, in its own unfinished folder (`--resume`), or from an earlier campaign (`--from`). */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { programVersion } from '../workers/queue/identity.ts';
+import { plural } from '../../../platform/text/text.ts';
+import { pathsChangedSince } from '../../store/inputs.ts';
+import { isInside, isSafeFile } from '../../store/run-files.ts';
+import { campaignFolderAt, findCampaigns, REPORT_NAME } from './find-campaigns.ts';
+import { CORPUS_FILE, readCorpus, type SavedCorpus } from './corpus-file.ts';
+import { Journal, type JournalHeader } from './journal.ts';
+import { hasLock, lockOwner } from './lock.ts';
+
+/** The copy of the corpus from which a campaign started, for `--resume`. */
+export const EARLIER_CORPUS_FILE = 'earlier-corpus.json';
+
+export interface StartRequest extends Pick<SavedCorpus, 'command' | 'subject'> {
+  /** The folder that holds the subject's campaigns. */
+  readonly parent: string;
+  readonly identity: JournalHeader['identity'];
+  /** The value of `--seed`. */
+  readonly seed: number | undefined;
+  readonly resume?: boolean | undefined;
+  readonly from?: string | undefined;
+}
+
+export interface CampaignStart {
+  readonly request: StartRequest;
+  /** Undefined if neither the user nor an earlier campaign decides it. */
+  readonly firstSeed: number | undefined;
+  readonly resumed?: Journal;
+  readonly earlier?: SavedCorpus | undefined;
+  /** Tells the user where the campaign starts. */
+  readonly note?: string;
+}
+
+type StartOrProblem = CampaignStart | { readonly problem: string };
+
+export function findStart(request: StartRequest): StartOrProblem {
+  if (request.resume === true) return findUnfinished(request);
+  return request.from === undefined
+    ? { request, firstSeed: request.seed }
+    : findEarlier(request.from, request);
+}
+
+/** Chooses the newest unfinished campaign that matches. */
+function findUnfinished(request: StartRequest): StartOrProblem {
+  const { parent } = request;
+  const unfinished = findCampaigns(parent, 1).flatMap((path) => {
+    const folder = join(parent, basename(path));
+    const head = isUnfinished(folder) ? Journal.readHeader(folder) : undefined;
+    return head === undefined ? [] : [{ folder, head, differences: differencesFrom(head, request) }];
+  });
+  const found = unfinished.find(({ differences }) => differences.length === 0) ?? unfinished[0];
+  if (found === undefined) return { problem: `--resume: ${parent} has no unfinished campaign` };
+  const { folder, head, differences } = found;
+  const mismatch = (reasons: readonly string[]): StartOrProblem => ({
+    problem: `--resume: ${folder} belongs to a different campaign: ${reasons.join('; ')}. Omit --resume to start a new one`,
+  });
+  if (differences.length > 0) return mismatch(differences);
+  const owner = lockOwner(folder);
+  if (owner !== undefined) return { problem: `--resume: ${folder} is still running, as process ${owner}` };
+  const resumed = new Journal(folder, head);
+  const [changed] = pathsChangedSince(resumed.inputs).filter((path) => !isInside(parent, path));
+  if (changed !== undefined) return mismatch([`${changed} has changed since it began`]);
+  return {
+    request,
+    resumed,
+    firstSeed: head.seed,
+    earlier: readCorpus(folder, EARLIER_CORPUS_FILE),
+    note: `resuming ${relative(process.cwd(), folder)}: ${plural(resumed.size, request.command === 'go-test' ? 'run' : 'seed')} known`,
+  };
+}
+
+/** A campaign that was killed after it had saved its report still has its lock. */
+function isUnfinished(folder: string): boolean {
+  const report = join(folder, REPORT_NAME);
+  if (hasLock(folder) || !isSafeFile(folder, report)) return true;
+  return /^ *\{?"interrupted": ?true/m.test(readFileSync(report, 'utf8'));
+}
+
+function differencesFrom(head: JournalHeader, { identity, seed = head.seed }: StartRequest): string[] {
+  const now: Record<string, unknown> = { Faultline: programVersion(), 'the seed': seed, ...identity };
+  const before: Record<string, unknown> = {
+    Faultline: head.faultline,
+    'the seed': head.seed,
+    ...head.identity,
+  };
+  const names = head.faultline === programVersion() ? Object.keys({ ...now, ...before }) : ['Faultline'];
+  return names
+    .filter((name) => now[name] !== before[name])
+    .map(
+      (name) =>
+        `${name} is ${String(now[name] ?? 'none')}, and ${String(before[name] ?? 'none')} when it began`,
+    );
+}
+
+/** `from` is the folder of a campaign, or a results folder, in which the subject's newest finished campaign is chosen. */
+function findEarlier(from: string, request: StartRequest): StartOrProblem {
+  const { command, subject, seed } = request;
+  if (!existsSync(from)) return { problem: `--from: there is no folder ${from}` };
+  const startFrom = (folder: string, earlier: SavedCorpus): CampaignStart => ({
+    request,
+    earlier,
+    firstSeed: seed ?? earlier.nextSeed,
+    note: `starting from ${relative(process.cwd(), folder) || '.'}`,
+  });
+  const named = campaignFolderAt(from) ?? (existsSync(join(from, CORPUS_FILE)) ? resolve(from) : undefined);
+  if (named !== undefined) {
+    const earlier = readCorpus(named);
+    if (earlier === undefined)
+      return {
+        problem: `--from: ${from} has no readable ${CORPUS_FILE}: its campaign has not finished, or an earlier release ran it`,
+      };
+    return earlier.command === command
+      ? startFrom(named, earlier)
+      : { problem: `--from: ${from} is a campaign of ${earlier.command}, not of ${command}` };
+  }
+  for (const folder of findCampaigns(from)) {
+    const earlier = readCorpus(folder);
+    if (earlier?.command === command && earlier.subject === subject) return startFrom(folder, earlier);
+  }
+  return {
+    request,
+    firstSeed: seed,
+    note: `${from} has no finished campaign of ${subject}, so this is the first`,
+  };
+}

@@ -1,0 +1,29 @@
+/** Identifies the campaign of a plan, so that `--resume` continues only the same one. */
+import { isSystemPath } from '../../hosts/system-path.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { JournalHeader } from '../folder/journal.ts';
+import { shardName } from '../shards/shard.ts';
+import { digestOf, digestOfPlan } from '../workers/queue/identity.ts';
+import type { ExplorationSettings } from './exploration.ts';
+
+export function explorationIdentity(
+  plan: Plan,
+  { steer, shard, variant, moments }: Pick<ExplorationSettings, 'steer' | 'shard' | 'variant' | 'moments'>,
+): JournalHeader['identity'] {
+  const { name } = plan.system;
+  return {
+    'the plan’s text': digestOfPlan({ ...plan, seed: 0 }),
+    ...(isSystemPath(name) && { 'the code of your system': digestOf(name) }),
+    ...(shard && { 'the shard': shardName(shard) }),
+    steering: String(steer),
+    ...(variant && { '--variant': variantChoices(variant).join(' ') }),
+    ...(moments && { '--moments': 'set' }),
+    'the host': plan.host,
+  };
+}
+
+export function variantChoices(variant: NonNullable<ExplorationSettings['variant']>): string[] {
+  return Object.entries(variant)
+    .map((pair) => pair.join('='))
+    .sort();
+}

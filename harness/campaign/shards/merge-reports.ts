@@ -1,0 +1,132 @@
+/** Combines the shards of a campaign in one results folder, as if it had run on one machine. */
+import { cpSync, existsSync, lstatSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, extname, join, relative, resolve } from 'node:path';
+import { saveMergedCodeCoverage } from '../../store/coverage/code-files.ts';
+import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
+import { makeFolder } from '../../store/make-folder.ts';
+import { isInside } from '../../store/run-files.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
+import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
+import { mergedCorpus, readCorpus, saveCorpus } from '../folder/corpus-file.ts';
+import { mergedReport } from '../report/merged-report.ts';
+import { relocateReport } from '../report/relocate-report.ts';
+import type { CampaignReport } from '../report/report.ts';
+import type { MergedCampaign } from './merge.ts';
+import type { FoundRecord, ShardRun } from './shard-record.ts';
+
+export function isComplete({ missing, records }: MergedCampaign): boolean {
+  return missing.length === 0 && records.every(({ record }) => !record.interrupted);
+}
+
+/** Copies the run folders of the shards of `run`, and updates each run's path and reproduction commands. */
+export function mergeRuns({ records }: MergedCampaign, out: string): readonly ShardRun[] {
+  const copyRun = (run: ShardRun, from: FoundRecord): ShardRun => {
+    const folder = run.folder === undefined ? undefined : copyShardFile(out, run.folder, from);
+    const commands = (written: readonly string[]): readonly string[] =>
+      folder !== undefined && existsSync(folder)
+        ? followUpCommands(new RunFolder(folder), written)
+        : safeCommands(written);
+    const verdict = run.verdict && { ...run.verdict, reproduce: [...commands(run.verdict.reproduce)] };
+    return { ...run, folder, verdict };
+  };
+  return records
+    .flatMap((found) => (found.record.runs ?? []).map((run) => copyRun(run, found)))
+    .sort((a, b) => a.round - b.round);
+}
+
+/** Copies what the reports of the shards refer to, and saves the folder of the whole campaign. */
+export function mergeReports(
+  merged: MergedCampaign,
+  out: string,
+): FinishedCampaign & { readonly folder: string } {
+  const { campaign, records, missing } = merged;
+  const reports = records.flatMap((found) => {
+    const { exploration: report } = found.record;
+    if (report === undefined) return [];
+    return relocateReport(
+      report,
+      report.tests ? testFileCopier(report, out, found) : (path) => copyShardFile(out, path, found),
+    );
+  });
+  const { plan, first, tests } = reports[0]!;
+  const parent = tests !== undefined && isInside(out, join(out, tests.folder)) ? tests.folder : plan;
+  const folder = new CampaignFolder(out, parent, first, new Date());
+  const path = relative(process.cwd(), folder.ensureCreated());
+  const code = saveMergedCodeCoverage(
+    reports.flatMap((report) => report.code ?? []),
+    () => path,
+  );
+  const missingShards = missing.map((shard) => `${shard}/${campaign.of}`);
+  const shards = records.map(({ record }) => record.shard);
+  const report = {
+    ...mergedReport(reports, shards),
+    code,
+    ...(missingShards.length > 0 && { missingShards }),
+  };
+  const corpora = records.flatMap(({ out: from, record }) => {
+    const source = record.folder === undefined ? undefined : sourceOf(from, record.folder);
+    return (source === undefined ? undefined : readCorpus(source)) ?? [];
+  });
+  // Part of a campaign would hand on only part of the findings.
+  if (corpora.length === campaign.of) saveCorpus(path, mergedCorpus(corpora));
+  folder.saveReport(report);
+  return { report, folder: path, startedAt: new Date(records[0]!.record.started) };
+}
+
+/** Returns the real path of a shard's file, if the shard uploaded it. A record is untrusted, so the file must be in `from`. */
+function sourceOf(from: string, path: string): string | undefined {
+  const source = resolve(from, path);
+  return existsSync(source) && isInside(realpathSync(from), realpathSync(source))
+    ? realpathSync(source)
+    : undefined;
+}
+
+/** Copies a file or folder of a shard into `out`, unless `target` exists, and returns its path. */
+function copyShardFile(out: string, path: string, found: FoundRecord, target = resolve(out, path)): string {
+  const { out: from } = found;
+  const source = sourceOf(from, path);
+  if (source === undefined || !isInside(out, target)) return relative(process.cwd(), resolve(from, path));
+  if (lstatSync(target, { throwIfNoEntry: false }) === undefined) {
+    makeFolder(dirname(target));
+    const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
+    cpSync(source, target, { recursive: true, filter });
+    for (const shrunk of shrunkRunsOf(resolve(from, path))) copyShardFile(out, relative(from, shrunk), found);
+  }
+  return relative(process.cwd(), target);
+}
+
+/** The files of a test are named after its seed alone, so `out` may have those of another build under the same name. */
+function testFileCopier(report: CampaignReport, out: string, found: FoundRecord): (path: string) => string {
+  const failures = [...report.failures, ...(report.known ?? []), ...report.unknowns].flatMap(
+    (group) => group.failures,
+  );
+  const copies = new Map<string, string>();
+  const copy = (path: string): string => {
+    const target =
+      copies.get(path) ??
+      copyShardFile(out, path, found, freePlace(resolve(out, path), sourceOf(found.out, path)));
+    copies.set(path, target);
+    return target;
+  };
+  const outputs = new Set(failures.map(({ output }) => output));
+  const isInSeedFolder = (path: string): boolean =>
+    outputs.has(path) && /^seed-\d/.test(basename(dirname(path)));
+  return (path) => (isInSeedFolder(path) ? join(copy(dirname(path)), basename(path)) : copy(path));
+}
+
+/** Returns `target` or a numbered name beside it, which is free or already has the contents of `source`. */
+function freePlace(target: string, source: string | undefined): string {
+  const extension = extname(target);
+  for (let n = 1; ; n++) {
+    const path = n === 1 ? target : `${target.slice(0, target.length - extension.length)}-${n}${extension}`;
+    if (source === undefined || !existsSync(path) || hasContentsOf(path, source)) return path;
+  }
+}
+
+function hasContentsOf(path: string, source: string): boolean {
+  const [own, other] = [lstatSync(path, { throwIfNoEntry: false }), lstatSync(source)];
+  if (other.isDirectory())
+    return readdirSync(source).every((name) => hasContentsOf(join(path, name), join(source, name)));
+  return !other.isFile() || (own?.isFile() === true && readFileSync(path).equals(readFileSync(source)));
+}

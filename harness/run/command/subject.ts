@@ -1,0 +1,52 @@
+/** The subject of `faultline exec`: one command. */
+import { dirname } from 'node:path';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { createNewInputFilter } from '../../store/inputs.ts';
+import { needsBuildStep } from '../runners/build/build-tests.ts';
+import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
+import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
+import type { TracedRunOptions } from './traced-runs.ts';
+
+export type CommandDetails = Omit<CommandRun, 'inputs'>;
+
+export type CommandSubject = TestSubject<CommandDetails>;
+
+export interface OpenOptions {
+  /** The results folder. */
+  readonly out: string;
+  readonly jobs: number;
+  readonly signal: AbortSignal;
+  /** Called with a line about the preparations. */
+  readonly onNote: (line: string) => void;
+}
+
+/** Builds the tests if the command has a build step. Rejects with `BuildError` or `HoldSettingsError`. */
+export async function openCommand(
+  spec: Extract<TestSpec, { command: 'exec' }>,
+  { out, signal, onNote, onOutput }: OpenOptions & Pick<TracedRunOptions, 'onOutput'>,
+): Promise<CommandSubject> {
+  const { argv, settings } = spec;
+  const parent = commandFolder(argv, out);
+  if (needsBuildStep(argv)) onNote('building once, outside the seeds');
+  const command = await prepareCommand(argv, parent, signal);
+  const engine = commandEngine(command, settings, { parent, onOutput });
+  const { notes } = engine.runs;
+  const newInputs = createNewInputFilter();
+  return {
+    spec,
+    ...(command.sources !== undefined && { sources: command.sources }),
+    name: argv.map(shellWord).join(' '),
+    host: 'lockstep',
+    tests: engine.tests,
+    folder: parent,
+    holdNotes: notes,
+    run: (testCase, runSignal) =>
+      outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, ...run }) => ({
+        details: run,
+        inputs: newInputs(inputs),
+        holdNotes: notes.drain(),
+        ...(run.output !== undefined && { output: run.output, folder: dirname(run.output) }),
+      })),
+    close: engine.close,
+  };
+}

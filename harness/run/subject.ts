@@ -1,0 +1,57 @@
+/**
+ * A subject is what a campaign tests: a plan, a command or the tests of a Go package. It runs one case at a time or
+ * several, here or on the workers of a queue. Every subject returns the same kind of outcome, which is plain JSON.
+ */
+import type { Verdict } from '../../checkers/types.ts';
+import type { Finding } from '../judge/findings/finding.ts';
+import type { InputDigests } from '../store/inputs.ts';
+
+export interface Subject<Case, Result extends Judged> {
+  /** Resolves with `aborted` if `signal` aborts. A rejection is an error in Faultline, which ends the campaign. */
+  run(testCase: Case, signal: AbortSignal): Promise<Outcome<Result>>;
+}
+
+export type Outcome<Result extends Judged = Judged> =
+  | Result
+  /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
+  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
+  /** The run exceeded `limit` ms of wall time, and was ended. */
+  | { readonly kind: 'hung'; readonly limit: number }
+  /** The run was aborted and is not counted. */
+  | { readonly kind: 'aborted' };
+
+export interface LocatedFinding extends Finding {
+  /** The source location, such as `config.go:601`. */
+  readonly place?: string;
+  /** The Go test or subtest. */
+  readonly test?: string;
+}
+
+/** A run that has a verdict. Each subject adds its own details. */
+export interface Judged {
+  readonly kind: 'judged';
+  readonly verdict: Verdict;
+  readonly findings: readonly LocatedFinding[];
+  /** The reasons for an unknown verdict. The most likely cause of the others comes first. */
+  readonly undecided: readonly Finding[];
+  /** Set if no test ran. Such a run counts neither for nor against a campaign. */
+  readonly isSkipped?: true;
+  /** Virtual time in ms. */
+  readonly virtual: number;
+  /** The number of client operations, and of simulated events. */
+  readonly ops?: number;
+  readonly events?: number;
+  /** The injected faults and their overlapping pairs, such as `crash+disk`. */
+  readonly faults?: readonly string[];
+  /** Set if faults were injected, but none reached a node that clients depend on. */
+  readonly hitOnlyBystanders?: true;
+  /** The recording of a run that was not valid. A simulation has none, because it is cheap to repeat. */
+  readonly folder?: string;
+  /** Digests of the programs and files that the run read, by path. Those of the subject's earlier runs are left out. */
+  readonly inputs?: InputDigests;
+}
+
+/** Returns the folder that was kept for a run, if any. */
+export function folderOf(outcome: Outcome): string | undefined {
+  return 'folder' in outcome ? outcome.folder : undefined;
+}

@@ -1,0 +1,84 @@
+/** Prints what happens during an exploration. */
+import chalk from 'chalk';
+import { resolve } from 'node:path';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { elidedSummary, plural } from '../../../../platform/text/text.ts';
+import type {
+  Exploration,
+  ExplorationListener,
+  ExplorationSettings,
+} from '../../../campaign/plans/exploration.ts';
+import { shardName } from '../../../campaign/shards/shard.ts';
+import { systemDisplayPath } from '../../../hosts/system-path.ts';
+import { shrinkLines } from '../shrink-report.ts';
+import type { VerboseOptions } from '../verbose.ts';
+import { verdictLines } from '../verdict.ts';
+import { rerunLines } from './earlier-lines.ts';
+import type { ExploreProgress } from './explore-progress.ts';
+
+export function explorationHeader(
+  { plan, trial, seeds, start, whyRealTime }: Exploration & { readonly whyRealTime?: string },
+  { jobs, steer, shard, queue, verbose }: ExplorationSettings & VerboseOptions,
+): readonly string[] {
+  const { system, seed } = plan;
+  const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
+  const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
+  const steering = steer
+    ? 'about half of the seeds build on earlier seeds that reached something rare; --no-steer turns this off'
+    : 'each variation is generated from its seed alone';
+  const withoutFaults =
+    '`explore.faults: []` turns off the faults in `nemesis` too; to keep them, list them in `explore.nemesis` or remove `explore.faults`';
+  return [
+    `${chalk.bold(plan.name)} · ${systemDisplayPath(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
+    ...(whyRealTime === undefined ? [] : [chalk.yellow(`running in real time, because ${whyRealTime}`)]),
+    ...(plan.explore?.faults?.length === 0 && plan.nemesis.length > 0 ? [chalk.yellow(withoutFaults)] : []),
+    ...(verbose ? [chalk.dim(steering)] : []),
+    ...(start.note === undefined ? [] : [printableLine(start.note)]),
+  ];
+}
+
+export function explorationListener(
+  { plan }: Exploration,
+  progress: ExploreProgress,
+  write: (line: string) => void,
+  { verbose }: VerboseOptions,
+): ExplorationListener {
+  /** Unless the output is verbose, the verdict of a failing run is printed only if shrinking does not replace it. */
+  const deferred = new Map<string, readonly string[]>();
+  const writeAll = (lines: readonly string[]): void => lines.forEach((line) => write(line));
+  let hasFallenBack = false;
+  return {
+    onNote: write,
+    onProgress: progress.update,
+    onRerun: (findings) => writeAll(rerunLines(findings)),
+    onFallback({ host, why }) {
+      const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
+      if (!hasFallenBack) write(chalk.yellow(`running seeds ${how}: ${printableLine(why)}`));
+      hasFallenBack = true;
+    },
+    onFailedStart: (seed, reason) =>
+      write(
+        chalk.dim(
+          printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(reason)}`),
+        ),
+      ),
+    onFinding({ checker, summary }, { seed, withoutRestart }, isKnown) {
+      if (isKnown)
+        return write(
+          chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`)),
+        );
+      const restartSuffix = withoutRestart === undefined ? '' : ', without a restart';
+      write(
+        `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
+      );
+    },
+    onRecorded({ verdict, folder }) {
+      const lines = ['', ...verdictLines(verdict, folder, { verbose })];
+      if (verbose) writeAll([...lines, '']);
+      else deferred.set(resolve(folder), lines);
+    },
+    onUnshrunk: (folder) => writeAll(deferred.get(resolve(folder)) ?? []),
+    onShrunkByWorker: (shrunk, smallest, { expect }) =>
+      writeAll(shrinkLines(shrunk, smallest, { verbose, expect })),
+  };
+}

@@ -1,0 +1,33 @@
+/** What `faultline merge` prints about the shards of a campaign. */
+import chalk from 'chalk';
+import { plural } from '../../../../platform/text/text.ts';
+import type { MergedCampaign } from '../../../campaign/shards/merge.ts';
+
+export function mergeHeadline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
+  const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
+  return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
+}
+
+export function missingShardLines({
+  campaign: { of },
+  missing,
+  records,
+  differenceFromLargest,
+}: MergedCampaign): readonly string[] {
+  const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
+  const formatShards = (shards: readonly number[]): string =>
+    shards.map((shard) => `${shard}/${of}`).join(', ');
+  return [
+    ...(interrupted.length > 0 ? [chalk.red(`✗ interrupted: ${formatShards(interrupted)}`)] : []),
+    ...(missing.length > 0
+      ? [chalk.red(`✗ missing: ${formatShards(missing)}; their results are unknown`)]
+      : []),
+    ...(differenceFromLargest === undefined
+      ? []
+      : [
+          chalk.red(
+            `✗ ${records.map(({ file }) => file).join(', ')}: from a different campaign than the others: ${differenceFromLargest}`,
+          ),
+        ]),
+  ];
+}
