@@ -24,6 +24,8 @@ const surroundingsSchema = z.object({
       files: z.array(z.string()),
     })
     .optional(),
+  /** The time at which the ages of files were measured under the tracer, in seconds since 1970. */
+  referenceTime: z.int().optional(),
   /** Present for runs under the tracer. */
   environment: z
     .object({

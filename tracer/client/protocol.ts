@@ -95,6 +95,8 @@ export interface TracerOptions {
   readonly folder: string;
   /** Paths that must stay visible. */
   readonly visiblePaths: readonly string[];
+  /** The real time at which the ages of files are measured, in seconds since 1970. Defaults to the start of the run. */
+  readonly referenceTime?: number | undefined;
   /** The number of processors that programs see. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
   /** Without this, no thread is held. */

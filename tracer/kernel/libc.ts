@@ -88,6 +88,7 @@ export const sys = {
   tgkill: createSyscallBinding('tgkill', 'nnn'),
   umount: createSyscallBinding('umount2', 'sn'),
   unshare: createSyscallBinding('unshare', 'n'),
+  utimensat: createSyscallBinding('utimensat', 'nppn'),
   wait4: createSyscallBinding('wait4', 'npnp'),
   write: createSyscallBinding('write', 'npn'),
   writeMemory: createSyscallBinding('process_vm_writev', 'npnpnn'),

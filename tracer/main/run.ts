@@ -73,6 +73,7 @@ export class Run {
       branches: options.branches,
       cpus,
       startedAt,
+      referenceTime: options.referenceTime ?? Math.ceil(startedAt / 1000),
       queue,
       log: new StepLog(join(folder, STEPS_FILE)),
       ...isolateRun(

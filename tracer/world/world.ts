@@ -45,6 +45,7 @@ export interface WorldOptions {
   readonly cpus: number | undefined;
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
+  readonly referenceTime: number;
   readonly isolation: Isolation;
   readonly numbering: IdNumbering;
   readonly mounts: Mounts;
@@ -107,7 +108,7 @@ export class World {
     this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
     this.processors.mount(this.mounts);
-    this.fileStatus = new FileStatus(this.clock, startedAt);
+    this.fileStatus = new FileStatus(this.clock, startedAt, options.referenceTime);
     this.network = new Network(this.clock, this.timers, this.streams.links);
     const bytesOf = (process: number): Random =>
       createRandom(subSeed(seed, `bytes/${process}`), this.branching);

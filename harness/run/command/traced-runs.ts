@@ -90,13 +90,14 @@ export function createTracedRuns(
 ): TracedRuns {
   makeFolder(parent);
   const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
-  const { env, alias } = surroundings;
+  const { env, alias, referenceTime } = surroundings;
   const options = {
     timeout: settings.timeout,
     spinLimit: settings.limit / 1000,
     branches: settings.branches,
     env,
     alias,
+    referenceTime,
     ...(cwd && { cwd }),
   };
   const configured = holdOptionsOf(settings);

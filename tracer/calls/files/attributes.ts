@@ -1,12 +1,12 @@
 /** Reading and changing the status of files. The kernel keeps the status, and `FileStatus` the virtual times. */
-import { errno } from '../../kernel/libc.ts';
-import { readLong } from '../../kernel/memory.ts';
-import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../../world/files/file-status.ts';
+import { errno, sys } from '../../kernel/libc.ts';
+import { encodeLongs, readLong } from '../../kernel/memory.ts';
+import { STAT_SIZE, STATFS_SIZE, STATX_SIZE, type TimeSetting } from '../../world/files/file-status.ts';
 import { PASS_THROUGH, type Outcome, type Thread } from '../../world/thread.ts';
 import { quietHandler, type HandlerTable, type Handler } from '../handler.ts';
 import { resolvePath, statLocation, type PathArgument } from './paths.ts';
 
-const AT_SYMLINK_NOFOLLOW = 0x100;
+const [AT_FDCWD, AT_SYMLINK_NOFOLLOW] = [-100, 0x100];
 const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
 const PATH_ARGUMENT = { path: 0 } as const;
 const DIRFD_PATH_ARGUMENTS = { folder: 0, path: 1 } as const;
@@ -36,34 +36,50 @@ const denyOtherUsers = (handler: Handler): Handler =>
     return outcome === -errno.EINVAL && process.getuid!() !== 0 ? -errno.EPERM : outcome;
   });
 
-/** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
-const setTimesHandler = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
+/** The argument after the path has the two times: as a `utimbuf`, or as two of `timeval` or `timespec`. */
+const setTimesHandler = (argument: PathArgument, format: 'utimbuf' | 'timeval' | 'timespec'): Handler =>
   quietHandler((thread, { fileStatus }) => {
-    if (thread.isDriver) return PASS_THROUGH;
     const result = thread.execute();
     if (result < 0) return result;
-    const times = thread.arg(timesAt);
-    const kindAt = (offset: number): 'now' | 'omitted' | 'given' => {
-      const ns =
-        times === 0 ? UTIME_NOW : hasSpecialValues ? readLong(thread.memory.load(times + offset + 8, 8)) : 0;
-      return ns === UTIME_NOW ? 'now' : ns === UTIME_OMIT ? 'omitted' : 'given';
+    const address = thread.arg(argument.path + 1);
+    const settingAt = (index: number): TimeSetting => {
+      if (address === 0) return 'now';
+      if (format === 'utimbuf') return [readLong(thread.memory.load(address + index * 8, 8)), 0];
+      const time = thread.memory.load(address + index * 16, 16);
+      const ns = readLong(time, 8) * (format === 'timeval' ? 1000 : 1);
+      return ns === UTIME_NOW ? 'now' : ns === UTIME_OMIT ? 'omitted' : [readLong(time), ns];
     };
-    fileStatus.onSetTimes(subject(thread), kindAt(0), kindAt(16));
+    const isDescriptor = thread.arg(argument.path) === 0;
+    const flags = format === 'timespec' && !isDescriptor ? thread.intArg(3) : 0;
+    const location = isDescriptor
+      ? { folder: AT_FDCWD, path: Buffer.from(`/proc/${thread.tid}/fd/${thread.intArg(0)}\0`) }
+      : resolvePath(thread, argument);
+    const inode = statLocation(location, flags)?.inode;
+    if (inode === undefined) return result;
+    const real = (['accessed', 'modified'] as const).map((field, index) =>
+      fileStatus.onSetTime(inode, field, settingAt(index)),
+    );
+    const times = encodeLongs(...real.flatMap((time) => time ?? [0, UTIME_OMIT]));
+    if (real.some(Boolean)) sys.utimensat(location.folder, location.path, times, flags);
     return result;
   });
 
+/** `index` is the position of the argument that receives a `stat`, or a `statx` if `isExtended`. */
+const statusHandler = (index: number, isExtended = false): Handler =>
+  quietHandler((thread, { fileStatus }) =>
+    rewriteResult(thread, index, isExtended ? STATX_SIZE : STAT_SIZE, (stat) => {
+      if (thread.isDriver) fileStatus.normalizeTimes(stat, isExtended);
+      else if (isExtended) fileStatus.normalizeExtended(stat);
+      else fileStatus.normalize(stat);
+    }),
+  );
+
 export const attributeCalls: HandlerTable = {
-  'stat lstat fstat': quietHandler((thread, { fileStatus }) =>
-    rewriteResult(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
-  ),
-  newfstatat: quietHandler((thread, { fileStatus }) =>
-    rewriteResult(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
-  ),
-  statx: quietHandler((thread, { fileStatus }) =>
-    rewriteResult(thread, 4, STATX_SIZE, (statx) => fileStatus.normalizeExtended(statx)),
-  ),
+  'stat lstat fstat': statusHandler(1),
+  newfstatat: statusHandler(2),
+  statx: statusHandler(4, true),
   'statfs fstatfs': quietHandler((thread, { fileStatus }) =>
-    rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
+    thread.isDriver ? PASS_THROUGH : rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
   chmod: attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT)),
   fchmod: attributeChangeHandler(inodeFromDescriptor),
@@ -87,18 +103,14 @@ export const attributeCalls: HandlerTable = {
   'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
     quietHandler((thread) => (process.getuid!() === 0 ? PASS_THROUGH : thread.execute())),
   ),
-  'utime utimes': setTimesHandler(createPathInodeResolver(PATH_ARGUMENT), 1),
-  futimesat: setTimesHandler(createPathInodeResolver(DIRFD_PATH_ARGUMENTS), 2),
-  utimensat: setTimesHandler(
-    createPathInodeResolver(DIRFD_PATH_ARGUMENTS, (thread) => thread.intArg(3)),
-    2,
-    true,
-  ),
+  utime: setTimesHandler(PATH_ARGUMENT, 'utimbuf'),
+  utimes: setTimesHandler(PATH_ARGUMENT, 'timeval'),
+  futimesat: setTimesHandler(DIRFD_PATH_ARGUMENTS, 'timeval'),
+  utimensat: setTimesHandler(DIRFD_PATH_ARGUMENTS, 'timespec'),
 };
 
 /** Runs the call and edits the structure that it has written to argument `index`. */
 function rewriteResult(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
-  if (thread.isDriver) return PASS_THROUGH;
   const result = thread.execute();
   if (result < 0) return result;
   const struct = thread.memory.readStruct(thread.arg(index), size);

@@ -11,6 +11,7 @@ import { kindOfDevice } from '../../world/descriptors.ts';
 import { NO_SUCH_FILE, USE_REAL_FILE, emulateSystemFile } from '../../world/files/system-files.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
+import { noteBytecodeFile } from './bytecode.ts';
 import { traceReads } from './descriptors.ts';
 import { directFlag } from './direct.ts';
 import { resizeFile } from './durability.ts';
@@ -83,6 +84,7 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
   if (creates) reserveTmpInodes(world);
   if (thread.isDriver) return PASS_THROUGH;
+  if (status !== undefined && (flags & (O_WRONLY | O_RDWR)) === 0) noteBytecodeFile(thread, path);
   const kind = status?.type === constants.S_IFCHR ? kindOfDevice(status.device) : undefined;
   const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
   const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;

@@ -8,6 +8,7 @@ import type { Descriptor } from '../../world/descriptors.ts';
 import { SignalDescriptor } from '../../world/signals.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
+import { readBytecodeHeader } from './bytecode.ts';
 import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
 import {
   keepOpenDuring,
@@ -48,7 +49,7 @@ export const readCalls: HandlerTable = {
     ...plainRead,
     handle(thread, world) {
       if (thread.intArg(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
-        return plainRead.handle(thread, world);
+        return readBytecodeHeader(thread, world) ?? plainRead.handle(thread, world);
       const answer = world.control.answer();
       thread.memory.write(thread.arg(1), answer);
       return answer.length;

@@ -7,6 +7,7 @@ import { arch } from '../../arch/index.ts';
 import { EPOCH } from '../../client/protocol.ts';
 import { encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
 import type { Clock } from '../clock.ts';
+import { FileAges, type Timespec } from './file-ages.ts';
 
 export const STAT_SIZE = arch.stat.size;
 export const STATX_SIZE = 256;
@@ -33,12 +34,17 @@ const COARSE_CLOCK_LAG_MS = 20;
 const OVERFLOW_ID = 65_534;
 
 type TimestampField = 'accessed' | 'modified' | 'changed' | 'born';
-/** Virtual times. `given` stands for an access time that a program has chosen, and that the kernel holds. */
-type FileTimes = { [Name in TimestampField]?: number | undefined } & { given?: boolean };
-type TimeSetting = 'now' | 'omitted' | 'given';
+/** A time that a program has chosen, and the one that the kernel holds in its place. */
+interface GivenTime {
+  readonly shown: Timespec;
+  readonly real: Timespec;
+}
+type FileTimes = { [Name in TimestampField]?: number | GivenTime };
+export type TimeSetting = 'now' | 'omitted' | Timespec;
 
 export class FileStatus {
   readonly #clock: Clock;
+  readonly #ages: FileAges;
   readonly #realStartTime: number;
   #latestRealTime = 0;
   /** By inode. */
@@ -47,8 +53,9 @@ export class FileStatus {
   readonly #endpointIdByInode = new Map<string, number>();
   readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
 
-  /** Files that changed before the real time `startedAt` keep their real times. */
-  constructor(clock: Clock, startedAt: number) {
+  /** Files that changed before the real time `startedAt`, in ms, have the age that they had at `referenceTime`, in s. */
+  constructor(clock: Clock, startedAt: number, referenceTime: number) {
+    this.#ages = new FileAges(referenceTime, startedAt / 1000);
     this.#realStartTime = startedAt - COARSE_CLOCK_LAG_MS;
     this.#clock = clock;
   }
@@ -68,9 +75,8 @@ export class FileStatus {
   /** As with `relatime`, only the first read after a change of the file sets its access time. */
   onRead(inode: string): void {
     const times = this.#timesByInode.get(inode);
-    if (times?.changed === undefined || (times.accessed ?? 0) > times.changed) return;
-    times.accessed = this.#clock.now;
-    times.given = false;
+    if (typeof times?.changed !== 'number') return;
+    if (typeof times.accessed !== 'number' || times.accessed <= times.changed) times.accessed = this.#clock.now;
   }
 
   onCreate(inode: string | undefined): void {
@@ -78,18 +84,32 @@ export class FileStatus {
     this.touch(inode, ['accessed', 'modified', 'changed', 'born']);
   }
 
-  /** Call after `utimensat`. */
-  onSetTimes(inode: string | undefined, accessed: TimeSetting, modified: TimeSetting): void {
-    if (inode === undefined || (accessed === 'omitted' && modified === 'omitted')) return;
-    const times = this.#timesOf(inode);
-    if (accessed !== 'omitted')
-      Object.assign(times, { accessed: this.#clock.now, given: accessed === 'given' });
-    if (modified !== 'omitted') times.modified = modified === 'now' ? this.#clock.now : undefined;
-    times.changed = this.#clock.now;
+  /** Call after `utimensat`. Returns what the kernel must hold instead, so that the file has no virtual date. */
+  onSetTime(inode: string, field: 'accessed' | 'modified', setting: TimeSetting): Timespec | undefined {
+    if (setting === 'omitted') return undefined;
+    this.touch(inode, [field, 'changed']);
+    if (setting === 'now') return undefined;
+    const real = this.#ages.toReal(setting, this.#clock.now);
+    this.#timesOf(inode)[field] = { shown: setting, real };
+    return real;
+  }
+
+  /** Translates a real time that was stored in a file's contents before the run. */
+  shownSecondsOf(seconds: number): number {
+    return seconds >= EPOCH - 1 ? seconds : this.#ages.toShown([seconds, 0])[0];
+  }
+
+  /** Like `normalize`, for the driver. Changes only times, and nothing that a program could notice later. */
+  normalizeTimes(stat: Buffer, isExtended: boolean): void {
+    const { accessed, modified, changed } = isExtended ? STATX : STAT;
+    for (const field of [accessed, modified, changed, ...(isExtended ? [STATX.born] : [])]) {
+      const time = this.#isRecent(stat, field) ? this.#clock.now : this.#ages.toShown(readTime(stat, field));
+      encodeTime(time).copy(stat, field, 0, 12);
+    }
   }
 
   /** Returns the file's virtual time of creation, if it was created in this run. */
-  normalize(stat: Buffer): number | undefined {
+  normalize(stat: Buffer): number | GivenTime | undefined {
     const device = readLong(stat, STAT.device);
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
@@ -101,14 +121,11 @@ export class FileStatus {
     for (const [index, field] of [STAT.user, STAT.group].entries())
       if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownUidAndGid[index]!))
         stat.writeUInt32LE(0, field);
-    // A file that has changed without the tracer noticing counts as changed when it is first examined.
-    if (this.#isRecent(stat, STAT.modified))
-      encodeVirtualTime((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
-    const { accessed, changed, born, given = false } = this.#timesByInode.get(inode) ?? {};
-    const modified = stat.subarray(STAT.modified, STAT.modified + 16);
-    if (!given || this.#isRecent(stat, STAT.accessed))
-      (accessed === undefined ? modified : encodeVirtualTime(accessed)).copy(stat, STAT.accessed);
-    (changed === undefined ? modified : encodeVirtualTime(changed)).copy(stat, STAT.changed);
+    const modified = this.#modificationTimeOf(stat, inode);
+    const { accessed = modified, changed = modified, born } = this.#timesByInode.get(inode) ?? {};
+    encodeTime(modified).copy(stat, STAT.modified);
+    encodeTime(accessed).copy(stat, STAT.accessed);
+    encodeTime(changed).copy(stat, STAT.changed);
     return born;
   }
 
@@ -128,7 +145,7 @@ export class FileStatus {
     for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
     const born = this.normalize(stat);
     for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
-    (born === undefined ? stat.subarray(STAT.modified) : encodeVirtualTime(born)).copy(
+    (born === undefined ? stat.subarray(STAT.modified) : encodeTime(born)).copy(
       statx,
       STATX.born,
       0,
@@ -148,6 +165,15 @@ export class FileStatus {
     writeLong(statfs, STATFS.id, 0);
   }
 
+  #modificationTimeOf(stat: Buffer, inode: string): number | Timespec {
+    const real = readTime(stat, STAT.modified);
+    const known = this.#timesByInode.get(inode)?.modified;
+    if (typeof known === 'object' && known.real[0] === real[0] && known.real[1] === real[1]) return known.shown;
+    if (!this.#isRecent(stat, STAT.modified)) return this.#ages.toShown(real);
+    // A file that has changed without the tracer noticing counts as changed when it is first examined.
+    return typeof known === 'number' ? known : (this.#timesOf(inode).modified = this.#clock.now);
+  }
+
   #timesOf(inode: string): FileTimes {
     if (!this.#timesByInode.has(inode)) this.#timesByInode.set(inode, {});
     return this.#timesByInode.get(inode)!;
@@ -155,7 +181,7 @@ export class FileStatus {
 
   /** Returns whether a time lies within this run in real time. */
   #isRecent(stat: Buffer, field: number): boolean {
-    const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
+    const ms = readLong(stat, field) * 1000 + stat.readUInt32LE(field + 8) / 1e6;
     // Reading the real clock is slow for the tracer (`traps.ts`).
     if (ms > this.#latestRealTime) this.#latestRealTime = Date.now() + COARSE_CLOCK_LAG_MS;
     return ms >= this.#realStartTime && ms <= this.#latestRealTime;
@@ -167,8 +193,14 @@ export function inodeOf(stat: Buffer): string {
   return `${readLong(stat, STAT.device)}:${readLong(stat, STAT.inode)}`;
 }
 
-function encodeVirtualTime(time: number): Buffer {
-  return encodeLongs(EPOCH + Math.floor(time / SECOND), time % SECOND);
+export function readTime(stat: Buffer, field: number): Timespec {
+  return [readLong(stat, field), stat.readUInt32LE(field + 8)];
+}
+
+/** A number is a reading of the virtual clock. */
+function encodeTime(time: number | Timespec | GivenTime): Buffer {
+  if (typeof time === 'number') return encodeLongs(EPOCH + Math.floor(time / SECOND), time % SECOND);
+  return encodeLongs(...('shown' in time ? time.shown : time));
 }
 
 /** Numbers keys in order of their first appearance. */

@@ -34,6 +34,7 @@ export async function startDriver(
     coverage,
     folder: resolve(folder),
     visiblePaths,
+    referenceTime: run.referenceTime,
     spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
     tools: run.tools,
   };

@@ -122,13 +122,13 @@ async function startSandboxFor(
   const { container } = setup;
   const isShipped = givenPlan.system.described === undefined && !isSystemPath(givenPlan.system.name);
   const isTraced = 'spawn' in sandboxStartForPlan(givenPlan);
-  const { plan, env, alias } = recordSurroundings(
+  const { plan, env, alias, referenceTime } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
   const { tools = { dumps: true } } = options;
-  const request = { plan, run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, tools }, env };
+  const request = { plan, run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, referenceTime, tools }, env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

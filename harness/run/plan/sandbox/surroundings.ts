@@ -27,6 +27,7 @@ interface RunLocation extends ReplaySettings {
 export interface CommandSurroundings {
   readonly env: EnvironmentVariables;
   readonly alias: FolderAlias | undefined;
+  readonly referenceTime: number;
   /** Writes the record into `folder`, which is then moved to `finalFolder`. */
   save(folder: string, finalFolder: string): void;
 }
@@ -35,7 +36,7 @@ export interface CommandSurroundings {
 export function recordSurroundings(
   { plan, env }: PlanAndEnvironment,
   runLocation: RunLocation,
-): PlanAndEnvironment & { readonly alias?: FolderAlias } {
+): PlanAndEnvironment & { readonly alias?: FolderAlias; readonly referenceTime: number | undefined } {
   const { folder, isTraced, usesOwnVariables } = runLocation;
   const { surroundings, project, alias } = locateProjectFor(planFolderOf(plan), runLocation);
   const aliased = applyFolderAlias({ plan, env }, alias);
@@ -46,8 +47,9 @@ export function recordSurroundings(
   const environment = isTraced
     ? tracedEnvironment(inherited, { recordedEnvironment: surroundings?.environment, usesOwnVariables })
     : undefined;
-  writeSurroundings(folder, { project, environment: environment?.record });
-  return { plan: aliased.plan, env: environment?.env ?? env, ...(alias && { alias }) };
+  const referenceTime = isTraced ? referenceTimeOf(surroundings) : undefined;
+  writeSurroundings(folder, { project, referenceTime, environment: environment?.record });
+  return { plan: aliased.plan, env: environment?.env ?? env, referenceTime, ...(alias && { alias }) };
 }
 
 /** For a run outside a sandbox, records only where the project is. */
@@ -72,11 +74,13 @@ export function recordCommandSurroundings(
     usesOwnVariables: replaySettings.usesOwnVariables,
     isCommand: true,
   });
+  const referenceTime = referenceTimeOf(surroundings);
   return {
     env,
     alias,
+    referenceTime,
     save: (targetFolder, runFolder) =>
-      writeSurroundings(targetFolder, { project: project && { ...project, runFolder }, environment: record }),
+      writeSurroundings(targetFolder, { project: project && { ...project, runFolder }, referenceTime, environment: record }),
   };
 }
 
@@ -87,6 +91,10 @@ export function usesPlaceholderValues(recording: string): boolean {
     JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recordedEnvironment, usesOwnVariables }).env),
   );
   return defaultEnvironment !== ownEnvironment;
+}
+
+function referenceTimeOf(recorded: Surroundings | undefined): number {
+  return recorded?.referenceTime ?? Math.ceil(Date.now() / 1000);
 }
 
 function locateProjectFor(
