@@ -33,6 +33,16 @@ export {
   type WatchedRange,
 } from './client/debug-protocol.ts';
 export { RESTORED_VARIABLES, tracedEnvironment, variablesMatching } from './client/environment.ts';
+export {
+  fromBytePath,
+  toBytePath,
+  type AppliedChanges,
+  type FileChange,
+  type Observation,
+  type Timespec,
+  type ViewOptions,
+} from './client/files/protocol.ts';
+export { readChanges, readObservations, removeStore, Scratch } from './client/files/scratch.ts';
 export { holdSchema } from './client/holds/hold-schema.ts';
 export { formatHoldLocation, holdLines, holdText, unmatchedText } from './client/holds/hold-text.ts';
 export { type EndlessLoop, HOLDS_FILE, type Hold, readHolds, type HeldThread } from './client/holds/hold.ts';

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { INPUTS_FILE, hashOfFile, type Input } from '../../tracer/index.ts';
+import { restoredFiles } from './files/differences.ts';
+import { realPathOf } from './files/recorded-files.ts';
 import { locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';
@@ -39,10 +41,11 @@ function readInputs(folder: string): readonly Input[] {
   return inputs.map((input) => ({ ...input, path: replaceFolderInPaths(input.path, project.shownAs, root) }));
 }
 
-/** Returns the inputs of the run in `folder` whose paths now have other contents. */
+/** Returns the inputs of the run in `folder` that have changed, except those that a replay restores. */
 export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
+  const restored = new Set(restoredFiles(folder));
   return readInputs(folder).flatMap(({ path, kind, sha256, isContained }) => {
-    const now = isContained === true ? undefined : hashOfFile(path);
+    const now = isContained === true || restored.has(realPathOf(path)) ? undefined : hashOfFile(path);
     return now === undefined || now === sha256 ? [] : [{ path, kind, recorded: sha256, now }];
   });
 }

@@ -37,7 +37,18 @@ export interface Architecture {
   /** The names of the system calls from number 0 on. Those from 424 on are the same everywhere. */
   readonly syscallNames: string;
   readonly stat: Offsets<
-    'size' | 'device' | 'inode' | 'mode' | 'user' | 'group' | 'special' | 'accessed' | 'modified' | 'changed'
+    | 'size'
+    | 'device'
+    | 'inode'
+    | 'links'
+    | 'mode'
+    | 'user'
+    | 'group'
+    | 'special'
+    | 'length'
+    | 'accessed'
+    | 'modified'
+    | 'changed'
   >;
 
   /** Indices of words in `user_regs_struct`. `call` has the number of the current system call, and `nextCall` that of one to be made. */

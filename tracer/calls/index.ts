@@ -32,6 +32,7 @@ import { ipcTranslators } from './translation/ipc.ts';
 import { pathTranslators } from './translation/paths.ts';
 import { processIdTranslators } from './translation/process-ids.ts';
 import { withTranslation } from './translation/translation.ts';
+import { INTERCEPTORS, withView } from './view/index.ts';
 import { writeCalls } from './files/write.ts';
 
 const HANDLER_TABLES = [
@@ -74,6 +75,9 @@ for (const table of [addressTranslators, ipcTranslators, pathTranslators, proces
   for (const [names, translate] of Object.entries(table))
     for (const syscall of splitWords(names).map(syscallNumber))
       HANDLERS.set(syscall, withTranslation(HANDLERS.get(syscall)!, translate));
+
+for (const [syscall, interceptor] of INTERCEPTORS)
+  HANDLERS.set(syscall, withView(HANDLERS.get(syscall)!, interceptor));
 
 export function handlerOf(syscall: number): Handler | undefined {
   return HANDLERS.get(syscall) ?? (isKnownSyscall(syscall) ? undefined : missingCall);

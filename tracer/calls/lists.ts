@@ -12,15 +12,17 @@ sched_get_priority_max sched_get_priority_min clock_getres
 
 getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid
 
-pread64 preadv lseek pipe pipe2 getdents fchdir fadvise64 readahead fgetxattr flistxattr
+pread64 preadv lseek pipe pipe2 fchdir fadvise64 readahead fgetxattr flistxattr
 inotify_init inotify_init1 inotify_rm_watch
 
 socketpair epoll_create epoll_create1 epoll_ctl eventfd eventfd2
 
 shmdt mq_getsetattr
 
-chroot pivot_root mount umount2 unshare setns setdomainname open_tree move_mount fsopen fsconfig fsmount
-fspick mount_setattr`;
+unshare setns setdomainname fsconfig fsmount`;
+
+/** After these calls, a path may no longer mean the same to the tracer and to the program. */
+export const MOUNT_CALLS = 'chroot pivot_root mount umount2 open_tree move_mount fsopen fspick mount_setattr';
 
 /**
  * Calls that stop a thread only because they name a process, a file or a socket (`translation/`). They stop on every machine, even
@@ -32,7 +34,7 @@ capset process_vm_readv process_vm_writev
 
 execve execveat readlink readlinkat getdents64 getcwd chdir getxattr lgetxattr listxattr llistxattr inotify_add_watch
 
-getsockname getpeername shmget semget msgget mq_open mq_unlink`;
+getsockname getpeername shmget semget msgget mq_open mq_unlink getdents ${MOUNT_CALLS}`;
 
 /** Calls that also run unchanged, but stop the thread, because loops wait for other threads by repeating them. */
 export const POLLING_CALLS = 'access faccessat faccessat2 getppid rt_sigpending';
@@ -89,6 +91,8 @@ export const GET_OWNER_IOCTLS = [0x8903, 0x8904];
 export const TERMINAL_GROUP_IOCTLS = { get: 0x540f, set: 0x5410, getSession: 0x5429 } as const;
 /** The ns per unit of the fraction in the timestamps of SIOCGSTAMP and SIOCGSTAMPNS. */
 export const TIMESTAMP_UNITS_BY_IOCTL: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8907: 1 };
+/** FS_IOC_SETFLAGS, FS_IOC_FSSETXATTR, FS_IOC_SETVERSION and FS_IOC_ENABLE_VERITY, which need no write access. */
+export const SET_ATTRIBUTE_IOCTLS = [0x40086602, 0x401c5820, 0x40087602, 0x40806685];
 export const FIONREAD = 0x541b;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
@@ -104,6 +108,7 @@ export const CONDITIONAL_STOPS: readonly (readonly [
     [
       ...SET_OWNER_IOCTLS,
       ...GET_OWNER_IOCTLS,
+      ...SET_ATTRIBUTE_IOCTLS,
       ...Object.values(TERMINAL_GROUP_IOCTLS),
       ...Object.values(INTERFACE_IOCTLS),
       FIONREAD,

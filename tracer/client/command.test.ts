@@ -48,7 +48,7 @@ describe.runIf(available)('a command in lockstep', () => {
     // The folder of the first run is one more entry for the second.
     const numberOfNewFile = async (): Promise<string> =>
       (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
-    expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['1025\n', '1025\n']);
+    expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['4026531840\n', '4026531840\n']);
   });
 
   test('a traced command opens relative paths from its working directory', async () => {

@@ -3,6 +3,8 @@ import { appendFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { sandboxEnvironment } from '../../platform/sandbox/enter.ts';
 import { tracedEnvironment } from './environment.ts';
+import type { ViewOptions } from './files/protocol.ts';
+import { Scratch } from './files/scratch.ts';
 import { Lease } from './pool.ts';
 import {
   OUTPUT_FILE,
@@ -17,8 +19,10 @@ export { OUTPUT_FILE };
 /** `folder` must exist. It also receives the command's output. */
 export interface CommandOptions extends Omit<
   TracerOptions,
-  'argv' | 'isDriver' | 'visiblePaths' | 'spinLimit'
+  'argv' | 'isDriver' | 'visiblePaths' | 'spinLimit' | 'view'
 > {
+  /** By default, the command has a view of the files that is discarded. With `shared`, it changes the real ones. */
+  readonly files?: ViewOptions | 'shared';
   readonly spinLimit?: number;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
@@ -32,6 +36,16 @@ export interface CommandOptions extends Omit<
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
+  { files, ...options }: CommandOptions,
+): Promise<TracerSummary | undefined> {
+  if (files !== undefined) return trace(argv, files === 'shared' ? undefined : files, options);
+  const scratch = new Scratch();
+  return trace(argv, { store: scratch.createStore() }, options).finally(() => scratch.close());
+}
+
+async function trace(
+  argv: readonly string[],
+  view: ViewOptions | undefined,
   {
     folder,
     spinLimit = DEFAULT_SPIN_LIMIT_SECONDS,
@@ -54,9 +68,10 @@ export async function runInLockstep(
   const options = {
     ...rest,
     argv,
+    view,
     isDriver: false,
     folder: resolve(folder),
-    visiblePaths: [cwd, alias?.shownAs ?? cwd],
+    visiblePaths: [cwd, alias?.shownAs ?? cwd, view?.store ?? cwd],
     spinLimit,
   };
   const reply = await tracer.request('trace', options);

@@ -14,6 +14,7 @@ import type {
 import type { FileTrace } from '../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../../platform/sandbox/container/container-files.ts';
+import type { ViewOptions } from './files/protocol.ts';
 import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { FlippedBit } from '../../platform/disk/flip.ts';
@@ -95,6 +96,8 @@ export interface TracerOptions {
   readonly folder: string;
   /** Paths that must stay visible. */
   readonly visiblePaths: readonly string[];
+  /** Without this, programs work on the machine's own files. */
+  readonly view?: ViewOptions | undefined;
   /** The real time at which the ages of files are measured, in seconds since 1970. Defaults to the start of the run. */
   readonly referenceTime?: number | undefined;
   /** The number of processors that programs see. Defaults to one that the seed picks. */

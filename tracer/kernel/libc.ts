@@ -32,6 +32,7 @@ function createSyscallBinding<Shape extends string>(
 }
 
 export const sys = {
+  faccessat: createSyscallBinding('faccessat', 'npn'),
   bind: createSyscallBinding('bind', 'npn'),
   chroot: createSyscallBinding('chroot', 's'),
   close: createSyscallBinding('close', 'n'),
@@ -42,6 +43,7 @@ export const sys = {
   flock: createSyscallBinding('flock', 'nn'),
   fstatat: createSyscallBinding('newfstatat', 'nppn'),
   ftruncate: createSyscallBinding('ftruncate', 'nn'),
+  getdents: createSyscallBinding('getdents64', 'npn'),
   getpeername: createSyscallBinding('getpeername', 'npp'),
   getpgid: createSyscallBinding('getpgid', 'n'),
   getRobustList: createSyscallBinding('get_robust_list', 'npp'),
@@ -51,6 +53,11 @@ export const sys = {
   ioctl: createSyscallBinding('ioctl', 'nnp'),
   kill: createSyscallBinding('kill', 'nn'),
   listen: createSyscallBinding('listen', 'nn'),
+  lgetxattr: createSyscallBinding('lgetxattr', 'pppn'),
+  llistxattr: createSyscallBinding('llistxattr', 'ppn'),
+  lremovexattr: createSyscallBinding('lremovexattr', 'pp'),
+  lsetxattr: createSyscallBinding('lsetxattr', 'pppnn'),
+  mknodat: createSyscallBinding('mknodat', 'npnn'),
   lseek: createSyscallBinding('lseek', 'nnn'),
   mqUnlink: createSyscallBinding('mq_unlink', 's'),
   msgctl: createSyscallBinding('msgctl', 'nnn'),

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { hashOfFile, INPUTS_FILE, type Input } from '../client/inputs.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import type { Observer } from '../schedule/observer.ts';
+import { fromBytePath, toBytePath } from '../client/files/protocol.ts';
+import type { FileView } from '../view/file-view.ts';
 import type { Process, Thread } from '../world/thread.ts';
 
 const [OPEN, OPENAT, MMAP, EXECVE, EXECVEAT] = ['open', 'openat', 'mmap', 'execve', 'execveat'].map(
@@ -19,13 +21,15 @@ const MAX_FILE_SIZE = 64 * 1024 * 1024;
 
 export class InputLog implements Observer {
   readonly #startedAt: number;
+  readonly #view: FileView | undefined;
   readonly #inputs = new Map<string, Input>();
   /** The processes whose current executable is noted. */
   readonly #recordedProcesses = new WeakSet<Process>();
   readonly #openedPaths = new Set<string>();
 
   /** Files that changed after `startedAt`, in ms since 1970, are the run's own output. */
-  constructor(startedAt: number) {
+  constructor(startedAt: number, view: FileView | undefined) {
+    this.#view = view;
     this.#startedAt = startedAt;
   }
 
@@ -56,7 +60,11 @@ export class InputLog implements Observer {
   }
 
   #addLinkTarget(kind: Input['kind'], link: string): void {
-    this.#add(kind, readlinkSync(link), link, statSync(link));
+    const [path, view] = [readlinkSync(link), this.#view];
+    // What the command has built is no input.
+    if (view !== undefined && toBytePath(path).startsWith(`${view.store}/`)) return;
+    const shown = view?.shownTargetOf(link);
+    this.#add(kind, shown === undefined ? path : fromBytePath(shown), link, statSync(link));
   }
 
   /** `at` is the position of the path among the arguments. The flags follow it. */
@@ -68,18 +76,22 @@ export class InputLog implements Observer {
     this.#openedPaths.add(key);
     const isAbsolute = rawPath.startsWith('/');
     const start = `/proc/${thread.tid}/${isAbsolute ? 'root' : folder === AT_FDCWD ? 'cwd' : `fd/${folder}`}`;
-    const source = `${start}/${rawPath}`;
+    const entry = this.#view?.resolve(thread, folder, toBytePath(rawPath), true);
+    if (entry !== undefined && (entry.isPrivate || entry.status === undefined)) return;
+    const source = entry === undefined ? `${start}/${rawPath}` : fromBytePath(entry.source);
     const stats = statSync(source, { throwIfNoEntry: false });
     if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return;
-    const path = join(isAbsolute ? '/' : readlinkSync(start), rawPath);
-    if (!IGNORED_PATH.test(path) && stats.ctimeMs < this.#startedAt) this.#add('file', path, source, stats);
+    const shown = isAbsolute ? '/' : this.#view?.shownTargetOf(start);
+    const path = join(shown === undefined ? readlinkSync(start) : fromBytePath(shown), rawPath);
+    if (!IGNORED_PATH.test(path) && (entry !== undefined || stats.ctimeMs < this.#startedAt))
+      this.#add('file', path, source, stats);
   }
 
   #add(kind: Input['kind'], path: string, source: string, { dev, ino, nlink }: Stats): void {
     const sha256 = nlink === 0 || this.#inputs.has(path) ? undefined : hashOfFile(source);
     if (sha256 === undefined) return;
     const outside = statSync(path, { throwIfNoEntry: false });
-    const isContained = outside?.dev !== dev || outside.ino !== ino;
+    const isContained = this.#view === undefined && (outside?.dev !== dev || outside.ino !== ino);
     this.#inputs.set(path, { path, kind, sha256, ...(isContained && { isContained }) });
   }
 }

@@ -33,6 +33,8 @@ import { RunQueue } from '../schedule/run-queue.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
 import { attachTools } from './tools.ts';
+import { createView, locateCommand } from './view.ts';
+import { writeReport } from '../view/report.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { Descriptor } from '../world/descriptors.ts';
 import { MemoryFolders } from '../world/files/memory-folders.ts';
@@ -44,6 +46,7 @@ const DRIVER_GROUP = 'the harness';
 
 export class Run {
   readonly #options: TracerOptions;
+  readonly #argv: readonly string[];
   readonly #logsCalls: boolean;
   readonly #driver: IdleDriver | undefined;
   #env = stableEnvironment(process.env);
@@ -88,7 +91,9 @@ export class Run {
       stops: this.#stopWaiter,
     });
     this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);
-    this.#inputs = new InputLog(startedAt);
+    this.#argv = options.view ? locateCommand(argv, start) : argv;
+    this.#world.view = options.view && createView(options.view, folder, start, this.#world);
+    this.#inputs = new InputLog(startedAt, this.#world.view);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
@@ -118,6 +123,7 @@ export class Run {
     this.#inputs.close(folder);
     coverage?.close(folder);
     this.#memoryFolders.writeBack();
+    if (world.view !== undefined) writeReport(world.view);
     if (!isDriver) saveSdkOutput(world.folder, folder);
     const summary: TracerSummary = {
       end,
@@ -158,7 +164,7 @@ export class Run {
   /** Returns the end of the run if it could not start. */
   #start(awaitsPlan = true): TracerEnd | undefined {
     const world = this.#world;
-    const { argv, isDriver } = this.#options;
+    const [argv, { isDriver }] = [this.#argv, this.#options];
     const group = world.threads.group(isDriver ? DRIVER_GROUP : 'the command', isDriver);
     const channel = { NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' };
     try {

@@ -16,7 +16,7 @@ const worldsWithReservedInodes = new WeakSet<World>();
 
 /** Call before a program may create a file. This takes a few ms, which a run that creates none is spared. */
 export function reserveTmpInodes(world: World): void {
-  if (!world.isolation.mounts || worldsWithReservedInodes.has(world)) return;
+  if (!world.isolation.mounts || world.view !== undefined || worldsWithReservedInodes.has(world)) return;
   worldsWithReservedInodes.add(world);
   const fd = sys.openat(0, TMP_PATH, UNNAMED_FILE);
   if (fd < 0) return;

@@ -29,6 +29,11 @@ export class Mounts {
     this.#folder = folder;
   }
 
+  /** Earliest first. */
+  get redirections(): readonly Redirection[] {
+    return this.#redirections.toReversed();
+  }
+
   get hasRedirections(): boolean {
     return this.#redirections.length > 0;
   }

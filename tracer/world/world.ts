@@ -10,6 +10,7 @@ import { Breakpoints } from '../probes/breakpoints/breakpoints.ts';
 import type { Observer } from '../schedule/observer.ts';
 import type { ThreadResumingTool } from '../schedule/tool.ts';
 import { Holds } from '../probes/holds/holds.ts';
+import type { FileView } from '../view/file-view.ts';
 import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './files/disks.ts';
@@ -81,6 +82,8 @@ export class World {
   readonly branching: Branching | undefined;
   readonly processors: Processors;
   readonly breakpoints = new Breakpoints(binaryCache);
+  /** Undefined if programs work on the machine's own files. */
+  view: FileView | undefined;
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
   /** Undefined if the run takes no dumps. */

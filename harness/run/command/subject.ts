@@ -4,12 +4,13 @@ import { shellWord } from '../../../platform/text/shell-words.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
+import type { SeedFiles } from './seed-files.ts';
 import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
 import type { TracedRunOptions } from './traced-runs.ts';
 
 export type CommandDetails = Omit<CommandRun, 'inputs'>;
 
-export type CommandSubject = TestSubject<CommandDetails>;
+export type CommandSubject = TestSubject<CommandDetails> & { readonly files: SeedFiles };
 
 export interface OpenOptions {
   /** The results folder. */
@@ -40,6 +41,7 @@ export async function openCommand(
     tests: engine.tests,
     folder: parent,
     holdNotes: notes,
+    files: engine.runs.files,
     run: (testCase, runSignal) =>
       outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, ...run }) => ({
         details: run,

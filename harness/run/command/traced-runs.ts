@@ -19,12 +19,15 @@ import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
+import { SeedFiles } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
 export interface SeedSettings extends RunSettings, Pick<CommandOptions, 'branches'> {
   /** Whether a crash in the output fails a command that exits with 0. */
   readonly failOnCrash?: boolean;
+  /** Whether the seeds work on the real files. Runs with other holds, and those of a recording, never do. */
+  readonly shareFiles?: boolean;
 }
 
 export interface TracedRun extends JudgedRun {
@@ -64,7 +67,9 @@ type RunVariation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | '
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
   readonly notes: HoldNotes;
+  /** Its `save` also records the files that a run has read and written. */
   readonly surroundings: CommandSurroundings;
+  readonly files: SeedFiles;
   /** Runs a seed. Rejects if `signal` aborts. */
   run<T>(
     argv: readonly string[],
@@ -90,7 +95,8 @@ export function createTracedRuns(
 ): TracedRuns {
   makeFolder(parent);
   const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
-  const { env, alias, referenceTime } = surroundings;
+  const { env, alias, project, referenceTime } = surroundings;
+  const sharesFiles = settings.shareFiles === true && replaying.recording === undefined;
   const options = {
     timeout: settings.timeout,
     spinLimit: settings.limit / 1000,
@@ -105,6 +111,9 @@ export function createTracedRuns(
   const recordedLoops =
     replaying.recording === undefined ? undefined : readSummary(replaying.recording)?.holds?.loops;
   const loopRuns = new SpinLoopAwareRunner(settings.limit, recordedLoops?.endless);
+
+  const files = new SeedFiles({ cwd: cwd ?? process.cwd(), parent, project, recording: replaying.recording });
+  const endReuse = enableTracerReuse();
 
   /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
   async function withRuns<T>(
@@ -131,6 +140,7 @@ export function createTracedRuns(
           cpus: control?.cpus ?? settings.cpus,
           holds,
           folder,
+          files: sharesFiles && once !== undefined ? 'shared' : files.createView(folder, argv),
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
@@ -140,13 +150,23 @@ export function createTracedRuns(
         return { ...run, hasPassed: hasCommandPassed(run, settings.failOnCrash === true) };
       });
     } finally {
-      for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+      for (const folder of folders) {
+        files.release(folder);
+        rmSync(folder, { recursive: true, force: true });
+      }
     }
   }
 
   return {
     notes,
-    surroundings,
+    files,
+    surroundings: {
+      ...surroundings,
+      save(folder, finalFolder) {
+        surroundings.save(folder, finalFolder);
+        files.save(folder);
+      },
+    },
     run: (argv, seed, signal, use) =>
       withRuns(argv, seed, signal, async (runOnce) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
@@ -161,6 +181,7 @@ export function createTracedRuns(
           onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
           followOutput(run.outputFile, onOutput)();
         }
+        files.addResult(run.folder, seed, run.hasPassed);
         return use({ ...run, holdDropReason });
       }),
     runWithHolds: (argv, seed, holds, signal, use, variation) =>
@@ -172,7 +193,7 @@ export function createTracedRuns(
           use(await runOnce(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
         variation,
       ),
-    close: enableTracerReuse(),
+    close: () => endReuse().finally(() => files.close()),
   };
 }
 

@@ -79,7 +79,9 @@ export const attributeCalls: HandlerTable = {
   newfstatat: statusHandler(2),
   statx: statusHandler(4, true),
   'statfs fstatfs': quietHandler((thread, { fileStatus }) =>
-    thread.isDriver ? PASS_THROUGH : rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
+    thread.isDriver
+      ? PASS_THROUGH
+      : rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
   chmod: attributeChangeHandler(createPathInodeResolver(PATH_ARGUMENT)),
   fchmod: attributeChangeHandler(inodeFromDescriptor),

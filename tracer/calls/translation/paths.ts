@@ -8,7 +8,7 @@ import type { Translation, Translator, TranslatorTable } from './translation.ts'
 /** Where the paths of one call lie in the shared page. Handlers use the space before them. */
 const SCRATCH = { first: 1024, size: 1280 } as const;
 const AT_FDCWD = -100;
-const IDS_IN_PATH = /(?<=^\/proc\/(?:[\w-]+\/task\/)?)\d+(?=\/|$)/g;
+export const IDS_IN_PATH = /(?<=^\/proc\/(?:[\w-]+\/task\/)?)\d+(?=\/|$)/g;
 const MAY_BE_RELATIVE_TO_PROC = /^((self\/)?task\/)?\d+(\/|$)/;
 const FOLDER_OF_IDS = /^\/proc(\/\d+\/task)?$/;
 /** Offsets in `linux_dirent64`. */
@@ -56,8 +56,10 @@ export const pathTranslators: TranslatorTable = {
 const isIdentity = ({ mounts, threads }: World): boolean => !mounts.hasRedirections && threads.ids.areReal;
 
 /** Returns the path by which the kernel knows the file that `thread` calls `path`. */
-export function realPath(thread: Thread, { mounts, threads: { ids } }: World, path: string): string {
+export function realPath(thread: Thread, { mounts, view, threads: { ids } }: World, path: string): string {
   if (path.startsWith('/proc/')) return path.replace(IDS_IN_PATH, (id) => String(ids.real(Number(id))));
+  // A view has resolved the mounts already.
+  if (view !== undefined) return path;
   const real = mounts.realPath(path, thread.process.group.name);
   // A program from an image has its own root folder and mounts.
   return real !== path && ids.areReal && readLinkTarget(`/proc/${thread.tid}/root`) !== '/' ? path : real;

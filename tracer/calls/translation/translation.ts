@@ -44,7 +44,7 @@ function* serveTranslated(thread: Thread, translation: Translation, handle: () =
   return typeof outcome === 'number' ? (translation.finish?.(outcome) ?? outcome) : outcome;
 }
 
-function* prepareAfterWaits(task: Task, translation: Translation): Task {
+export function* prepareAfterWaits(task: Task, translation: Translation): Task {
   try {
     for (let next = task.next(); ;) {
       if (next.done === true) return next.value;

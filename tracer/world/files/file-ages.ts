@@ -2,10 +2,9 @@
  * Translates between the real times of files and the virtual calendar, so that a file is as old to a program as it really
  * is. Without this, every file would be years old, and a program that removes old files would remove them all.
  */
+import type { Timespec } from '../../client/files/protocol.ts';
 import { EPOCH } from '../../client/protocol.ts';
 import { SECOND } from '../../kernel/memory.ts';
-
-export type Timespec = readonly [seconds: number, ns: number];
 
 const YEAR_SECONDS = 365 * 86_400;
 /** The virtual time of the reference. The second after it holds the files that have changed since. */

@@ -4,19 +4,22 @@
  */
 import { constants } from 'node:fs';
 import { arch } from '../../arch/index.ts';
+import type { Timespec } from '../../client/files/protocol.ts';
 import { EPOCH } from '../../client/protocol.ts';
-import { encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
+import { encodeInts, encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
 import type { Clock } from '../clock.ts';
-import { FileAges, type Timespec } from './file-ages.ts';
+import { FileAges } from './file-ages.ts';
 
 export const STAT_SIZE = arch.stat.size;
 export const STATX_SIZE = 256;
 export const STATFS_SIZE = 120;
 export const STAT = arch.stat;
 const STATX = {
+  links: 16,
   user: 20,
   mode: 28,
   inode: 32,
+  length: 40,
   accessed: 64,
   born: 80,
   changed: 96,
@@ -42,6 +45,19 @@ interface GivenTime {
 type FileTimes = { [Name in TimestampField]?: number | GivenTime };
 export type TimeSetting = 'now' | 'omitted' | Timespec;
 
+/** How a file in the store of a view appears (`tracer/view`). */
+export interface Identity {
+  readonly device: number;
+  readonly number: bigint;
+  readonly owner?: readonly [user: number, group: number] | undefined;
+  /** Replaces the number of hard links. */
+  readonly links?: number;
+  /** The hard links of the original that the copy does not have yet. */
+  addedLinks: number;
+  /** The inode of the file that was copied. */
+  readonly original?: string;
+}
+
 export class FileStatus {
   readonly #clock: Clock;
   readonly #ages: FileAges;
@@ -49,6 +65,7 @@ export class FileStatus {
   #latestRealTime = 0;
   /** By inode. */
   readonly #timesByInode = new Map<string, FileTimes>();
+  readonly #identities = new Map<string, Identity>();
   readonly #devices = new Map<number, number>();
   readonly #endpointIdByInode = new Map<string, number>();
   readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
@@ -76,7 +93,8 @@ export class FileStatus {
   onRead(inode: string): void {
     const times = this.#timesByInode.get(inode);
     if (typeof times?.changed !== 'number') return;
-    if (typeof times.accessed !== 'number' || times.accessed <= times.changed) times.accessed = this.#clock.now;
+    if (typeof times.accessed !== 'number' || times.accessed <= times.changed)
+      times.accessed = this.#clock.now;
   }
 
   onCreate(inode: string | undefined): void {
@@ -92,6 +110,19 @@ export class FileStatus {
     const real = this.#ages.toReal(setting, this.#clock.now);
     this.#timesOf(inode)[field] = { shown: setting, real };
     return real;
+  }
+
+  showAs(inode: string, identity: Identity | undefined): void {
+    if (identity === undefined) return void this.#identities.delete(inode);
+    this.#identities.set(inode, identity);
+    if (identity.original !== undefined)
+      this.#timesByInode.set(inode, { ...this.#timesByInode.get(identity.original) });
+  }
+
+  /** Shows a file as if it had last been modified at another real time. */
+  backdate(file: { readonly inode: string; readonly modified: Timespec } | undefined, time: Timespec): void {
+    if (file !== undefined)
+      this.#timesOf(file.inode).modified = { shown: this.#ages.toShown(time), real: file.modified };
   }
 
   /** Translates a real time that was stored in a file's contents before the run. */
@@ -110,9 +141,11 @@ export class FileStatus {
 
   /** Returns the file's virtual time of creation, if it was created in this run. */
   normalize(stat: Buffer): number | GivenTime | undefined {
-    const device = readLong(stat, STAT.device);
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
+    const identity = this.#identities.get(inode);
+    if (identity !== undefined) applyIdentity(stat, identity, type);
+    const device = readLong(stat, STAT.device);
     if ((device & MAJOR_NUMBER_MASK) === 0)
       writeLong(stat, STAT.device, sequentialIdFor(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
@@ -137,6 +170,8 @@ export class FileStatus {
     stat.writeUInt32LE(statx.readUInt16LE(STATX.mode), STAT.mode);
     const shared = [
       ['inode', 8],
+      ['links', 4],
+      ['length', 8],
       ['user', 8],
       ['accessed', 12],
       ['modified', 12],
@@ -145,14 +180,10 @@ export class FileStatus {
     for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
     const born = this.normalize(stat);
     for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
-    (born === undefined ? stat.subarray(STAT.modified) : encodeTime(born)).copy(
-      statx,
-      STATX.born,
-      0,
-      12,
-    );
+    (born === undefined ? stat.subarray(STAT.modified) : encodeTime(born)).copy(statx, STATX.born, 0, 12);
     const device = readLong(stat, STAT.device);
-    if (major === 0) statx.writeUInt32LE(device, STATX.minor);
+    statx.writeUInt32LE((device & MAJOR_NUMBER_MASK) >> 8, STATX.major);
+    statx.writeUInt32LE((device & 0xff) + Math.floor(device / 0x100000) * 0x100, STATX.minor);
     writeLong(statx, STATX.mount, device);
   }
 
@@ -168,7 +199,8 @@ export class FileStatus {
   #modificationTimeOf(stat: Buffer, inode: string): number | Timespec {
     const real = readTime(stat, STAT.modified);
     const known = this.#timesByInode.get(inode)?.modified;
-    if (typeof known === 'object' && known.real[0] === real[0] && known.real[1] === real[1]) return known.shown;
+    if (typeof known === 'object' && known.real[0] === real[0] && known.real[1] === real[1])
+      return known.shown;
     if (!this.#isRecent(stat, STAT.modified)) return this.#ages.toShown(real);
     // A file that has changed without the tracer noticing counts as changed when it is first examined.
     return typeof known === 'number' ? known : (this.#timesOf(inode).modified = this.#clock.now);
@@ -191,6 +223,19 @@ export class FileStatus {
 /** Returns the same text as `Descriptor.inode`. */
 export function inodeOf(stat: Buffer): string {
   return `${readLong(stat, STAT.device)}:${readLong(stat, STAT.inode)}`;
+}
+
+function applyIdentity(
+  stat: Buffer,
+  { device, number, owner, links, addedLinks }: Identity,
+  type: number,
+): void {
+  writeLong(stat, STAT.device, device);
+  stat.writeBigUInt64LE(number, STAT.inode);
+  writeLong(stat, STAT.links, links ?? readLong(stat, STAT.links) + addedLinks);
+  if (owner !== undefined) encodeInts(...owner).copy(stat, STAT.user);
+  // The size of a folder depends on the file system of the store.
+  if (type === constants.S_IFDIR) writeLong(stat, STAT.length, 4096);
 }
 
 export function readTime(stat: Buffer, field: number): Timespec {

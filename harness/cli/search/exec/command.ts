@@ -1,5 +1,5 @@
 /** `faultline exec -- COMMAND`: runs any command deterministically, in virtual time. */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { addSeedOptions } from '../../options/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import type { ExecOptions } from './exec.ts';
@@ -14,7 +14,7 @@ export function execCommand(): Command {
   return addSeedOptions(command, EXEC_DEFAULTS, {
     seed: "first seed, 1 by default; without --seeds or --for, run only this seed and print the command's output",
     seeds: 'number of seeds to try',
-    jobs: 'number of seeds to run at a time; they share the files outside /tmp',
+    jobs: 'number of seeds to run at a time',
     timeout: 'virtual time limit per seed',
     limit: 'CPU time for which a thread may run without a system call',
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
@@ -23,6 +23,16 @@ export function execCommand(): Command {
       '--fail-on-crash',
       'fail a seed that prints a panic, an uncaught exception or a sanitizer report, even if it exits with 0',
     )
+    .option(
+      '--discard-changes',
+      "leave all files as they are, instead of applying one seed's changes at the end",
+    )
+    .addOption(
+      new Option(
+        '--share-files',
+        "let the seeds change the real files outside /tmp, and see each other's changes",
+      ).conflicts('discardChanges'),
+    )
     .addHelpText(
       'after',
       `
@@ -30,6 +40,9 @@ The command and its child processes run one thread at a time. The seed determine
 bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks,
 exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The command has its own loopback
 network and /tmp, no other network, and no input. Requires Linux on x86-64.
+
+Every seed starts from the same files, in a copy-on-write view. At the end, the changes of the only seed, or else
+of the first that passed, are applied, except to files that have changed meanwhile.
 
 Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
 For the first failure, the holds that it needs are named with their functions and lines. "go test" and
@@ -43,6 +56,7 @@ Examples:
   faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
   faultline exec --for 10m --shard 3/8 -- ./server.test           # then: faultline merge
   faultline exec --for 1h --from results -- ./server.test         # continue last night's seeds
+  faultline exec --seeds 50 --discard-changes -- make test          # change no file
   faultline exec --seeds 50 --known known.yaml --reporter junit=junit.xml -- ./server.test
 
 Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 too many seeds were unknown, because the

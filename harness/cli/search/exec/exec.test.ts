@@ -113,7 +113,7 @@ describe.runIf(available)('faultline exec', () => {
       const codes: number[] = [];
       for (const option of [[], ['--max-unknown', '10%']]) {
         writeFileSync(join(folder, 'marker'), '');
-        const { exitCode, stdout } = await exec('--seeds', '5', ...option, ...once);
+        const { exitCode, stdout } = await exec('--share-files', '--seeds', '5', ...option, ...once);
         expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*sysfs/);
         codes.push(exitCode);
       }

@@ -17,6 +17,7 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { runSettingsOf, type SeedOptions } from '../../options/seed-options.ts';
 import { campaignErrorExitCode } from '../campaign-exit.ts';
 import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
+import { applyChanges, type FileOptions } from './apply-changes.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { isReproduced } from '../../../diagnose/replay/confirm.ts';
 import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
@@ -31,7 +32,7 @@ import {
   type SeedResult,
 } from '../../../views/terminal/campaign/exec-lines.ts';
 
-export interface ExecOptions extends SeedOptions {
+export interface ExecOptions extends SeedOptions, FileOptions {
   readonly failOnCrash?: boolean;
 }
 
@@ -46,9 +47,17 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   const output = humanOutput(options.json);
   let subject: CommandSubject | undefined;
   try {
-    const { failOnCrash } = options;
+    const { failOnCrash, shareFiles } = options;
     subject = await openCommand(
-      { command: 'exec', argv, settings: { ...runSettingsOf(options), ...(failOnCrash && { failOnCrash }) } },
+      {
+        command: 'exec',
+        argv,
+        settings: {
+          ...runSettingsOf(options),
+          ...(failOnCrash && { failOnCrash }),
+          ...(shareFiles && { shareFiles }),
+        },
+      },
       {
         ...settings,
         signal,
@@ -56,7 +65,9 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
         onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
       },
     );
-    return await runAndReport({ subject, argv, settings, signal }, options);
+    const code = await runAndReport({ subject, argv, settings, signal }, options);
+    if (!signal.aborted) await applyChanges(subject.files, options);
+    return code;
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError))

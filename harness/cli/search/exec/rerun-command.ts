@@ -1,12 +1,18 @@
 import { formatRerunCommand } from '../../options/seed-options.ts';
+import type { FileOptions } from './apply-changes.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 
 /** Returns the command line that runs one seed of `argv` again. */
 export function formatExecCommand(
   argv: readonly string[],
   seed: number,
-  options: Parameters<typeof formatRerunCommand>[2] & { readonly failOnCrash?: boolean },
+  options: Parameters<typeof formatRerunCommand>[2] & FileOptions & { readonly failOnCrash?: boolean },
 ): string {
-  const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
+  const head = [
+    'exec',
+    ...(options.failOnCrash === true ? ['--fail-on-crash'] : []),
+    ...(options.discardChanges === true ? ['--discard-changes'] : []),
+    ...(options.shareFiles === true ? ['--share-files'] : []),
+  ];
   return formatRerunCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]);
 }

@@ -128,7 +128,11 @@ async function startSandboxFor(
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
   const { tools = { dumps: true } } = options;
-  const request = { plan, run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, referenceTime, tools }, env };
+  const request = {
+    plan,
+    run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, referenceTime, tools },
+    env,
+  };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

@@ -27,6 +27,7 @@ interface RunLocation extends ReplaySettings {
 export interface CommandSurroundings {
   readonly env: EnvironmentVariables;
   readonly alias: FolderAlias | undefined;
+  readonly project: Surroundings['project'];
   readonly referenceTime: number;
   /** Writes the record into `folder`, which is then moved to `finalFolder`. */
   save(folder: string, finalFolder: string): void;
@@ -78,9 +79,14 @@ export function recordCommandSurroundings(
   return {
     env,
     alias,
+    project,
     referenceTime,
     save: (targetFolder, runFolder) =>
-      writeSurroundings(targetFolder, { project: project && { ...project, runFolder }, referenceTime, environment: record }),
+      writeSurroundings(targetFolder, {
+        project: project && { ...project, runFolder },
+        referenceTime,
+        environment: record,
+      }),
   };
 }
 

@@ -1,0 +1,153 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  watch,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { createRandom } from '../../../../nemesis/random.ts';
+import { packagePath } from '../../../../platform/node/built.ts';
+import {
+  createRandomTree,
+  describeTree,
+  randomOperations,
+  runPlainly,
+} from '../../../../tracer/view/testing/random-files.ts';
+import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
+import { faultlineIn } from '../../testing/in-process.ts';
+
+const { available } = await lockstepAvailability();
+const CLI_PATH = packagePath('dist/harness/cli/main.js');
+
+/** `../home` is the project's home folder. */
+function createProject(script = '') {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-project-')));
+  const cwd = join(folder, 'project');
+  for (const name of ['project', 'home', 'tmp']) mkdirSync(join(folder, name));
+  vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const shell = (command: string): string => execFileSync('sh', ['-ec', command], { cwd, encoding: 'utf8' });
+  shell(script);
+  const faultline = (...args: string[]) => faultlineIn(cwd, ...args);
+  const record = async (...args: string[]): Promise<string> =>
+    join(cwd, dirname(JSON.parse((await faultline('exec', '--json', ...args)).stdout).failures[0].output));
+  return { folder, cwd, shell, faultline, record };
+}
+
+describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
+  const APPEND = ['--', 'sh', '-c', 'echo run >>log; mkdir lock'];
+
+  test.for([
+    [['--seeds', '4', '--jobs', '2'], 0, 'old\nrun\n'],
+    [['--seeds', '2', '--discard-changes'], 0, 'old\n'],
+    [['--seeds', '2', '--jobs', '1', '--share-files', '--no-holds'], 1, 'old\nrun\nrun\n'],
+  ] as const)('exec %j exits with %i and leaves %j', async ([options, exitCode, log]) => {
+    const { shell, faultline } = createProject('echo old >log');
+    expect(await faultline('exec', ...options, ...APPEND)).toMatchObject({ exitCode });
+    expect(shell('cat log')).toContain(log);
+    if (exitCode === 0) expect(shell('cat log')).toBe(log);
+  });
+
+  test('a campaign applies the first seed that passed, and nothing if none did', async () => {
+    const { cwd, shell, faultline } = createProject();
+    await faultline('exec', '--seeds', '2', '--', 'sh', '-c', 'touch made; false');
+    expect(existsSync(join(cwd, 'made'))).toBe(false);
+    const script = 'n=$(od -An -N2 -tu2 /dev/urandom); echo $n >n; [ $((n % 2)) = 0 ]';
+    const { stdout, stderr } = await faultline('exec', '--seeds', '6', '--json', '--', 'sh', '-c', script);
+    const failed = (JSON.parse(stdout).failures as { seed: number }[]).map(({ seed }) => seed);
+    const first = [1, 2, 3, 4, 5, 6].find((seed) => !failed.includes(seed))!;
+    expect(stderr).toContain(`applied the changes of seed ${first} to 1 file`);
+    const applied = shell('cat n; rm n');
+    await faultline('exec', '--seed', String(first), '--', 'sh', '-c', script);
+    expect(shell('cat n')).toBe(applied);
+  });
+
+  test('a replay starts from the recorded files, changes none, and runs a changed script', async () => {
+    const { shell, faultline, record } =
+      createProject(`mkdir data; echo 1 >data/a; echo 2 >data/b; echo 3 >../home/c
+      echo 'ls -l --full-time data; cat data/* ../home/c; mkdir lock; rm data/a; exit 1' >check`);
+    const recording = await record('--', 'sh', 'check');
+    const listing =
+      'find . ../home -path ./results -prune -o -type f -printf "%p %s %C@\\n" -o -print | sort';
+    const before = shell(`rm data/b; echo 44 >../home/c; echo 5 >data/new; ${listing}`);
+    expect(before).toMatch(/^(?![^]*data\/a)[^]*lock/);
+    expect((await faultline('replay', recording)).stdout).toContain('identical, byte for byte');
+    expect(await faultline('trace', recording)).toMatchObject({ exitCode: 0 });
+    expect(shell(listing)).toBe(before);
+
+    shell(`echo 'echo fixed $(cat data/a)' >check`);
+    const { stdout } = await faultline('replay', recording);
+    expect(stdout).toMatch(/^fixed 1$/m);
+    expect(stdout).toMatch(/have changed since the recording:\n  file check: .*\nfixed/);
+  });
+
+  test('a failing seed keeps what it wrote, but nothing that may be secret is among the results', async () => {
+    const { shell, record } = createProject(
+      'echo canary-1 >.env; echo canary-2 >../home/rc; echo canary-3 >input',
+    );
+    vi.stubEnv('ORDINARY', 'canary-4-value');
+    const script = 'echo total >out; echo >>.env; echo >>../home/rc; cat input >/dev/null; env >dump; false';
+    const recording = await record('--discard-changes', '--', 'sh', '-c', script);
+    expect(readdirSync(join(recording, 'written'))).toEqual(['out']);
+    expect(shell('grep -rl canary results || :')).toBe('');
+    const written = JSON.parse(readFileSync(join(recording, 'written.json'), 'utf8')) as {
+      path: string;
+      copy: string;
+    }[];
+    expect(readFileSync(written.find(({ path }) => path.endsWith('/rc'))!.copy, 'utf8')).toBe('canary-2\n\n');
+  });
+
+  test('killing exec at random moments leaves the files as they were, or as one plain run leaves them', async () => {
+    const { folder, cwd } = createProject();
+    const [root, tmp, random] = [join(cwd, 'files'), join(folder, 'tmp'), createRandom(1)];
+    const command = randomOperations(root, 2, 15);
+    createRandomTree(root, 1, 15);
+    const before = describeTree(root);
+    runPlainly(command);
+    const after = describeTree(root);
+
+    /** Returns the tree once every process has ended, which is when the temporary folder is removed. */
+    async function runUntil(moment: () => Promise<unknown>): Promise<string[]> {
+      createRandomTree(root, 1, 15);
+      const args = [CLI_PATH, 'exec', '--seeds', '2', '--jobs', '2', '--no-holds', '--', ...command];
+      const child = spawn(process.execPath, args, {
+        cwd,
+        env: { ...process.env, TMPDIR: tmp },
+        detached: true,
+        stdio: 'ignore',
+      });
+      const whenEnded = once(child, 'exit');
+      await Promise.race([whenEnded, moment()]);
+      if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
+      await whenEnded;
+      await vi.waitFor(
+        () => expect(readdirSync(tmp).filter((name) => name.startsWith('faultline-files-'))).toEqual([]),
+        60_000,
+      );
+      return describeTree(root);
+    }
+
+    const start = Date.now();
+    const firstChange = async (): Promise<void> => {
+      const watchers = readdirSync(root).map((name) => watch(join(root, name)));
+      await Promise.race(watchers.map((watcher) => once(watcher, 'change')));
+      for (const watcher of watchers) watcher.close();
+    };
+    expect(await runUntil(firstChange), 'killed while it applies the changes').toEqual(after);
+    const duration = Date.now() - start;
+    for (let kill = 0; kill < 3; kill++)
+      expect([before, after]).toContainEqual(await runUntil(() => setTimeout(random.int(duration))));
+  });
+});

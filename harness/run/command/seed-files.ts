@@ -1,0 +1,156 @@
+/** Gives each run of a command its view of the files, and keeps the changes of the seeds that may be applied. */
+import {
+  chmodSync,
+  constants,
+  copyFileSync,
+  mkdirSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import {
+  removeStore,
+  Scratch,
+  toBytePath,
+  type AppliedChanges,
+  type ViewOptions,
+} from '../../../tracer/index.ts';
+import { differencesFromRecording, type Difference } from '../../store/files/differences.ts';
+import { scriptOf } from '../../store/files/program-files.ts';
+import { realPathOf, recordFiles } from '../../store/files/recorded-files.ts';
+import { keepWrittenFiles } from '../../store/files/written-files.ts';
+import { isWithin, replaceFolderInPaths } from '../../store/project.ts';
+import type { RecordedProject } from '../../store/surroundings.ts';
+
+export interface SeedFileOptions {
+  readonly cwd: string;
+  /** The folder of the runs. */
+  readonly parent: string;
+  readonly project: RecordedProject | undefined;
+  /** The runs start from the state that this folder has recorded. */
+  readonly recording: string | undefined;
+}
+
+interface KeptRun {
+  readonly seed: number;
+  readonly store: string;
+}
+
+export class SeedFiles {
+  readonly #startedAt = Date.now();
+  readonly #scratch = new Scratch();
+  readonly #options: SeedFileOptions;
+  readonly #ownFolders: readonly string[];
+  readonly #startState: Omit<ViewOptions, 'store'>;
+  /** By the folder of each run that has not been released. */
+  readonly #runs = new Map<
+    string,
+    { readonly store: string; readonly argv: readonly string[]; isSaved?: true }
+  >();
+  readonly #kept: { first?: KeptRun; firstPassed?: KeptRun } = {};
+
+  constructor(options: SeedFileOptions) {
+    this.#options = options;
+    const parent = realPathOf(options.parent);
+    // The results of this command and of others grow from seed to seed.
+    this.#ownFolders = [basename(dirname(parent)) === 'exec' ? dirname(parent) : parent].map((path) =>
+      this.#shown(path),
+    );
+    this.#startState = this.#prepare(
+      options.recording === undefined ? [] : differencesFromRecording(options.recording),
+    );
+  }
+
+  /** Returns the view for the run in `folder`. */
+  createView(folder: string, argv: readonly string[]): ViewOptions {
+    const store = this.#scratch.createStore();
+    this.#runs.set(folder, { store, argv });
+    return { ...this.#startState, store };
+  }
+
+  /** Adds to the folder of a run what it has read and written. */
+  save(folder: string): void {
+    const run = this.#runs.get(folder);
+    if (run === undefined || run.isSaved) return;
+    run.isSaved = true;
+    const { cwd, project } = this.#options;
+    const name = scriptOf(run.argv);
+    const script = name && this.#shown(realPathOf(resolve(cwd, name)));
+    recordFiles(folder, run.store, { root: project?.shownAs, ownFolders: this.#ownFolders, script });
+    keepWrittenFiles(folder, run.store, project?.shownAs);
+  }
+
+  /** Declares the run in `folder` to be the result of its seed. */
+  addResult(folder: string, seed: number, hasPassed: boolean): void {
+    const [store, kept] = [this.#runs.get(folder)?.store, this.#kept];
+    if (store === undefined) return;
+    kept.first ??= { seed, store };
+    const replaced = kept.firstPassed;
+    if (!hasPassed || seed >= (replaced?.seed ?? Infinity)) return;
+    kept.firstPassed = { seed, store };
+    if (replaced !== undefined) this.#removeUnused(replaced.store);
+  }
+
+  release(folder: string): void {
+    const store = this.#runs.get(folder)?.store;
+    this.#runs.delete(folder);
+    if (store !== undefined) this.#removeUnused(store);
+  }
+
+  /** Applies the changes of the only seed, or else of the first that passed. Returns undefined if there is none. */
+  async apply(isOnlySeed: boolean): Promise<(AppliedChanges & { readonly seed: number }) | undefined> {
+    const run = isOnlySeed ? this.#kept.first : this.#kept.firstPassed;
+    return run && { seed: run.seed, ...(await this.#scratch.apply(run.store, this.#startedAt)) };
+  }
+
+  close(): void {
+    this.#scratch.close();
+  }
+
+  #removeUnused(store: string): void {
+    const users = [...Object.values(this.#kept), ...this.#runs.values()];
+    if (!users.some((run) => run.store === store)) removeStore(store);
+  }
+
+  #shown(path: string): string {
+    const { project } = this.#options;
+    return project && isWithin(path, project.path)
+      ? replaceFolderInPaths(path, project.path, project.shownAs)
+      : path;
+  }
+
+  #prepare(differences: readonly Difference[]): Omit<ViewOptions, 'store'> {
+    const folder = this.#scratch.createStore();
+    const [substitutes, times, unlisted] = [
+      new Map<string, string | null>(),
+      new Map(),
+      this.#ownFolders.map(toBytePath),
+    ];
+    for (const [index, difference] of differences.entries()) {
+      const shown = this.#shown(difference.path);
+      const path = toBytePath(shown);
+      // Builds of the tests are among the results.
+      const isNeeded = this.#ownFolders.some((own) => isWithin(own, shown));
+      if (difference.kind === 'backdate') times.set(path, difference.modified);
+      else if (difference.kind === 'unlist') unlisted.push(path);
+      else if (difference.kind === 'hide' && !isNeeded) substitutes.set(path, null);
+      else if (difference.kind === 'restore') {
+        substitutes.set(path, toBytePath(recreate(difference, join(folder, String(index)))));
+        if (difference.file.modified !== undefined) times.set(path, difference.file.modified);
+      }
+    }
+    return { substitutes: [...substitutes], times: [...times], unlisted };
+  }
+}
+
+function recreate({ file, blob }: Difference & { kind: 'restore' }, path: string): string {
+  const { kind, size, target, mode = kind === 'folder' ? 0o755 : 0o644 } = file;
+  if (kind === 'link') symlinkSync(target!, path);
+  else if (kind === 'folder') mkdirSync(path);
+  else if (blob !== undefined) copyFileSync(blob, path, constants.COPYFILE_FICLONE);
+  else writeFileSync(path, '');
+  if (kind === 'file' && blob === undefined) truncateSync(path, size);
+  if (kind !== 'link') chmodSync(path, mode & 0o1777);
+  return path;
+}

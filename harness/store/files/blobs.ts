@@ -1,0 +1,69 @@
+/** A private cache of the contents of files, by their hash. It is outside the results, which may be uploaded. */
+import {
+  chmodSync,
+  constants,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { hashOfFile } from '../../../tracer/index.ts';
+
+/** Files are removed when no recording has needed them for this long, and the oldest ones above the size. */
+const LIMITS = { ms: 30 * 86_400_000, bytes: 2 * 1024 ** 3 } as const;
+
+let isPruned = false;
+
+function blobFolder(): string {
+  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'files');
+}
+
+/** Returns the path of the contents with this hash, if the cache has them. */
+export function findBlob(sha256: string): string | undefined {
+  try {
+    const path = join(blobFolder(), sha256);
+    utimesSync(path, new Date(), new Date());
+    return path;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Copies a file into the cache, and returns its path there. Returns undefined if that fails. */
+export function saveBlob(file: string, sha256: string): string | undefined {
+  const known = findBlob(sha256);
+  if (known !== undefined) return known;
+  let partial: string | undefined;
+  try {
+    const path = join(blobFolder(), sha256);
+    mkdirSync(blobFolder(), { recursive: true, mode: 0o700 });
+    prune();
+    copyFileSync(file, (partial = `${path}.${process.pid}`), constants.COPYFILE_FICLONE);
+    chmodSync(partial, 0o600);
+    if (hashOfFile(partial) === sha256) renameSync(partial, path);
+    return existsSync(path) ? path : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (partial !== undefined && existsSync(partial)) rmSync(partial);
+  }
+}
+
+function prune(): void {
+  if (isPruned) return;
+  isPruned = true;
+  const blobs = readdirSync(blobFolder()).flatMap((name) => {
+    const stats = statSync(join(blobFolder(), name), { throwIfNoEntry: false });
+    return stats === undefined ? [] : [{ name, size: stats.size, usedAt: stats.mtimeMs }];
+  });
+  let total = 0;
+  for (const { name, size, usedAt } of blobs.sort((a, b) => b.usedAt - a.usedAt))
+    if ((total += size) > LIMITS.bytes || usedAt < Date.now() - LIMITS.ms)
+      rmSync(join(blobFolder(), name), { force: true });
+}

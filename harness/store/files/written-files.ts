@@ -1,0 +1,77 @@
+/**
+ * Keeps what a seed has written. `written.json` lists every change. Files of the project are copied to `written/`, and
+ * those that must not be uploaded with the results to the private cache.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import {
+  fromBytePath,
+  hashOfFile,
+  readChanges,
+  RESTORED_VARIABLES,
+  type FileChange,
+} from '../../../tracer/index.ts';
+import { isWithin } from '../project.ts';
+import { saveBlob } from './blobs.ts';
+
+const WRITTEN_FOLDER = 'written';
+const LIMITS = { files: 2000, bytes: 256 * 1024 ** 2 } as const;
+/** Hidden files, keys and credentials. */
+const SECRET_PATH =
+  /(^|\/)(\.|id_[a-z0-9]+$)|secret|credential|passw|token|\.(env|pem|key|p12|pfx|jks|keystore|tfvars|tfstate)$/i;
+/** Shorter values occur in any file by chance. */
+const MIN_VALUE_LENGTH = 8;
+
+/** `root` is the project's, as the seed saw it. */
+export function keepWrittenFiles(folder: string, store: string, root: string | undefined): void {
+  const values = Object.entries(process.env).flatMap(([name, value = '']) =>
+    value.length < MIN_VALUE_LENGTH || RESTORED_VARIABLES.test(name) || isWithin(root ?? '', value)
+      ? []
+      : [value],
+  );
+  const isPublic = (path: string): boolean =>
+    root !== undefined && isWithin(path, root) && !SECRET_PATH.test(relative(root, path));
+  let bytesLeft: number = LIMITS.bytes;
+
+  function keep(path: string, { after, origin }: FileChange): string | undefined {
+    const source = after?.kind === 'file' && after.size <= bytesLeft ? fromBytePath(after.source) : undefined;
+    const sha256 = source === undefined ? undefined : hashOfFile(source);
+    if (source === undefined || sha256 === undefined) return undefined;
+    bytesLeft -= after!.size;
+    const contents =
+      isPublic(path) && isPublic(origin ? fromBytePath(origin.source) : path) && readFileSync(source);
+    if (!contents || values.some((value) => contents.includes(value))) return saveBlob(source, sha256);
+    const copy = join(WRITTEN_FOLDER, relative(root!, path));
+    mkdirSync(dirname(join(folder, copy)), { recursive: true });
+    writeFileSync(join(folder, copy), contents, { mode: (after!.mode & 0o777) | 0o600 });
+    return copy;
+  }
+
+  const changes = readChanges(store)
+    .filter(isWritten)
+    .map((change) => ({ change, path: fromBytePath(change.path) }))
+    .filter(
+      ({ path }) =>
+        !values.some((value) => !value.startsWith('/') && path.includes(value) && !root?.includes(value)),
+    )
+    .sort((a, b) => Number(isPublic(b.path)) - Number(isPublic(a.path)))
+    .slice(0, LIMITS.files)
+    .map(({ change, path }) => ({
+      path,
+      change: change.after === undefined ? 'removed' : change.before === undefined ? 'created' : 'changed',
+      kind: (change.after ?? change.before)!.kind,
+      copy: keep(path, change),
+    }));
+  if (changes.length > 0)
+    writeFileSync(join(folder, `${WRITTEN_FOLDER}.json`), `${JSON.stringify(changes, null, 1)}\n`);
+}
+
+/** A file that was only opened for writing, or locked, has a copy too. */
+function isWritten({ before, after, origin }: FileChange): boolean {
+  if (before === undefined || after === undefined || origin?.key !== before.key) return true;
+  return (
+    before.mode !== after.mode ||
+    before.size !== after.size ||
+    String(before.modified) !== String(after.modified)
+  );
+}

@@ -1,0 +1,117 @@
+/** A temporary folder for the stores of runs. It is removed even if the harness is killed. */
+import { spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import type { Writable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { builtModule } from '../../../platform/node/built.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import {
+  CHANGES_FILE,
+  OBSERVATIONS_FILE,
+  SCRATCH_PREFIX,
+  type AppliedChanges,
+  type FileChange,
+  type Observation,
+} from './protocol.ts';
+
+const REMOVE_SCRIPT = 'chmod -R u+rwx "$0"; rm -rf "$0"';
+/** Waits until no process has its input open. A killed command may go on writing for a moment. */
+const JANITOR_SCRIPT = `read -r _; rm -rf "$0" || { sleep 1; ${REMOVE_SCRIPT}; }`;
+
+export class Scratch {
+  readonly #folder = createFolder();
+  readonly #janitor: ChildProcessByStdio<Writable, null, null>;
+  #count = 0;
+
+  constructor() {
+    this.#janitor = spawn('/bin/sh', ['-c', JANITOR_SCRIPT, this.#folder], {
+      cwd: '/',
+      env: sandboxEnvironment(),
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
+    this.#janitor.on('error', () => undefined).unref();
+    (this.#janitor.stdin as Socket).unref();
+  }
+
+  /** Returns a new, empty folder. */
+  createStore(): string {
+    const store = join(this.#folder, String(this.#count++));
+    mkdirSync(store);
+    chmodSync(store, 0o711);
+    return store;
+  }
+
+  /**
+   * Makes a run's changes to the user's files, except to those that have changed after `since`, in ms since 1970. A
+   * process of its own does this, so that the end of the harness cannot leave the work half done.
+   */
+  async apply(store: string, since: number): Promise<AppliedChanges> {
+    if (readChanges(store).length === 0) return { count: 0, skipped: [] };
+    const main = fileURLToPath(builtModule(import.meta.url, '../../view/apply-main'));
+    const child = spawn(process.execPath, [main, store, String(since)], {
+      cwd: '/',
+      env: sandboxEnvironment(),
+      detached: true,
+      stdio: ['ignore', 'pipe', 'ignore', this.#janitor.stdin],
+    });
+    child.on('error', () => undefined);
+    const failure = { count: 0, skipped: [], error: 'the process that applies them has ended early' };
+    return (json(child.stdout!) as Promise<AppliedChanges>).catch(() => failure);
+  }
+
+  close(): void {
+    removeStore(this.#folder);
+    this.#janitor.kill('SIGKILL');
+    this.#janitor.stdin.destroy();
+  }
+}
+
+export function removeStore(store: string): void {
+  try {
+    rmSync(store, { recursive: true, force: true });
+  } catch {
+    // The command has left a folder that is closed, or nested very deeply.
+    spawnSync('sh', ['-c', REMOVE_SCRIPT, store]);
+  }
+}
+
+export const readChanges = (store: string): readonly FileChange[] => readList(join(store, CHANGES_FILE));
+export const readObservations = (store: string): readonly Observation[] =>
+  readList(join(store, OBSERVATIONS_FILE));
+
+function readList<Item>(file: string): Item[] {
+  return JSON.parse(readFileSync(file, 'utf8')) as Item[];
+}
+
+/** A command must be able to run the programs that it builds, which a temporary folder may forbid. */
+function createFolder(): string {
+  for (const parent of [tmpdir(), '/tmp', '/var/tmp']) {
+    let folder: string | undefined;
+    try {
+      folder = realpathSync(mkdtempSync(join(parent, SCRATCH_PREFIX)));
+      writeFileSync(join(folder, 'trial'), '', { mode: 0o700 });
+      accessSync(join(folder, 'trial'), constants.X_OK);
+      // A command of root's may go on as another user. Each copy has the permissions of its original.
+      if (process.getuid?.() === 0) chmodSync(folder, 0o711);
+      return folder;
+    } catch {
+      if (folder !== undefined) removeStore(folder);
+    }
+  }
+  return realpathSync(mkdtempSync(join(tmpdir(), SCRATCH_PREFIX)));
+}
