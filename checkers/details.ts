@@ -22,6 +22,7 @@ import type { AvailabilityDetails } from './run/availability.ts';
 import type { NodesDetails } from './run/crashes/nodes.ts';
 import type { NonVacuityDetails } from './run/non-vacuity.ts';
 import type { RecoveryDetails } from './run/recovery.ts';
+import type { ReplicaReport } from './run/replicas.ts';
 import type { StatsDetails } from './run/stats.ts';
 import type { SequentialDetails } from './sequential/sequential.ts';
 import type { DurabilityDetails } from './transactions/durability.ts';
@@ -60,6 +61,7 @@ type DetailsByChecker = {
   nodes: NodesDetails;
   'non-vacuity': NonVacuityDetails;
   recovery: RecoveryDetails;
+  replicas: ReplicaReport;
   sequential: SequentialDetails;
   stats: StatsDetails;
   transactions: TransactionsDetails;

@@ -245,6 +245,8 @@ export interface Invocation {
   readonly node?: NodeId;
   /** Marks a final read, made after all faults are healed. This flag is not recorded in the history. */
   readonly final?: true;
+  /** Asks a read for the own copy of `node`. Only a client that supports the operation `local` gets this flag. */
+  readonly local?: true;
 }
 
 /** The outcome of an operation. Use `fail` only if it definitely had no effect, and `info` if there is any doubt. */

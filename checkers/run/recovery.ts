@@ -6,6 +6,8 @@
  * verdict is `unknown`, as it is if no write succeeds. In virtual time, no fault remains and no machine can be slow, so
  * the system is stuck and the verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
  *
+ * A cluster that has recovered may still have left a node behind (`catch-up.ts`).
+ *
  * A system may refuse writes after its disk has failed, as RocksDB and Redis do. That is only a warning.
  *
  * Exception: if the plan expects a violation and no client operation ever succeeded, the verdict is `unknown`. Such a
@@ -15,6 +17,7 @@
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
@@ -27,6 +30,8 @@ export type RecoveryDetails = {
   readonly seconds: number | null;
   /** The final write: its `f`, `key`, `outcome` and number of `attempts`. Absent if none is recorded. */
   readonly write?: Json;
+  /** Set if a node did not catch up with its leader. */
+  readonly catchUp?: CatchUpReport;
   /** Set if the system is stuck: the time limit in ms, and the status of each node. */
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
@@ -51,6 +56,7 @@ export class RecoveryChecker implements Checker {
   readonly #faults = new FaultLog();
   readonly #readErrors = new ErrorCounts();
   #finalWrite: Op | undefined;
+  #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
   constructor({ isViolationExpected = false, unreadableKeysChecker }: RecoveryOptions = {}) {
@@ -62,6 +68,7 @@ export class RecoveryChecker implements Checker {
     if (op.type === 'ok' && isClientOp(op)) this.#isServing = true;
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
+    if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
@@ -95,6 +102,7 @@ export class RecoveryChecker implements Checker {
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
+      ...(this.#catchUp && { catchUp: this.#catchUp }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -138,7 +146,10 @@ export class RecoveryChecker implements Checker {
     }
     const answered = `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
     if (writeFailure === undefined)
-      return result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : ''));
+      return {
+        ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
+        ...(this.#catchUp && judgeCatchUp(this.#catchUp)),
+      };
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}`;
     if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);
     return { ...result('valid', answered), warnings: [`${unwritable}; a disk fault may explain this`] };

@@ -108,4 +108,8 @@ export interface Host extends NemesisHost {
 }
 
 /** A status with what the host knows about its origin. */
-export type HostStatus = ProgramStatus & Pick<NodeSample, 'incarnation' | 'isPrinted'>;
+export type HostStatus = ProgramStatus &
+  Pick<NodeSample, 'incarnation' | 'isPrinted'> & {
+    /** How many lines of output the node had printed, which places the status in its log. */
+    readonly lines?: number;
+  };

@@ -20,6 +20,7 @@ import { NodeCrashChecker } from '../../checkers/run/crashes/nodes.ts';
 import { NonVacuityChecker, type Requirements } from '../../checkers/run/non-vacuity.ts';
 import { RecoveryChecker } from '../../checkers/run/recovery.ts';
 import { UnreadableKeysChecker } from '../../checkers/run/unreadable.ts';
+import { ReplicasChecker } from '../../checkers/run/replicas.ts';
 import { StatsChecker } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
@@ -228,7 +229,8 @@ export class RunningCheck {
   #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
     const results = checkResults.filter(
-      ({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid',
+      ({ checker, verdict, details }) =>
+        (checker !== 'unreadable' || verdict === 'invalid') && (checker !== 'replicas' || details !== null),
     );
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
@@ -305,10 +307,12 @@ function checkersFor(
 function finalPhaseCheckers(isViolationExpected: boolean): {
   recovery: RecoveryChecker;
   unreadable: UnreadableKeysChecker;
+  replicas: ReplicasChecker;
 } {
   const unreadableKeysChecker = new UnreadableKeysChecker();
   return {
     recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker }),
     unreadable: unreadableKeysChecker,
+    replicas: new ReplicasChecker(),
   };
 }

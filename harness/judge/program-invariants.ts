@@ -1,11 +1,11 @@
 /** Builds the invariants of an external program from its plan. */
+import { replicasOf } from '../plan/system/replica-groups.ts';
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { CONSENSUS_RULES } from '../../checkers/invariants/consensus/rules.ts';
 import { EqualRule, NeverDecreases, UniqueRule } from '../../checkers/invariants/status/declared.ts';
 import { PerGroupInvariant } from '../../checkers/invariants/status/in-groups.ts';
 import type { Observation, GroupRule } from '../../checkers/invariants/status/observation.ts';
-import { planTopology } from '../plan/node-names.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
   invariantApplies,
@@ -98,15 +98,8 @@ class ReplicaGroups {
 
   constructor(plan: Plan, fields: PlanProgramFields) {
     this.#fields = fields;
-    const { nodes, kinds } = planTopology(plan);
-    for (const node of nodes) {
-      const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(node)) ?? '';
-      const listed =
-        fields.replicaGroups?.findIndex((names) => names.includes(node) || names.includes(kind)) ?? -1;
-      const status = fields.kinds?.[kind]?.status ?? fields.status;
-      const group = listed < 0 ? `kind ${kind}` : `list ${listed}`;
+    for (const [node, { group, status }] of replicasOf(plan))
       this.#nodes.set(node, { group, status, isNamed: statusHasField(status, 'group') });
-    }
   }
 
   /** Returns undefined if `invariant` does not apply to the node, or if its status lacks the group. */

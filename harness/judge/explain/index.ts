@@ -4,6 +4,7 @@
  * Each sentence follows from the recorded operations on the violated object. Claims are checked against all of those
  * operations, not just the few in the counterexample. `checks/` covers checkers other than linearizability.
  */
+import { StatusInterval } from './checks/status-interval.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
@@ -189,6 +190,11 @@ async function explainCheck(
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
-  await readTranslatedOps(file, (op) => explainer.push(op), translatedReadOptions);
-  return { ...explainer.finish(), period: explainer.period };
+  const interval = StatusInterval.forCheck(check);
+  const push = (op: Op): void => {
+    explainer.push(op);
+    interval?.push(op);
+  };
+  await readTranslatedOps(file, push, translatedReadOptions);
+  return { ...explainer.finish(interval?.sentences(file)), period: explainer.period };
 }

@@ -126,7 +126,7 @@ function checkOperation(path: Path, operation: unknown, words: readonly string[]
   const steps = listSteps(path, operation);
   if (steps.some(([, step]) => typeof step === 'string' || Array.isArray(step)))
     return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
-  const isRead = path.at(-1) === 'get' || path.at(-1) === 'read';
+  const isRead = ['get', 'read', 'local'].includes(String(path.at(-1)));
   const isReadOnly = (step: unknown): boolean =>
     (ownProperty(step, 'readOnly') ?? ownProperty(step, 'compare') !== undefined) === true;
   return steps.flatMap(([place, step], index): Diagnostic[] => {

@@ -19,8 +19,6 @@ import { Occurrences } from '../../../nemesis/moments/occurrences.ts';
 import type { Invocation, SystemTraits } from '../../../systems/contract.ts';
 import { isProgram } from '../../../systems/program.ts';
 import { isRead } from '../../../systems/programs/kit/outcome.ts';
-import { isRealTime } from '../../../checkers/transactions/levels.ts';
-import { withAppendVisibilityWait } from '../../../workloads/awaited-appends.ts';
 import type { Workload } from '../../../workloads/types.ts';
 import type { Entry, Recorder } from '../../../history/recorder.ts';
 import type { Host, HostEvent } from '../../hosts/host.ts';
@@ -29,6 +27,7 @@ import type { Plan } from '../../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { runFinalOperations, untilAborted } from './load/final-phase.ts';
 import type { WriteSource } from './load/final-write.ts';
+import { withSettlingFinalReads } from './load/final-read-waits.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
 import { GeneratedSource } from './load/generated-source.ts';
 import { ScriptedSource } from './load/listed-source.ts';
@@ -173,9 +172,13 @@ export async function runExperiment(
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
-      const phase = { load, writes, succeededFunctions, host, timeline, faults: happened, signal };
+      const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
       let hasStatuses = false;
-      const { write, stuckEntry } = await runFinalOperations(plan, phase, async (isStuck) => {
+      const {
+        write,
+        stuckEntry,
+        convergenceEntries = [],
+      } = await runFinalOperations(plan, phase, async (isStuck) => {
         // Record the interruption: a final read that was still being retried does not prove data loss.
         if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
         endController.abort('over');
@@ -186,6 +189,7 @@ export async function runExperiment(
         if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
+      for (const entry of convergenceEntries) history.record(entry);
       if (stuckEntry !== undefined) host.dumpNodes?.();
       if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuckEntry !== undefined) history.record(stuckEntry);
@@ -292,14 +296,6 @@ function createJitterRandom(plan: Plan, branching: Branching | undefined): Rando
     : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
 }
 
-/**
- * Returns whether final reads are retried until they contain all acknowledged appends. At a real-time isolation level,
- * a missing append is already a violation, so the read is not retried.
- */
-function retriesFinalReadsForAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
-  return checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation));
-}
-
 function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history, statements }: RunContext,
@@ -316,9 +312,7 @@ function makeLoad(
     plan.workload,
     createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
   );
-  const generator = retriesFinalReadsForAppends(plan)
-    ? withAppendVisibilityWait(baseGenerator)
-    : baseGenerator;
+  const generator = withSettlingFinalReads(baseGenerator, plan);
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }

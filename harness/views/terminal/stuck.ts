@@ -19,7 +19,7 @@ export function stuckSystemLines({ stuck, unanswered }: RecoveryDetails): readon
 function statusText(status: unknown): string {
   if (typeof status !== 'object' || status === null) return String(status);
   return Object.entries(status)
-    .filter(([name]) => name !== 'facts') // the facts are too long to print, and are in the history
+    .filter(([name]) => name !== 'facts' && name !== 'lines') // the facts are too long to print, and are in the history
     .map(([name, value]) =>
       name === 'state'
         ? String(value)

@@ -67,7 +67,8 @@ export class EtcdAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { f, object, value = null, final = false } = invocation;
+    const { f, object, value = null, final = false, local = false } = invocation;
+    const isSerializable = local || (this.#serializable && !final);
     try {
       if (object === 'stream') return await performOnStream(invocation, this.#env, this.#gateway, attempt);
       if (object === 'lease')
@@ -76,16 +77,12 @@ export class EtcdAdapter implements Adapter {
         const { request, resultOf } = planTransaction(
           value,
           object === 'lists',
-          this.#serializable && !final,
+          isSerializable,
           this.#env.prefix,
         );
         return okOutcome(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
-      return await this.#perform(
-        parseStoreOperation(invocation, this.#name),
-        attempt,
-        this.#serializable && !final,
-      );
+      return await this.#perform(parseStoreOperation(invocation, this.#name), attempt, isSerializable);
     } catch (error) {
       if (error instanceof Error && DEFINITE_ERRORS.includes(error.message))
         return { kind: 'refused', error: error.message };

@@ -25,7 +25,7 @@ export const system: ProgramSystem = {
   nodes: { default: 3, min: 1, max: 9 },
   operations: [
     ...'get put cas delete add read generate acquire release enqueue dequeue transfer txn'.split(' '),
-    ...'renew revoke batch trim open poll close'.split(' '),
+    ...'renew revoke batch trim open poll close local'.split(' '),
   ],
   objects: STORE_OBJECTS,
   bugs: {},

@@ -57,11 +57,14 @@ class ProgramHost implements Host {
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
-  readonly #printedStatuses = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
+  readonly #printedStatuses = new PrintedStatuses((node, status) =>
+    this.#options.onStatus?.(node, { ...status, ...this.#outputPosition(node) }),
+  );
   readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
   readonly #leaderNumbers = new LeaderNumbers();
+  readonly #lineCounts = new Map<NodeId, number>();
   /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
   readonly #restartingNodes = new Set<NodeId>();
@@ -111,6 +114,7 @@ class ProgramHost implements Host {
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
       onLine: (id, line, incarnation) => {
+        this.#lineCounts.set(id, (this.#lineCounts.get(id) ?? 0) + 1);
         this.#marks.matchLine(line, id);
         if (incarnation === undefined || this.#stopController.signal.aborted) return;
         const status = this.#node(id).program.statusIn?.(line, env, id);
@@ -293,18 +297,26 @@ class ProgramHost implements Host {
       question = Promise.resolve(
         node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOnNode),
       )
-        .then(
-          (status) =>
-            status && {
-              ...this.#unambiguous(node.id, status, false),
-              ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
-            },
-        )
+        .then((status) => {
+          if (status === undefined) return undefined;
+          // Count the lines that the node printed before it responded.
+          void node.recentOutput;
+          return {
+            ...this.#unambiguous(node.id, status, false),
+            ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
+            ...this.#outputPosition(node.id),
+          };
+        })
         .catch(() => undefined)
         .finally(() => this.#pendingStatuses.delete(node.id));
       this.#pendingStatuses.set(node.id, question);
     }
     return withTimeout(timeout, question);
+  }
+
+  #outputPosition(id: NodeId): Pick<HostStatus, 'lines'> {
+    const lines = this.#lineCounts.get(id);
+    return lines === undefined ? {} : { lines };
   }
 
   /** Ends the run if the plan's `status` can be read in two ways. */

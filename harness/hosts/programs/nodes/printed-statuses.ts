@@ -3,6 +3,8 @@ import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
 import type { PrintedStatus } from '../../../../systems/program.ts';
 import type { HostStatus } from '../../host.ts';
 
+type Progress = Pick<ProgramStatus, 'commit' | 'applied'>;
+
 const UNKNOWN_STATUS = { role: 'unknown', leader: null };
 
 export class PrintedStatuses {
@@ -10,9 +12,15 @@ export class PrintedStatuses {
   /** Each node's last status, and its last status that named a role. */
   readonly #nodes = new Map<
     NodeId,
-    { readonly lastStatus: HostStatus; readonly withRole: HostStatus | undefined }
+    {
+      readonly lastStatus: HostStatus;
+      readonly withRole: HostStatus | undefined;
+      readonly progress: Progress;
+    }
   >();
   #isReporting = false;
+  /** Otherwise a follower's last line may be old, although the follower is up to date. */
+  #doFollowersPrintProgress = false;
 
   constructor(report: (node: NodeId, status: HostStatus) => void) {
     this.#report = report;
@@ -37,16 +45,31 @@ export class PrintedStatuses {
     );
     const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN_STATUS;
     const lastStatus = { role, leader, ...printedStatus, incarnation, isPrinted: true };
-    this.#nodes.set(node, { lastStatus, withRole: printedStatus.role === undefined ? earlier : lastStatus });
+    const { commit = before?.progress.commit, applied = before?.progress.applied } = printedStatus;
+    const progress = { ...(commit !== undefined && { commit }), ...(applied !== undefined && { applied }) };
+    const isStillFollowing = isSame && lastStatus.role === earlier?.role && lastStatus.leader !== node;
+    this.#doFollowersPrintProgress ||=
+      isStillFollowing && JSON.stringify(progress) !== JSON.stringify(before?.progress);
+    this.#nodes.set(node, {
+      lastStatus,
+      withRole: printedStatus.role === undefined ? earlier : lastStatus,
+      progress,
+    });
     if (this.#isReporting && JSON.stringify(lastStatus) !== JSON.stringify(before?.lastStatus))
       this.#report(node, lastStatus);
   }
 
-  /** Returns the role that the node last printed since its start. */
+  /** Returns the role and the progress that the node last printed since its start. */
   currentStatus(node: NodeId, incarnation: number | undefined): ProgramStatus {
     const status = this.#nodes.get(node)?.withRole;
     if (status === undefined || status.incarnation !== incarnation) return UNKNOWN_STATUS;
-    const { role, leader, term } = status;
-    return { role, leader, ...(term !== undefined && { term }) };
+    const { role, leader, term, group } = status;
+    return {
+      role,
+      leader,
+      ...(term !== undefined && { term }),
+      ...(group !== undefined && { group }),
+      ...(this.#doFollowersPrintProgress && this.#nodes.get(node)!.progress),
+    };
   }
 }

@@ -10,6 +10,7 @@ import { bankExplainer } from './bank.ts';
 import { ruleViolationExplainer } from './breaches.ts';
 import { citedOperationsExplainer } from './cited.ts';
 import { queueExplainer, setExplainer } from './collections.ts';
+import { catchUpExplainer, replicasExplainer } from './convergence.ts';
 import { counterExplainer, finalSumExplainer } from './counters.ts';
 import { invariantsExplainer } from './invariants.ts';
 import { lostAppends } from './loss.ts';
@@ -37,6 +38,8 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) =
   'acked-queue': ruleViolationExplainer,
   'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
+  recovery: catchUpExplainer,
+  replicas: replicasExplainer,
 };
 
 /** Takes all ops of the history in order. */
@@ -67,14 +70,18 @@ export class CheckExplainer {
     if (invocation !== undefined) this.#dispatchOperation(invocation, op);
   }
 
-  finish(): ViolationText {
+  /** `details` are sentences from another source, which precede those about faults. */
+  finish(details: readonly string[] = []): ViolationText {
     for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
     const account = this.#explainers.reduce<CheckExplanation | undefined>(
       (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
     this.period = periodOf(account.citedOperations);
-    return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
+    return {
+      pattern: account.pattern,
+      sentences: [...account.sentences, ...details, ...this.#faultSentences(account)],
+    };
   }
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {

@@ -31,7 +31,9 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
           ...observations.map(observationSentence),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capitalize(`so ${first.what}`)}.`,
-          ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [REPLICA_GROUPS_HINT] : []),
+          ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node
+            ? [REPLICA_GROUPS_HINT]
+            : []),
         ],
         citedOperations: [],
         span: { from: one.index, completionIndex: other.index, reportedBy: other.node, nodes: first.nodes },

@@ -107,7 +107,9 @@ export class FunctionAdapter implements Adapter {
           if (this.nodes.includes(other)) attempt.node = other;
         },
       };
-      const operation = (this.#module as Record<string, OperationFunction>)[invocation.f]!;
+      const operation = (this.#module as Record<string, OperationFunction>)[
+        invocation.local ? 'local' : invocation.f
+      ]!;
       attempt.markSending();
       result = await operation.call(this.#module, invocation, context);
     } catch (error) {

@@ -41,7 +41,7 @@ export class HttpAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const steps = this.#requests.get(invocation.f);
+    const steps = this.#requests.get(invocation.local ? 'local' : invocation.f);
     if (steps === undefined)
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
     const resultStep = steps.findLast(({ ok }) => isStatusMapping(ok)) ?? steps.at(-1);

@@ -21,7 +21,7 @@ export class LineAdapter implements Adapter {
     this.#pooledProgram = pool.acquire(env);
   }
 
-  async invoke({ f, key, value, object, final }: Invocation, attempt: Attempt): Promise<Outcome> {
+  async invoke({ f, key, value, object, final, local }: Invocation, attempt: Attempt): Promise<Outcome> {
     const [env, pool] = [this.#env, this.#pool];
     if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
       this.#pooledProgram = pool.acquire(env);
@@ -39,7 +39,7 @@ export class LineAdapter implements Adapter {
     const { node } = attempt;
     const address = env.reach(node!, 0).host;
     const timeout = Math.max(1, Math.round(attempt.timeLeft));
-    const request = { client: this.#clientId, f, node, address, key, value, object, final, timeout };
+    const request = { client: this.#clientId, f, node, address, key, value, object, final, local, timeout };
     const { answer, forget } = pooled.program.request(request);
     let isWaiting = true;
     attempt.onAbort(() => {

@@ -39,6 +39,7 @@ export const HTTP_OPERATION_FIELDS = [
   'delete',
   'add',
   'read',
+  'local',
   'enqueue',
   'dequeue',
   'receive',

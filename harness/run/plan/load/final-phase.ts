@@ -1,12 +1,15 @@
 /** The end of an experiment, after all faults were healed: the final reads, the final write, and the record of a stall. */
 import { checkersByName } from '../../../../checkers/catalogue.ts';
-import type { Entry } from '../../../../history/recorder.ts';
+import type { Entry, Recorder } from '../../../../history/recorder.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
-import type { Invocation } from '../../../../systems/contract.ts';
+import type { Invocation, SystemTraits } from '../../../../systems/contract.ts';
+import { isProgram } from '../../../../systems/program.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { Convergence } from '../convergence/convergence.ts';
+import { remainingMembers, type Member } from '../convergence/members.ts';
 import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
 import type { Load } from './load.ts';
 
@@ -20,7 +23,9 @@ export interface FinalPhase {
   readonly writes: WriteSource;
   /** The functions that have succeeded in this run. */
   readonly succeededFunctions: ReadonlySet<string>;
+  readonly system: SystemTraits;
   readonly host: Host;
+  readonly history: Recorder;
   readonly timeline: Timeline;
   readonly faults: readonly RecordedFault[];
   readonly signal: AbortSignal;
@@ -31,10 +36,12 @@ export interface FinalResult {
   readonly write: Entry | undefined;
   /** The history entry that declares the system stuck. */
   readonly stuckEntry: Entry | undefined;
+  /** The history entries about nodes that did not catch up, and about the comparison of replicas. */
+  readonly convergenceEntries?: readonly Entry[] | undefined;
 }
 
 /**
- * Performs the final reads, calls `afterReads`, and then performs the final write. A system that does not answer is stuck
+ * Performs the final reads, calls `afterReads`, performs the final write, and waits for a program's nodes to converge. A system that does not answer is stuck
  * only in virtual time, where no machine can be slow.
  */
 export async function runFinalOperations(
@@ -62,23 +69,42 @@ export async function runFinalOperations(
       stuckEntry: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
-  const write = await attemptWrite(limit);
+  const members = (): readonly Member[] =>
+    hasLastingFault(phase) ? [] : remainingMembers(plan, phase.host, phase.faults);
+  const convergence =
+    isProgram(phase.system) && hosts[plan.host].runs !== 'maelstrom'
+      ? new Convergence(plan, { ...phase, members: members(), limit, isVirtual })
+      : undefined;
+  if (convergence !== undefined) await untilAborted(convergence.begin(), signal, timeline);
+  const write = await (convergence
+    ? untilAborted(convergence.write(limit), signal, timeline)
+    : attemptWrite(limit));
   if (write === undefined) return { write: undefined, stuckEntry: undefined };
   const hasFailed = write.completion.type !== 'ok';
   return {
     // A simulation must reproduce the histories of earlier releases, which have no final write.
     write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
     stuckEntry: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
+    convergenceEntries:
+      hasFailed || convergence === undefined
+        ? undefined
+        : await untilAborted(convergence.finish(), signal, timeline),
   };
 }
 
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
-function mustRecover({ host, faults }: FinalPhase): boolean {
-  const isLasting = ({ effect }: RecordedFault): boolean =>
-    effect.fault === 'flip' ||
-    effect.fault === 'clock' ||
-    (effect.fault === 'disk' && effect.trouble.kind !== 'slow');
-  return host.nodes.every((node) => host.state(node) === 'up') && !faults.some(isLasting);
+function mustRecover(phase: FinalPhase): boolean {
+  const { host } = phase;
+  return host.nodes.every((node) => host.state(node) === 'up') && !hasLastingFault(phase);
+}
+
+function hasLastingFault({ faults }: FinalPhase): boolean {
+  return faults.some(
+    ({ effect }) =>
+      effect.fault === 'flip' ||
+      effect.fault === 'clock' ||
+      (effect.fault === 'disk' && effect.trouble.kind !== 'slow'),
+  );
 }
 
 /** Returns how long a final operation that fails is retried at most, in ms. */

@@ -92,6 +92,11 @@ export class Load {
     return this.#finalReads.pendingReads;
   }
 
+  /** The operations that read the final state. */
+  get finalInvocations(): readonly Invocation[] {
+    return this.#options.source.finalInvocations();
+  }
+
   /** The current process of each client. */
   get clientProcessNumbers(): readonly number[] {
     return this.#pool.workers.map(({ process }) => process);

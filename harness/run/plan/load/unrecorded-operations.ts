@@ -1,4 +1,5 @@
 /** Operations that stay out of the history, such as the final write, which only tests whether the system has recovered. */
+import { isProgram } from '../../../../systems/program.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { LoadOptions } from './load-options.ts';
 import { GRACE_MS, NO_ANSWER, type WorkerPool } from './worker-pool.ts';
@@ -6,6 +7,8 @@ import { GRACE_MS, NO_ANSWER, type WorkerPool } from './worker-pool.ts';
 export interface ClientOperation {
   readonly client: number;
   readonly invocation: Invocation;
+  /** Asks for the own copy of the invocation's `node`. */
+  readonly isLocal?: boolean;
 }
 
 /** The parts of the load generator that unrecorded operations share with recorded ones. */
@@ -27,14 +30,19 @@ export function invokeUnrecorded(
   const { timeline, workload, opTimeout } = options;
   const results: (Completion | undefined)[] = operations.map(() => undefined);
   return new Promise((resolve) => {
+    let isOver = false;
     const settle = (): void => {
-      if (results.includes(undefined) && !results.some((result) => result?.type === 'ok')) return;
+      if (isOver || (results.includes(undefined) && !results.some((result) => result?.type === 'ok'))) return;
+      isOver = true;
+      // A later call needs idle clients.
+      for (const [index, { client }] of operations.entries())
+        if (results[index] === undefined && isProgram(options.system)) pool.reconnect(pool.workers[client]!);
       replaceWatchdog();
       timeline.markSettled();
       resolve(results);
     };
     const complete = (index: number, answer: Completion): void => {
-      if (results[index] !== undefined || isClosed()) return;
+      if (isOver || results[index] !== undefined || isClosed()) return;
       const { client, invocation } = operations[index]!;
       results[index] = workload.fromClient(invocation, answer);
       if (answer.type === 'info') pool.reconnect(pool.workers[client]!);
@@ -45,10 +53,13 @@ export function invokeUnrecorded(
         operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
       ),
     );
-    for (const [index, { client, invocation }] of operations.entries())
+    for (const [index, { client, invocation, isLocal }] of operations.entries())
       runGuarded(() =>
         pool.workers[client]!.connection.invoke(
-          pool.addObjectType(workload.toClient(invocation)),
+          {
+            ...pool.addObjectType(workload.toClient(invocation)),
+            ...(isLocal && { node: invocation.node!, final: true, local: true }),
+          },
           opTimeout,
           (answer) => runGuarded(() => complete(index, answer)),
         ),

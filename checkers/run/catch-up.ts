@@ -1,0 +1,71 @@
+/**
+ * Judges the `catch-up` entry, with which the runner lists the members that did not reach their leader's progress after
+ * all faults were healed. Like a stall, this is a violation only in virtual time, where no machine can be slow.
+ */
+import { jsonText } from '../../history/numbers.ts';
+import type { Json } from '../../history/op.ts';
+import { firstOfEachKind, invalidResultFields } from '../anomalies.ts';
+import type { CheckResult } from '../types.ts';
+
+export type LaggingNode = {
+  readonly node: string;
+  readonly leader: string;
+  /** Null if the node gave no status. */
+  readonly role: string | null;
+  /** Absent if the node has no role. */
+  readonly field?: 'commit' | 'applied';
+  readonly reached?: Json;
+  readonly target?: Json;
+  /** `slow` nodes still made progress. `uncertain` ones did not, but neither did their leader. */
+  readonly state: 'stalled' | 'slow' | 'uncertain';
+};
+
+export type CatchUpReport = {
+  /** How long a node may make no progress, in ms. */
+  readonly within: number;
+  readonly isVirtual: boolean;
+  readonly lagging: readonly LaggingNode[];
+};
+
+/** Returns what the report changes in the result of a run that has otherwise recovered. */
+export function judgeCatchUp({
+  within,
+  isVirtual,
+  lagging,
+}: CatchUpReport): Partial<Pick<CheckResult, 'verdict' | 'summary' | 'anomalies' | 'warnings'>> {
+  const stalled = lagging.filter(({ state }) => state === 'stalled');
+  if (stalled.length === 0)
+    return { warnings: lagging.map((one) => `not caught up at the end of the run: ${describeLag(one)}`) };
+  const period = `for ${within / 1000} s${isVirtual ? ' of virtual time' : ''} after all faults were healed`;
+  const result = invalidResultFields(
+    firstOfEachKind(
+      stalled.map((one) => {
+        const kind = one.field === undefined ? 'node without a role' : 'node left behind';
+        return {
+          kind,
+          summary: `${kind} ${period}: ${stalled
+            .filter(({ field }) => !field === !one.field)
+            .map(describeLag)
+            .join('; ')}`,
+        };
+      }),
+    ),
+    '; ',
+  );
+  return isVirtual
+    ? result
+    : { verdict: 'unknown', summary: `${result.summary}; raise \`settle\` if it is only slow` };
+}
+
+export function describeLag({
+  node,
+  leader,
+  role,
+  field,
+  reached = null,
+  target = null,
+}: LaggingNode): string {
+  if (field !== undefined)
+    return `${node} has ${field} ${jsonText(reached)}, and its leader ${leader} had ${jsonText(target)}`;
+  return `${node} runs, but ${role === null ? 'gives no status' : `its role is ${JSON.stringify(role)}`}, although ${leader} leads`;
+}

@@ -1,0 +1,119 @@
+/**
+ * Judges the `replicas` entry, with which the runner records each node's own copy of the keys on which the nodes differ
+ * at the end of a run. The runner has repeated those reads, so a difference that it marks as lasting is no lag.
+ *
+ * `details`: `ReplicaReport`, or null if the history has no such entry.
+ */
+import { isList } from '../../history/json.ts';
+import { excerpt } from '../../history/notation.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { identityKey } from '../identity.ts';
+import { formatCount } from '../listed.ts';
+import type { Checker, CheckResult } from '../types.ts';
+
+export type ReplicaDifference = {
+  readonly key: string;
+  readonly copies: { readonly [node: string]: Json };
+  /** False if the copies still changed when the run ended. */
+  readonly isLasting: boolean;
+};
+
+export type ReplicaReport = {
+  readonly keys: number;
+  /** The nodes that returned a copy. */
+  readonly nodes: readonly string[];
+  /** The last error of each node that did not return all its copies. */
+  readonly unread: { readonly [node: string]: string };
+  /** The number of keys that differ, and the first of them. */
+  readonly differing: number;
+  readonly differences: readonly ReplicaDifference[];
+  /** How long a lasting difference stayed the same, in ms. */
+  readonly within: number;
+};
+
+export class ReplicasChecker implements Checker {
+  #report: ReplicaReport | undefined;
+
+  push({ process, f, value }: Op): void {
+    if (process === 'runner' && f === 'replicas') this.#report = value as ReplicaReport;
+  }
+
+  finish(): CheckResult {
+    const [checker, details] = ['replicas', this.#report];
+    if (details === undefined) return { checker, verdict: 'valid', summary: 'not compared', details: null };
+    const {
+      keys,
+      nodes,
+      unread,
+      differing,
+      differences: [first],
+    } = details;
+    const warnings = Object.entries(unread).map(
+      ([node, error]) => `the copy of ${node} could not be read: ${error}`,
+    );
+    const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
+    if (first === undefined) {
+      const summary =
+        nodes.length < 2
+          ? 'no two nodes were compared'
+          : `${nodes.join(', ')} agree on ${formatCount(keys, 'key')}`;
+      return { ...common, verdict: 'valid', summary };
+    }
+    const summary = `replicas differ on ${differing} of ${formatCount(keys, 'key')}: ${describeDifference(first)}`;
+    return first.isLasting
+      ? { ...common, verdict: 'invalid', summary, anomalies: [{ kind: 'replicas differ', summary }] }
+      : {
+          ...common,
+          verdict: 'unknown',
+          summary: `${summary}; they were still changing, so raise \`settle\``,
+        };
+  }
+}
+
+/** Shows lists by the first element that some lack, or else by the first position at which they differ. */
+export function describeDifference({ key, copies }: ReplicaDifference): string {
+  const values = Object.values(copies);
+  const subject = key === '' ? '' : `for key ${JSON.stringify(key)}, `;
+  if (!values.every(isList)) return subject + describeSides(copies, (copy, has) => `${has} ${excerpt(copy)}`);
+  const sets = values.map((list) => new Set(list.map(identityKey)));
+  const missing = values
+    .flatMap((list) => list)
+    .find((element) => sets.some((set) => !set.has(identityKey(element))));
+  const listOf = (copy: Json): readonly Json[] => (isList(copy) ? copy : []);
+  const view = (part: (list: readonly Json[]) => Json) =>
+    Object.fromEntries(Object.entries(copies).map(([node, copy]) => [node, part(listOf(copy))]));
+  if (missing !== undefined) {
+    const holders = view((list) => list.some((element) => identityKey(element) === identityKey(missing)));
+    return (
+      subject +
+      describeSides(
+        holders,
+        (holds, has) => `${holds ? has : has === 'has' ? 'lacks' : 'lack'} ${excerpt(missing)}`,
+      )
+    );
+  }
+  const longest = values.reduce((a, b) => (b.length > a.length ? b : a));
+  const at = longest.findIndex((element, index) =>
+    values.some((list) => identityKey(list[index] ?? null) !== identityKey(element)),
+  );
+  return `${subject}at position ${at + 1}, ${describeSides(
+    view((list) => list[at] ?? null),
+    (element, has) => `${has} ${excerpt(element)}`,
+  )}`;
+}
+
+/** Groups the nodes by their values. `predicate` gets the form of "to have" that suits each group. */
+function describeSides(
+  values: ReplicaDifference['copies'],
+  predicate: (value: Json, has: string) => string,
+): string {
+  const sides = new Map<number | string, string[]>();
+  for (const [node, value] of Object.entries(values))
+    sides.set(identityKey(value), [...(sides.get(identityKey(value)) ?? []), node]);
+  return [...sides.values()]
+    .map(
+      (nodes) =>
+        `${nodes.join(' and ')} ${predicate(values[nodes[0]!]!, nodes.length === 1 ? 'has' : 'have')}`,
+    )
+    .join(', but ');
+}

@@ -1,0 +1,44 @@
+/** Explains the nodes that did not converge by the end of a run. */
+import { detailsOf } from '../../../../checkers/details.ts';
+import { describeLag } from '../../../../checkers/run/catch-up.ts';
+import { describeDifference } from '../../../../checkers/run/replicas.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { capitalize, type ViolationExplainer } from './topic.ts';
+
+const MAX_SHOWN_KEYS = 3;
+
+export function catchUpExplainer(check: CheckResult): ViolationExplainer {
+  const { lagging = [], within = 0 } = detailsOf([check], 'recovery')?.catchUp ?? {};
+  const stalled = lagging.filter(({ state }) => state === 'stalled');
+  const nodes = stalled.map(({ node }) => node);
+  return explainerOf(stalled.length > 0, 'node left behind', nodes, [
+    ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
+    `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
+    'If such a node holds no data, give it a list of its own in `system.replicaGroups`.',
+  ]);
+}
+
+export function replicasExplainer(check: CheckResult): ViolationExplainer {
+  const { differences, within } = detailsOf([check], 'replicas')!;
+  return explainerOf(true, 'replicas differ', Object.keys(differences[0]!.copies), [
+    'After the final reads, each node was asked for its own copy.',
+    ...differences
+      .slice(0, MAX_SHOWN_KEYS)
+      .map((one) => `${one.key === '' ? describeDifference(one) : capitalize(describeDifference(one))}.`),
+    `These copies stayed the same for ${within / 1000} s without a fault.`,
+  ]);
+}
+
+/** Any fault of the run may be the cause, so the explanation spans all of it. */
+function explainerOf(
+  applies: boolean,
+  pattern: string,
+  nodes: readonly string[],
+  sentences: readonly string[],
+): ViolationExplainer {
+  const span = { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes };
+  return {
+    retain: () => undefined,
+    explain: () => (applies ? { pattern, sentences, citedOperations: [], span } : undefined),
+  };
+}

@@ -1,0 +1,123 @@
+/** The last step of a program's run: every member must catch up with its leader, and all must hold the same data. */
+import type { Entry, Recorder } from '../../../../history/recorder.ts';
+import type { Invocation, NodeId, ProgramStatus, SystemTraits } from '../../../../systems/contract.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { Host } from '../../../hosts/host.ts';
+import type { Timeline } from '../../../hosts/timeline.ts';
+import { runFinalWrite, type FinalWrite, type WriteSource } from '../load/final-write.ts';
+import type { Load } from '../load/load.ts';
+import { POLL_INTERVAL_MS, recordStatuses } from '../recorders/statuses.ts';
+import { awaitCatchUp } from './catch-up.ts';
+import { hasExemptRole, type Member } from './members.ts';
+import { ReplicaReads } from './replica-reads.ts';
+
+interface ConvergenceOptions {
+  readonly system: SystemTraits;
+  readonly host: Host;
+  readonly timeline: Timeline;
+  readonly history: Recorder;
+  readonly members: readonly Member[];
+  readonly load: Load;
+  readonly writes: WriteSource;
+  /** How long a node may make no progress, in ms. */
+  readonly limit: number;
+  /** False in real time, where a node that stands still may be on a slow machine. */
+  readonly isVirtual: boolean;
+  readonly signal: AbortSignal;
+}
+
+const SET_CHECKS = ['set', 'set-full', 'everywhere'];
+/** The invariants confirm a response by its neighbours, so they need this many more to see the state at rest. */
+const ROUNDS_AT_REST = 3;
+
+export class Convergence {
+  readonly #plan: Plan;
+  readonly #options: ConvergenceOptions;
+  readonly #replicas: ReplicaReads | undefined;
+  #statuses: ReadonlyMap<NodeId, ProgramStatus | undefined> = new Map();
+
+  constructor(plan: Plan, options: ConvergenceOptions) {
+    const { system, members, load, writes, timeline, signal } = options;
+    this.#plan = plan;
+    this.#options = options;
+    const reads = system.operations.includes('local') ? load.finalInvocations.filter(writes.isRead) : [];
+    const isUnordered =
+      plan.workload.name === 'set' || plan.checks.some((check) => SET_CHECKS.includes(check));
+    const invoke = async (invocation: Invocation) =>
+      (await load.invokeUnrecorded([{ client: 0, invocation, isLocal: true }]))[0];
+    if (reads.length > 0 && members.length > 1)
+      this.#replicas = new ReplicaReads(members, { reads, invoke, isUnordered, timeline, signal });
+  }
+
+  /** Reads the copies once, so that the following writes can spare the keys on which they differ. */
+  async begin(): Promise<void> {
+    await this.#replicas?.readRound();
+  }
+
+  /** Performs a write, which is retried for `limit` ms. It overwrites a difference only if the workload has no other key. */
+  async write(limit: number): Promise<FinalWrite | undefined> {
+    const { writes, load, timeline, signal } = this.#options;
+    const differing = this.#replicas?.differingKeys ?? [];
+    for (const count of new Set([differing.length, Math.min(1, differing.length), 0])) {
+      const spared = differing.slice(0, count);
+      const isRead = (invocation: Invocation): boolean =>
+        writes.isRead(invocation) || spared.includes(invocation.key);
+      const write = await runFinalWrite({ ...writes, isRead, load, timeline, limit, signal });
+      if (write !== undefined) return write;
+    }
+    return undefined;
+  }
+
+  /** Waits for the members after a successful write, and resolves with the entries that record the outcome. */
+  async finish(): Promise<readonly Entry[]> {
+    const { system, members, timeline, limit, isVirtual, signal } = this.#options;
+    const write = async (): Promise<boolean> => (await this.write(0))?.completion.type === 'ok';
+    const lagging =
+      members.length > 1
+        ? await awaitCatchUp({
+            members,
+            leaderRole: system.leaderRole,
+            poll: () => this.#poll(),
+            write,
+            timeline,
+            limit,
+            signal,
+          })
+        : [];
+    const exempt = [...this.#statuses]
+      .filter(([, status]) => hasExemptRole(status?.role))
+      .map(([node]) => node);
+    const report = await this.#replicas?.settle([...exempt, ...lagging.map(({ node }) => node)], limit);
+    if (this.#plan.checks.includes('invariants')) await this.#recordStatusesAtRest();
+    else if (lagging.length > 0) await recordStatuses(this.#options);
+    if (signal.aborted) return [];
+    const entry = (f: string, value: Entry['value']): Entry => ({
+      process: 'runner',
+      type: 'info',
+      f,
+      value,
+    });
+    return [
+      ...(lagging.length > 0 ? [entry('catch-up', { within: limit, isVirtual, lagging })] : []),
+      ...(report === undefined ? [] : [entry('replicas', report)]),
+    ];
+  }
+
+  async #poll(): Promise<ReadonlyMap<NodeId, ProgramStatus | undefined>> {
+    const { host } = this.#options;
+    const statuses = new Map<NodeId, ProgramStatus | undefined>();
+    if (this.#plan.checks.includes('invariants'))
+      await recordStatuses(this.#options, ({ node, status }) => statuses.set(node, status));
+    else await Promise.all(host.nodes.map(async (node) => statuses.set(node, await host.status(node))));
+    this.#statuses = statuses;
+    return this.#statuses;
+  }
+
+  async #recordStatusesAtRest(): Promise<void> {
+    const { timeline, signal } = this.#options;
+    for (let round = 0; round < ROUNDS_AT_REST && !signal.aborted; round++) {
+      await timeline.sleepUntil(timeline.now() + POLL_INTERVAL_MS, signal);
+      await recordStatuses(this.#options);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+/** Reads each node's own copy of the final state, until the copies agree or have stopped changing. */
+import { identityKey } from '../../../../checkers/identity.ts';
+import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
+import { isList, isObject } from '../../../../history/json.ts';
+import type { Completion, Invocation, Json, NodeId } from '../../../../systems/contract.ts';
+import type { Timeline } from '../../../hosts/timeline.ts';
+import type { Member } from './members.ts';
+import { Patience } from './patience.ts';
+
+interface ReplicaReadOptions {
+  readonly reads: readonly Invocation[];
+  readonly invoke: (read: Invocation) => Promise<Completion | undefined>;
+  /** True if the reads return sets, whose elements may come in any order. */
+  readonly isUnordered: boolean;
+  readonly timeline: Timeline;
+  readonly signal: AbortSignal;
+}
+
+/** After this many failures in a row, a node is not asked again in the same round. */
+const MAX_FAILURES = 2;
+const MAX_REPORTED_KEYS = 10;
+
+export class ReplicaReads {
+  readonly #options: ReplicaReadOptions;
+  /** The latest copies of each read that differ, or that a node has not returned. */
+  readonly #unsettled = new Map<Invocation, ReadonlyMap<NodeId, Json>>();
+  readonly #answered = new Set<NodeId>();
+  readonly #errors = new Map<NodeId, string>();
+  #members: readonly Member[];
+
+  constructor(members: readonly Member[], options: ReplicaReadOptions) {
+    this.#members = members;
+    this.#options = options;
+    for (const read of options.reads) this.#unsettled.set(read, new Map());
+  }
+
+  /** The keys whose copies differed when they were last read. */
+  get differingKeys(): readonly (string | undefined)[] {
+    return this.#differences().map(([{ key }]) => key);
+  }
+
+  /** Reads every unsettled key from every node once. */
+  async readRound(): Promise<void> {
+    const failures = new Map<NodeId, number>();
+    for (const read of [...this.#unsettled.keys()]) {
+      const copies = new Map<NodeId, Json>();
+      for (const { node } of this.#members) {
+        if ((failures.get(node) ?? 0) >= MAX_FAILURES || this.#options.signal.aborted) continue;
+        const copy = await this.#readCopy(read, node);
+        failures.set(node, copy === undefined ? (failures.get(node) ?? 0) + 1 : 0);
+        if (copy !== undefined) copies.set(node, copy);
+      }
+      if (copies.size === this.#members.length && this.#differingNodes(copies) === undefined)
+        this.#unsettled.delete(read);
+      else this.#unsettled.set(read, copies);
+    }
+  }
+
+  /** Repeats the reads without the `excluded` nodes. A difference lasts if its copies stay the same for `limit` ms. */
+  async settle(excluded: readonly NodeId[], limit: number): Promise<ReplicaReport> {
+    const { timeline, signal, reads } = this.#options;
+    this.#members = this.#members.filter(({ node }) => !excluded.includes(node));
+    const patience = new Patience(timeline, limit);
+    for (;;) {
+      await this.readRound();
+      const differences = this.#differences().map(([read, copies]): ReplicaDifference => {
+        const isLasting = patience.isStalled(String(reads.indexOf(read)), copies);
+        return { key: read.key ?? '', copies, isLasting };
+      });
+      if (signal.aborted || patience.isExhausted || differences.every(({ isLasting }) => isLasting))
+        return { ...this.#report(differences), within: limit };
+      await patience.pause(signal);
+    }
+  }
+
+  #report(differences: readonly ReplicaDifference[]): Omit<ReplicaReport, 'within'> {
+    const nodes = this.#members.map(({ node }) => node);
+    const isIncomplete = (node: NodeId): boolean =>
+      [...this.#unsettled.values()].some((copies) => !copies.has(node));
+    const lasting = differences.filter(({ isLasting }) => isLasting);
+    const shown = lasting.length > 0 ? lasting : differences;
+    return {
+      keys: this.#options.reads.length,
+      nodes: nodes.filter((node) => this.#answered.has(node)),
+      unread: Object.fromEntries(
+        nodes.filter(isIncomplete).map((node) => [node, this.#errors.get(node) ?? 'no answer']),
+      ),
+      differing: shown.length,
+      differences: shown.slice(0, MAX_REPORTED_KEYS),
+    };
+  }
+
+  async #readCopy(read: Invocation, node: NodeId): Promise<Json | undefined> {
+    const completion = await this.#options.invoke({ ...read, node });
+    // A client that has asked another node did not read this node's copy.
+    if (completion?.type === 'ok' && (completion.node ?? node) === node) {
+      this.#answered.add(node);
+      return canonicalCopy(completion.value ?? null, this.#options.isUnordered);
+    }
+    this.#errors.set(node, completion?.error ?? `${completion?.node ?? 'no node'} answered instead`);
+    return undefined;
+  }
+
+  #differences(): readonly (readonly [Invocation, ReplicaDifference['copies']])[] {
+    return [...this.#unsettled].flatMap(([read, copies]) => {
+      const nodes = this.#differingNodes(copies);
+      return nodes === undefined
+        ? []
+        : [[read, Object.fromEntries(nodes.map((node) => [node, copies.get(node)!]))] as const];
+    });
+  }
+
+  /** Returns the nodes of the first replica group whose copies differ. */
+  #differingNodes(copies: ReadonlyMap<NodeId, Json>): readonly NodeId[] | undefined {
+    const read = this.#members.filter(({ node }) => copies.has(node));
+    return read
+      .map(({ group }) => read.filter((other) => other.group === group).map(({ node }) => node))
+      .find((nodes) => new Set(nodes.map((node) => identityKey(copies.get(node)!))).size > 1);
+  }
+}
+
+function canonicalCopy(value: Json, isUnordered: boolean): Json {
+  const byText = (a: unknown, b: unknown): number => {
+    const [one, other] = [JSON.stringify(a), JSON.stringify(b)];
+    return one.length - other.length || Number(one > other) - Number(one < other);
+  };
+  if (isList(value)) return isUnordered ? value.toSorted(byText) : value;
+  return isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => byText(a, b))) : value;
+}

@@ -1,0 +1,21 @@
+/** Decides what the final reads wait for, so that a lag shorter than `settle` is not reported as a loss. */
+import { isRealTime } from '../../../../checkers/transactions/levels.ts';
+import { withAppendVisibilityWait } from '../../../../workloads/awaited-appends.ts';
+import { withQueueDeliveryWait, withSetVisibilityWait } from '../../../../workloads/awaited-elements.ts';
+import type { Generator } from '../../../../workloads/types.ts';
+import { isSimulator } from '../../../hosts/registry.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
+import type { Plan } from '../../../plan/index.ts';
+
+export function withSettlingFinalReads(generator: Generator, plan: Plan): Generator {
+  const { checks, isolation = 'strict-serializable' } = plan;
+  // At a real-time isolation level, a missing append is already a violation.
+  if (checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation)))
+    return withAppendVisibilityWait(generator);
+  // The built-in systems do not lag, and their simulations must reproduce the histories of earlier releases.
+  const isBuiltInSimulation = isSimulator(plan.host) && !isSystemPath(plan.system.name);
+  if (isBuiltInSimulation || generator.isSettled !== undefined || checks.includes('linearizable'))
+    return generator;
+  if (checks.includes('set') || checks.includes('set-full')) return withSetVisibilityWait(generator);
+  return checks.includes('total-queue') ? withQueueDeliveryWait(generator) : generator;
+}

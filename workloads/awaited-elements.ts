@@ -1,0 +1,71 @@
+/** Repeats the final reads of a set or a queue until they have returned every element, so that lag is not reported as loss. */
+import { identityKey } from '../checkers/identity.ts';
+import { isList } from '../history/json.ts';
+import type { Json } from '../history/op.ts';
+import type { Generator } from './types.ts';
+
+type Elements = Set<number | string>;
+
+/** A read is settled once it has every element that was acknowledged, or that an earlier read returned. */
+export function withSetVisibilityWait(generator: Generator): Generator {
+  const known = new Map<string | undefined, Elements>();
+  return withWait(generator, {
+    completed({ f, key, value = null }, completion) {
+      if (completion.type !== 'ok') return;
+      const elements = known.get(key) ?? new Set();
+      known.set(key, elements);
+      for (const element of f === 'add' ? [value] : listOf(completion.value))
+        elements.add(identityKey(element));
+    },
+    isSettled({ f, key }, { value }) {
+      const present = new Set(listOf(value).map(identityKey));
+      return f !== 'read' || [...(known.get(key) ?? [])].every((element) => present.has(element));
+    },
+  });
+}
+
+/** An empty queue is settled once no more elements are missing than unanswered dequeues may have taken. */
+export function withQueueDeliveryWait(generator: Generator): Generator {
+  const queues = new Map<
+    string | undefined,
+    { enqueued: Elements; dequeued: Elements; unanswered: number }
+  >();
+  return withWait(generator, {
+    completed({ f, key, value = null }, { type, value: result = null }) {
+      const queue = queues.get(key) ?? { enqueued: new Set(), dequeued: new Set(), unanswered: 0 };
+      queues.set(key, queue);
+      if (f === 'dequeue' && type === 'info') queue.unanswered++;
+      if (type !== 'ok') return;
+      if (f === 'enqueue') queue.enqueued.add(identityKey(value));
+      else
+        for (const element of f === 'drain' ? listOf(result) : [result])
+          queue.dequeued.add(identityKey(element));
+    },
+    isSettled({ f, key }, { value = null }) {
+      const queue = queues.get(key);
+      if (queue === undefined || (f === 'dequeue' && value !== null)) return true;
+      return [...queue.enqueued].filter((element) => !queue.dequeued.has(element)).length <= queue.unanswered;
+    },
+  });
+}
+
+function withWait(
+  generator: Generator,
+  wait: Required<Pick<Generator, 'completed' | 'isSettled'>>,
+): Generator {
+  return {
+    ...(generator.takesTurns !== undefined && { takesTurns: generator.takesTurns }),
+    next: (process) => generator.next(process),
+    listed: (invocation) => generator.listed?.(invocation),
+    final: () => generator.final(),
+    completed(invocation, completion) {
+      generator.completed?.(invocation, completion);
+      wait.completed(invocation, completion);
+    },
+    isSettled: wait.isSettled,
+  };
+}
+
+function listOf(value: Json | undefined): readonly Json[] {
+  return isList(value) ? value : [];
+}
