@@ -16,6 +16,8 @@ export interface Instruction {
   /** The address in the memory operand, if it is fixed. An instruction may compute one without accessing it. */
   readonly operand: number | undefined;
   readonly isAtomic: boolean;
+  /** Whether it only moves a constant or a local value between registers and the stack. */
+  readonly isCopy: boolean;
   /** Whether it is a no-op, as compilers use to align code. */
   readonly isPadding: boolean;
   /** Whether a breakpoint here can be passed with one single step, unnoticed. */

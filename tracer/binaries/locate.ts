@@ -2,12 +2,14 @@
 import { spawnSync } from 'node:child_process';
 import { computeBinaryId } from './binary.ts';
 import { createCallerUnwinder, type StackCopy } from './callers.ts';
+import { separateDebugFile } from './debug-file.ts';
 import { ElfFile, findRangeIndex } from './elf.ts';
 import { isStandardName, plainName } from './function-names.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
 import { isStandard, packageOf } from './go-names.ts';
 import { GoTable, type SourcePosition } from './go-table.ts';
 import { findLambdaName } from './itanium-names.ts';
+import { lineRows, type LineRow } from './line-table.ts';
 
 export type Location = Partial<SourcePosition>;
 
@@ -15,6 +17,10 @@ export type Location = Partial<SourcePosition>;
 const LINE_READERS = ['addr2line', 'llvm-addr2line'];
 /** Sources of the standard libraries of C, C++ and Rust. */
 export const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
+/** Functions of a C library that is linked statically and has debug information, with paths of any form. */
+const C_LIBRARY_FUNCTION = /^(?:__|_IO_|_int_|pthread_|sem_)/;
+/** The name of the unit that GCC creates for link-time optimization. */
+const LTO_UNIT = /(?:^|\/)<artificial>$/;
 
 /**
  * Returns one location for each address. They are empty if the file is no longer the binary `id`. With the `stacks` of
@@ -36,7 +42,7 @@ export function resolveSourceLocations(
       if (owners[index] && isGoFunction(owners[index])) return [];
       return [address, ...((stacks[index] && callersOf!(address, stacks[index])) ?? [])];
     });
-    const lines = debugPositions(path, [...new Set(native.flat())]);
+    const lines = debugPositions(separateDebugFile(file, path) ?? path, [...new Set(native.flat())]);
     const positionsAt = (address: number): readonly SourcePosition[] =>
       withLambdaName(lines.get(address) ?? [], functions[findRangeIndex(functions, address)]?.name);
     return addresses.map((address, index): Location => {
@@ -48,13 +54,16 @@ export function resolveSourceLocations(
         return userPosition ?? positions.at(-1) ?? { function: func.name };
       }
       const positions = positionsAt(address);
-      const chain = positions.length === 0 ? [] : native[index]!.flatMap(positionsAt);
-      const position = chain.find(({ file }) => !LIBRARY_SOURCE.test(file)) ?? positions.at(-1);
+      const chain = native[index]!.flatMap(positionsAt);
+      const position = chain.find(isOwnPosition) ?? positions.at(-1);
       return position ?? (func?.name === undefined ? {} : { function: plainName(func.name) });
     });
   });
   return locations ?? addresses.map(() => ({}));
 }
+
+const isOwnPosition = ({ file, function: name }: SourcePosition): boolean =>
+  !LIBRARY_SOURCE.test(file) && !C_LIBRARY_FUNCTION.test(name);
 
 /** Returns the position of each address, followed by the calls through which it was inlined. */
 function debugPositions(
@@ -85,7 +94,18 @@ function debugPositions(
     }
     break;
   }
+  correctLtoFiles(path, positions);
   return positions;
+}
+
+/** Some releases of `addr2line` give the name of the unit instead of the first file of its line table. */
+function correctLtoFiles(path: string, positions: ReadonlyMap<number, SourcePosition[]>): void {
+  let rows: readonly LineRow[] | undefined;
+  for (const [address, frames] of positions) {
+    if (frames[0] === undefined || !LTO_UNIT.test(frames[0].file)) continue;
+    rows ??= ElfFile.read(path, lineRows) ?? [];
+    frames[0] = { ...frames[0], file: rows.findLast((row) => row.address <= address)?.file || frames[0].file };
+  }
 }
 
 /**

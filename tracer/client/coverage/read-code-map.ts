@@ -2,6 +2,7 @@
 import { crc32 } from 'node:zlib';
 import type { Binary } from '../../binaries/binary.ts';
 import { findBasicBlocks } from '../../binaries/blocks.ts';
+import { separateDebugFile } from '../../binaries/debug-file.ts';
 import { ElfFile, type FunctionRange, type Range } from '../../binaries/elf.ts';
 import { listFunctions, isGoFunction } from '../../binaries/functions.ts';
 import { isStandard as isStandardPackage, packageOf } from '../../binaries/go-names.ts';
@@ -25,7 +26,8 @@ export function readPackedMap(path: string, binary: Binary): string | undefined 
       const make = (): Buffer => packCodeMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
       return cachedBytes(siteCacheFolder(), name, make).toString('base64');
     };
-    return (file.section('.debug_line') ? undefined : ElfFile.read(debugFileOf(file), read)) ?? read(file);
+    const debugFile = separateDebugFile(file, path);
+    return (debugFile && ElfFile.read(debugFile, read)) ?? read(file);
   });
 }
 
@@ -34,13 +36,6 @@ function checksumOfLines(file: ElfFile): number {
   return file.sections
     .filter(({ name }) => /^\.debug_(?:line|line_str|str)$/.test(name))
     .reduce((checksum, section) => crc32(file.bytesOf(section), checksum), 0);
-}
-
-/** Returns where distributions install the file's debug information. */
-function debugFileOf(file: ElfFile): string {
-  const note = file.section('.note.gnu.build-id');
-  const id = note === undefined ? '' : file.bytesOf(note).toString('hex', 16);
-  return `/usr/lib/debug/.build-id/${id.slice(0, 2)}/${id.slice(2)}.debug`;
 }
 
 function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]): CodeMap {
@@ -55,7 +50,7 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
     const blocks = origin === 'toolchain' ? [] : blockAddresses(binary, func);
     if (blocks.length === 0) return [];
     const isGo = goTable !== undefined && isGoFunction(func);
-    const rows = isGo ? goTable.lineRows(func) : rowsInRange(nativeRows, func);
+    const rows = isGo ? withoutMovedCopies(goTable.lineRows(func), file, func) : rowsInRange(nativeRows, func);
     const home = rows.find(({ line }) => line > 0)?.file;
     if (home !== undefined && isStandard(home)) return [];
     const linesIn = (block: Range): number[] => {
@@ -76,6 +71,23 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
     ];
   });
   return { functions, files: [...files.keys()] };
+}
+
+/**
+ * Go's table does not mark statements. The compiler may load a register long before its use, and gives the load the line of
+ * that use. So a row of mere copies does not show that its line has run, unless the line has no other instructions.
+ */
+function withoutMovedCopies(rows: readonly LineRow[], file: ElfFile, func: FunctionRange): readonly LineRow[] {
+  const computingRows = new Set(
+    decodeFunctionInstructions(file, func)!
+      .filter(({ isCopy, isPadding, flow }) => !isCopy && !isPadding && flow !== 'jump')
+      .map(({ address }) => rowsInRange(rows, { start: address, end: address + 1 })[0]),
+  );
+  const keyOf = (row: LineRow | undefined): string => `${row?.line} ${row?.file}`;
+  const computingLines = new Set([...computingRows].map(keyOf));
+  return rows.map((row, index) =>
+    index === 0 || computingRows.has(row) || !computingLines.has(keyOf(row)) ? row : { ...row, line: 0 },
+  );
 }
 
 function blockAddresses(binary: Binary, { start, end }: Range): number[] {

@@ -45,6 +45,20 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
       }),
   );
 
+  test("holds in the C library of a static program are named by the program's lines, from a separate debug file", () =>
+    withWarmTracer(async () => {
+      const cwd = await buildFixtures(
+        'cc -g -O2 -static -pthread -o correct correct.c',
+        'objcopy --only-keep-debug correct correct.debug && objcopy -g --add-gnu-debuglink=correct.debug correct',
+      );
+      const holds = { only: ['*pthread_mutex_*lock*'], locates: true };
+      const files = new Set<string | undefined>();
+      for (const seed of SEEDS.slice(0, 6))
+        for (const { hold, location } of readHolds((await trace(['./correct', 'mutex'], { cwd, seed, holds })).folder)!.held)
+          if (typeof hold.at === 'number') files.add(location?.file);
+      expect([...files]).toEqual([expect.stringMatching(/correct\.c$/)]);
+    }));
+
   test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
     'injected thread delays do not make the correct program "%s" fail, are reproducible, and stay within their limits',
     (name) =>
