@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # First steps in empty projects. packed.sh runs this script beside faultline.git and faultline-VERSION.tgz.
 set -euo pipefail
-# install FOLDER SOURCE: creates a project and installs the package; fails on any npm warning, except the
-# notice that koffi's install script was not run. That script only builds koffi on platforms without a prebuilt binary.
+# install FOLDER SOURCE: creates a project and installs the package; fails on any npm warning.
 install() {
   mkdir "$1"
   cd "$1"
@@ -10,7 +9,7 @@ install() {
   local begin=$SECONDS
   npm install "$2" 2>&1 | tee install.txt
   echo "installed from $2 in $((SECONDS - begin)) s"
-  if grep -i 'warn' install.txt | grep -vE '^npm warn install-scripts($| 1 package has| +koffi@| Run )'; then
+  if grep -i 'warn' install.txt; then
     echo 'an install should not warn'
     exit 1
   fi

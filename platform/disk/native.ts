@@ -1,7 +1,6 @@
-/** System calls that Node.js lacks. They need the optional dependency `koffi`, which is loaded on first use. */
-import { createRequire } from 'node:module';
+/** System calls that Node.js lacks. They need an optional dependency, which is loaded on first use. */
 import { constants } from 'node:os';
-import type Koffi from 'koffi';
+import { loadFfi } from '../node/ffi.ts';
 import { throwErrno } from './errno.ts';
 
 const [SEEK_DATA, SEEK_HOLE] = [3, 4];
@@ -19,7 +18,7 @@ function loadNativeCalls(): NativeCalls | null {
   if (nativeCalls !== undefined) return nativeCalls;
   try {
     if (process.platform !== 'linux') return (nativeCalls = null);
-    const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
+    const koffi = loadFfi();
     const libc = koffi.load(null);
     return (nativeCalls = {
       lseek: libc.func('long lseek(int, long, int)'),

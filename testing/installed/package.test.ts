@@ -42,6 +42,14 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(8.5e6);
   });
 
+  test('no package that an installation fetches has an install script', () => {
+    const { packages } = JSON.parse(readFileSync(join(repositoryRoot, 'package-lock.json'), 'utf8')) as {
+      packages: Record<string, { dev?: true; hasInstallScript?: true }>;
+    };
+    const withScripts = Object.entries(packages).filter(([, { dev, hasInstallScript }]) => hasInstallScript && !dev);
+    expect(withScripts.map(([name]) => name)).toEqual([]);
+  });
+
   test('the package does not contain the path of the checkout that built it', () => {
     expect(files.filter((file) => read(file).includes(`${repositoryRoot}/dist`))).toEqual([]);
   });

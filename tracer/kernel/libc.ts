@@ -1,6 +1,6 @@
 /** The tracer's own system calls. Each returns the kernel's result: a negative error number on failure. */
 import { constants } from 'node:os';
-import koffi from 'koffi';
+import { loadFfi } from '../../platform/node/ffi.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 
 export const errno = constants.errno;
@@ -13,6 +13,7 @@ type ArgumentTypes<Shape extends string> = Shape extends `${infer First}${infer 
   : [];
 
 const C_TYPE_BY_LETTER: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
+const koffi = loadFfi();
 // The symbols of the running process, so that both glibc and musl work.
 const libc = koffi.load(null);
 
@@ -26,7 +27,7 @@ function createSyscallBinding<Shape extends string>(
     ...[...shape].map((letter) => C_TYPE_BY_LETTER[letter]!),
   ]);
   return (...args) => {
-    const result = call(number, ...(args as unknown[])) as number;
+    const result = call(number, ...(args as unknown[]));
     return result === -1 ? -koffi.errno() : result;
   };
 }
@@ -109,7 +110,7 @@ export function interruptCallsWith(signal: number): void {
 
 /** Returns a function of the C library that has an integer result, given its prototype. */
 export function libcFunction(prototype: string): (...args: unknown[]) => number {
-  return libc.func(prototype) as (...args: unknown[]) => number;
+  return libc.func(prototype);
 }
 
 /** Returns a view of the tracer's own memory. */

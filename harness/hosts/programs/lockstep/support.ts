@@ -1,8 +1,8 @@
 /** Checks whether this machine can run the tracer. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
 import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { machineIsolation } from '../../../../platform/sandbox/isolation.ts';
@@ -41,11 +41,8 @@ function missingRequirement(): SupportProblem | undefined {
     const reason = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
     return { reason, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
   }
-  try {
-    createRequire(import.meta.url).resolve('koffi');
-  } catch {
-    return { reason: 'the optional package koffi is not installed', hint: 'npm install --include=optional' };
-  }
+  if (!isFfiInstalled())
+ return { reason: `the optional package ${FFI_PACKAGE} is not installed`, hint: 'npm install --include=optional' };
   return undefined;
 }
 
