@@ -112,7 +112,7 @@ guards() {
   local slow
   mapfile -t slow < <(rotate no-write postgres-failed-sync sync-all cas-in-body reset timed-wait chatter \
     files-on-full-disk proxy-variable silent-redis)
-  bash "$shared/guards/try.sh" setup-fails header client-throws client-exits no-fuse see-again report-link long-run "${slow[@]}"
+  bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run "${slow[@]}"
 }
 # The two tutorials have their own steps, which also compare the output.
 pages() {

@@ -74,7 +74,7 @@ describe.skipIf(!isSupported)('a server in Python', () => {
   );
 
   test(
-    'without namespaces, a program runs behind proxies, and unsupported faults are rejected with the reason',
+    'without namespaces, a program runs behind proxies with the reason, and a fault that they lack is rejected there',
     { tags: ['deep'] },
     async () => {
       const refused =
@@ -88,14 +88,15 @@ describe.skipIf(!isSupported)('a server in Python', () => {
       const valid = await runUnshared('run', 'plan.yaml', '--time', '8s', '--set', 'require.okOps=20');
       expect(valid.stdout, valid.stderr).toContain('3 nodes on host proxies');
       expect(valid.stdout).toContain('VALID, as expected');
+      expect(valid.stderr).toMatch(/using host proxies: netns is not available: .*not permitted/);
       const disk = await runUnshared(
         'validate',
         'plan.yaml',
+        '--host=proxies',
         '--set',
         'nemesis=[{ fault: disk, every: 5s, for: 1s }]',
       );
       expect(disk.stderr).toContain('host `proxies` does not support fault `disk`');
-      expect(disk.stderr).toMatch(/host netns is not available: .*not permitted/);
     },
   );
 

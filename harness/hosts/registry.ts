@@ -9,7 +9,7 @@ import { sim } from './javascript/sim/definition.ts';
 import { ssh } from './programs/ssh/definition.ts';
 import { stdio } from './stdio/definition.ts';
 
-/** A plan without `host` gets the first host that is available and can run its system. */
+/** A plan without `host` gets the first host that is available, can run its system and can inject its faults. */
 const hostDefinitions = {
   process: processHost,
   sim,

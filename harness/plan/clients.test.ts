@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadCatalogue } from './catalogue/load-catalogue.ts';
+import { allHosts, loadCatalogue } from './catalogue/load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plans-'));
@@ -11,7 +11,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function problemsOf(system: string, workload = '{ name: kv }'): Promise<string> {
   const source = { text: `system: ${system}\nworkload: ${workload}`, file: join(folder, 'plan.yaml') };
-  const resolved = resolvePlan(source.text, source.file, {}, await loadCatalogue([source]));
+  const resolved = resolvePlan(
+    source.text,
+    source.file,
+    {},
+    { ...(await loadCatalogue([source])), hosts: allHosts },
+  );
   return 'problems' in resolved
     ? resolved.problems.map(({ path, message }) => `${path}: ${message}`).join('\n')
     : '';

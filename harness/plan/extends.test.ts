@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { allHosts } from './catalogue/load-catalogue.ts';
 import { findPlans, loadCatalogue, loadPlan, type Overrides, type Plan } from './index.ts';
 
 function createFolderWithFiles(files: { readonly [path: string]: string }): string {
@@ -16,7 +17,7 @@ function createFolderWithFiles(files: { readonly [path: string]: string }): stri
 
 async function loadFromFolder(folder: string, overrides: Overrides = {}) {
   const file = join(folder, 'plan.yaml');
-  return loadPlan(file, overrides, await loadCatalogue([file], overrides));
+  return loadPlan(file, overrides, { ...(await loadCatalogue([file], overrides)), hosts: allHosts });
 }
 
 async function loadValidPlan(folder: string, overrides?: Overrides): Promise<Plan> {

@@ -3,6 +3,7 @@ import type { Catalogue, SystemEntry } from './fields/catalogue.ts';
 import { ownProperty } from './fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { findHost, HOST_NAMES, hosts as definitions, type HostName } from '../hosts/registry.ts';
+import { lackedFaults, lackText, neededFaults } from './needed-faults.ts';
 import { threadHoldingHost, needsHoldingHost } from './schema/holds-field.ts';
 
 type SystemHostTraits =
@@ -15,10 +16,50 @@ export function classifySystem(system: SystemHostTraits): SystemKind {
   return system?.isProgram === true ? 'programs' : 'modules';
 }
 
-/** Returns the default host. If no host can run the system, returns the preferred one, so that its error is reported. */
-export function defaultHost(system: SystemHostTraits, hosts: Catalogue['hosts']): HostName {
-  const candidates = HOST_NAMES.filter((name) => definitions[name].runs === classifySystem(system));
-  return candidates.find((name) => hosts[name]?.available && canRunOnHost(system, name)) ?? candidates[0]!;
+/**
+ * Returns the first host that can inject `faults`, or else the one that lacks the fewest. If no host can run the system,
+ * returns the usual one, so that its error is reported.
+ */
+export function defaultHost(
+  system: SystemHostTraits,
+  hosts: Catalogue['hosts'],
+  faults: readonly string[] = [],
+): HostName {
+  const candidates = candidateHosts(system, hosts);
+  const lacked = (name: HostName): number => lackedFaults(faults, hosts[name]).length;
+  return (
+    candidates
+      .filter((name) => hosts[name]?.available && canRunOnHost(system, name))
+      .sort((one, other) => lacked(one) - lacked(other))[0] ?? candidates[0]!
+  );
+}
+
+/** Returns why a plan without `host` has not got the usual host, or undefined if it has. */
+export function whyUnusualHost(
+  data: unknown,
+  system: SystemHostTraits,
+  hosts: Catalogue['hosts'],
+): string | undefined {
+  if (ownProperty(data, 'host') !== undefined || needsTracer(data)) return undefined;
+  const faults = neededFaults(data);
+  const chosen = defaultHost(system, hosts, faults);
+  const candidates = candidateHosts(system, hosts).filter((name) => canRunOnHost(system, name));
+  const reasons = candidates.slice(0, Math.max(0, candidates.indexOf(chosen))).map((name) => {
+    const host = hosts[name];
+    return `${name} ${host?.available ? lackText(lackedFaults(faults, host), host) : `is not available: ${host?.why}`}`;
+  });
+  return reasons.length === 0 ? undefined : `using host ${chosen}: ${reasons.join('; ')}`;
+}
+
+/** A plan that works on an available `netns` may listen on all interfaces, which rules out a host that shares the machine's ports. */
+function candidateHosts(system: SystemHostTraits, hosts: Catalogue['hosts']): readonly HostName[] {
+  const names = HOST_NAMES.filter((name) => definitions[name].runs === classifySystem(system));
+  const isLast = (name: HostName): number => Number(definitions[name].needsPorts === true);
+  return hosts[names[0]!]?.available ? names.sort((one, other) => isLast(one) - isLast(other)) : names;
+}
+
+function needsTracer(data: unknown): boolean {
+  return needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
 }
 
 /** Returns the plan's unvalidated `host` field, or the default host. */
@@ -27,10 +68,11 @@ export function planHostOrDefault(
   system: SystemHostTraits,
   hosts: Catalogue['hosts'],
 ): unknown {
-  const needsTracer = needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
   return (
     ownProperty(data, 'host') ??
-    (needsTracer && canRunOnHost(system, threadHoldingHost) ? threadHoldingHost : defaultHost(system, hosts))
+    (needsTracer(data) && canRunOnHost(system, threadHoldingHost)
+      ? threadHoldingHost
+      : defaultHost(system, hosts, neededFaults(data)))
   );
 }
 

@@ -4,9 +4,24 @@ import type { Catalogue } from './fields/catalogue.ts';
 import { applyBases } from './extends.ts';
 import { canHoldThreads, threadHoldingHost } from './schema/holds-field.ts';
 import { fillInDefaults } from './fill-in.ts';
+import { planHostOrDefault, whyUnusualHost } from './host-of.ts';
+import {
+  isBuiltInSwarm,
+  lackedFaults,
+  lackText,
+  neededFaults,
+  withoutLackedFaults,
+} from './needed-faults.ts';
+import { createSystemEntry } from './catalogue/program.ts';
 import { applyTriggerTargetDefaults } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
-import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from './fields/diagnostic.ts';
+import {
+  lookup,
+  ownProperty,
+  type Diagnostic,
+  type Path,
+  type SyntaxDiagnostic,
+} from './fields/diagnostic.ts';
 import { applyOverrides, type Overrides, type OverriddenField } from './overrides.ts';
 import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
@@ -34,6 +49,8 @@ export type ResolveResult =
       readonly plan: Plan;
       /** A notice to show to the user. */
       readonly remark?: string;
+      /** Why the plan has not got the usual host for its system, as a notice. */
+      readonly whyHost?: string;
       /** True if no seed was given and a random one was chosen. */
       readonly isSeedDrawn?: boolean;
     }
@@ -76,8 +93,9 @@ export function resolvePlan(
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
-  const { data, remark: moved } =
+  const { data: scaled, remark: moved } =
     isShortened && !sets('nemesis', 'schedule') ? scaleFaultStarts(written, planned) : { data: written };
+  const { data, whyHost, omission } = fitToMachine(scaled, file, catalogue);
   const shape = checkShape(data);
   const meaning = given.mistakes.length > 0 ? given.mistakes : checkSemantics(data, catalogue);
   const mistakes = firstErrorPerField([...shape.mistakes, ...meaning]);
@@ -95,7 +113,7 @@ export function resolvePlan(
     .map(
       (field) => `\`${field}\` has no effect on host ${plan.host}, only for programs on ${threadHoldingHost}`,
     );
-  const remark = [...given.notes, moved, ...idle].filter((note) => note !== undefined).join('; ');
+  const remark = [...given.notes, moved, omission, ...idle].filter((note) => note !== undefined).join('; ');
   const length = text.length > SAFE_TEXT_LENGTH ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
     const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;
@@ -106,7 +124,26 @@ export function resolvePlan(
     plan: fitting,
     ...(shape.plan.seed === undefined && { isSeedDrawn: true }),
     ...(remark !== '' && { remark }),
+    ...(whyHost !== undefined && { whyHost }),
   };
+}
+
+/** Explains the choice of a host. A built-in swarm loses the faults that its host cannot inject, which `omission` names. */
+function fitToMachine(
+  data: unknown,
+  file: string,
+  { systems, hosts }: Catalogue,
+): { readonly data: unknown; readonly whyHost: string | undefined; readonly omission?: string } {
+  const section = ownProperty(data, 'system');
+  const system = createSystemEntry(section, lookup(systems, ownProperty(section, 'name')));
+  const whyHost = whyUnusualHost(data, system, hosts);
+  if (system?.isProgram !== true || !isBuiltInSwarm(file)) return { data, whyHost };
+  const name = String(planHostOrDefault(data, system, hosts));
+  const host = lookup(hosts, name);
+  const lacked = lackedFaults(neededFaults(data), host);
+  if (lacked.length === 0) return { data, whyHost };
+  const omission = `host ${name} ${lackText(lacked, host)}; the faults and variants that need this are left out`;
+  return { data: { ...(withoutLackedFaults(data, host) as object), host: name }, whyHost, omission };
 }
 
 function locateInPlan(

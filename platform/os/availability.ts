@@ -5,10 +5,22 @@ export interface MachineNeeds {
   readonly hasImages: boolean;
 }
 
-export type Availability = { readonly available: true } | { readonly available: false; readonly why: string };
+/** Faults that a host cannot inject on this machine, although it works. */
+export interface FaultLimit {
+  readonly faults: readonly string[];
+  readonly why: string;
+  readonly hint: string;
+}
+
+export type Availability =
+  | { readonly available: true; readonly limits?: readonly FaultLimit[] }
+  | { readonly available: false; readonly why: string };
 
 export interface Diagnosis {
   readonly state: 'ok' | 'poor';
   readonly found: string;
   readonly hint?: string;
+  /** Set if the state is `poor`, but the host runs plans. */
+  readonly isUsable?: true;
+  readonly limits?: readonly FaultLimit[];
 }

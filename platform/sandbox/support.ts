@@ -10,15 +10,11 @@ command -v ip >/dev/null || { echo no-ip; exit; }
 command -v nft >/dev/null || { echo no-nft; exit; }
 ip link set lo up && ip link add one type veth peer name two && echo network
 nft add table ip faultline_trial && echo rules
-command -v perl >/dev/null && [ -c /dev/net/tun ] && (exec 9<>/dev/net/tun) 2>/dev/null && echo links
-[ -c /dev/fuse ] && (exec 9<>/dev/fuse) 2>/dev/null && echo disks
 `;
 const TRIAL_TIMEOUT_MS = 20_000;
 
 export interface SandboxSupport {
   readonly isSupported: boolean;
-  /** Optional kinds of faults whose extra requirements are met. */
-  readonly capabilities: readonly ('links' | 'disks')[];
   /** If sandboxes do not work: the error message, and in `hint` a suggested fix. */
   readonly why: string;
   readonly hint: string;
@@ -27,7 +23,18 @@ export interface SandboxSupport {
 const LINUX_REQUIRED_MESSAGE =
   'programs of this machine can be tested only on Linux; use `system.compose` or `system.image` with Docker, `system.at`, or a virtual machine';
 
+/** Yarn resolves packages through `NODE_OPTIONS`, which must not reach the programs under test. */
+export const PLUG_AND_PLAY_PROBLEM =
+  process.versions['pnp'] === undefined
+    ? undefined
+    : {
+        reason: "programs cannot be tested under Yarn's Plug'n'Play",
+        hint: 'yarn config set nodeLinker node-modules && yarn install',
+      };
+
 export function linuxAvailability(): Availability {
+  if (PLUG_AND_PLAY_PROBLEM !== undefined)
+    return { available: false, why: `${PLUG_AND_PLAY_PROBLEM.reason} (${PLUG_AND_PLAY_PROBLEM.hint})` };
   return process.platform === 'linux'
     ? { available: true }
     : { available: false, why: LINUX_REQUIRED_MESSAGE };
@@ -57,19 +64,17 @@ async function probeSandbox(): Promise<SandboxSupport> {
 export function parseTrialOutput(output: string, complaint: string): SandboxSupport {
   const outputLines = output.split('\n');
   const isSupported = outputLines.includes('network') && outputLines.includes('rules');
-  const capabilities = (['links', 'disks'] as const).filter((word) => outputLines.includes(word));
-  if (isSupported) return { isSupported, capabilities, why: '', hint: '' };
+  if (isSupported) return { isSupported, why: '', hint: '' };
   const missing = outputLines.includes('no-ip') ? 'ip' : outputLines.includes('no-nft') ? 'nft' : undefined;
   if (missing !== undefined) {
     return {
       isSupported,
-      capabilities,
       why: `${missing} is not installed`,
       hint: 'apt-get install iproute2 nftables',
     };
   }
   const reason = complaint.trim().split('\n')[0] || 'the namespaces are not usable';
-  return { isSupported, capabilities, why: reason, hint: namespacesDeniedHint() };
+  return { isSupported, why: reason, hint: namespacesDeniedHint() };
 }
 
 function runInSandbox(

@@ -37,3 +37,8 @@ const MAX_SUMMARY_LENGTH = 280;
 export function elidedSummary(summary: string): string {
   return elideMiddle(summary, MAX_SUMMARY_LENGTH);
 }
+
+/** Returns `a, b and c`. */
+export function formatList(items: readonly string[]): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}

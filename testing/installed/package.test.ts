@@ -46,7 +46,9 @@ describe('the installed package', { tags: ['deep'] }, () => {
     const { packages } = JSON.parse(readFileSync(join(repositoryRoot, 'package-lock.json'), 'utf8')) as {
       packages: Record<string, { dev?: true; hasInstallScript?: true }>;
     };
-    const withScripts = Object.entries(packages).filter(([, { dev, hasInstallScript }]) => hasInstallScript && !dev);
+    const withScripts = Object.entries(packages).filter(
+      ([, { dev, hasInstallScript }]) => hasInstallScript && !dev,
+    );
     expect(withScripts.map(([name]) => name)).toEqual([]);
   });
 

@@ -21,7 +21,7 @@ import { compareWithObjdump } from './testing/objdump.ts';
 const canCompile = process.platform === 'linux' && process.arch === 'x64' && isInstalled('cc');
 const BUILD_LIBRARY = 'cc -O2 -shared -fPIC -o counter.so counter.c';
 const SPLIT_DEBUG_FILE =
-'objcopy --only-keep-debug counter.so counter.debug && objcopy -g --add-gnu-debuglink=counter.debug counter.so';
+  'objcopy --only-keep-debug counter.so counter.debug && objcopy -g --add-gnu-debuglink=counter.debug counter.so';
 
 function sitesIn(binary: Binary, path: string, name: string): number[] {
   const { start, end } = readFunctions(path).find((func) => func.name === name)!;
@@ -158,7 +158,10 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
   test.each([
     ['-g', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
     ['-g -flto', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
-    [`-g && ${SPLIT_DEBUG_FILE}`, { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
+    [
+      `-g && ${SPLIT_DEBUG_FILE}`,
+      { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 },
+    ],
     [`-g && ${SPLIT_DEBUG_FILE} && echo >>counter.debug`, { function: 'increment' }],
     ['', { function: 'increment' }],
     ['-s -fvisibility=hidden', {}],

@@ -104,7 +104,10 @@ function correctLtoFiles(path: string, positions: ReadonlyMap<number, SourcePosi
   for (const [address, frames] of positions) {
     if (frames[0] === undefined || !LTO_UNIT.test(frames[0].file)) continue;
     rows ??= ElfFile.read(path, lineRows) ?? [];
-    frames[0] = { ...frames[0], file: rows.findLast((row) => row.address <= address)?.file || frames[0].file };
+    frames[0] = {
+      ...frames[0],
+      file: rows.findLast((row) => row.address <= address)?.file || frames[0].file,
+    };
   }
 }
 

@@ -1,5 +1,6 @@
 /** Builds the parameter space for exploring a plan that was loaded from a file. */
 import { loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
+import { isBuiltInSwarm, lackedFaults, neededFaults } from '../../plan/needed-faults.ts';
 import { UnexplorableError, type SearchSpace } from './space.ts';
 import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
 
@@ -17,6 +18,8 @@ export function loadSwarmSpace(
       catalogue,
       host,
       pinnedChoices,
+      skipsInvalidChoices:
+        isBuiltInSwarm(file) && lackedFaults(neededFaults(plan), catalogue.hosts[host]).length > 0,
       resolve: (settings) =>
         loadPlan(file, { ...overrides, host, seed, set: [...set, ...settings] }, catalogue),
       fixedPaths: set.map((setting) => setting.split('=', 1)[0]!.trim()),

@@ -16,6 +16,8 @@ export interface SwarmOptions {
   readonly resolve: (settings: readonly string[]) => ResolveResult;
   /** The choices of `--variant`, by dimension. */
   readonly pinnedChoices?: PinnedChoices;
+  /** Set for a built-in swarm whose host lacks some of its faults. */
+  readonly skipsInvalidChoices?: boolean;
   /** The paths that the user set. Choices that would change them are left out. */
   readonly fixedPaths?: readonly string[];
 }
@@ -49,7 +51,11 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
       if (!('problem' in full)) allVariants.push(`${dimension}=${choice}`);
       // An invalid choice is an error only if the user changed nothing, because the user's own settings may rule out
       // some choices.
-      else if (Object.keys(pinnedChoices).length === 0 && !options.fixedPaths?.length)
+      else if (
+        Object.keys(pinnedChoices).length === 0 &&
+        !options.fixedPaths?.length &&
+        !options.skipsInvalidChoices
+      )
         throw new UnexplorableError(full.problem);
     }
   const spaceFor = (seed: number, isFull = false): SearchSpace => {

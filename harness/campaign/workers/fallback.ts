@@ -1,6 +1,7 @@
 /** Runs a seed again in real time if the deterministic host cannot run its program. */
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
-import { isThreadMoment } from '../../../nemesis/moments/moment.ts';
+import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
+import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor } from '../space/spinning.ts';
@@ -45,14 +46,22 @@ export function planOnFallbackHost(
   { holds: _, cpus: __, maxSteps: ___, ...plan }: Plan,
   host: Plan['host'],
 ): Plan {
+  const { faults } = hosts[host];
+  const hasDisks = faults.includes('power-loss');
   const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
-    entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
+    entries.filter(
+      ({ fault, timing }) =>
+        faults.includes(fault) &&
+        (timing.kind !== 'moment' ||
+          !(isThreadMoment(timing.moment) || (!hasDisks && isFileMoment(timing.moment)))),
+    );
   const { startup } = plan;
   // A fault that the plan itself requires must not be dropped silently.
   if (plan.require.faults !== 'some') return { ...plan, host };
   return {
     ...plan,
     host,
+    ...(!hasDisks && { traceFiles: undefined }),
     nemesis: possible(plan.nemesis),
     ...(startup?.forming && { startup: { ...startup, forming: possible(startup.forming) } }),
   };

@@ -4,6 +4,7 @@ import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
+import { stderr } from '../output.ts';
 import { loadPlans, type LoadedPlan } from './plan-files.ts';
 
 export interface HostedPlan extends LoadedPlan {
@@ -29,10 +30,22 @@ export async function loadOnBestHost(
   if ('plan' in result || !result.problems.some(({ path }) => path === 'host'))
     return loadHostedPlan(file, simulated);
   const own = await loadHostedPlan(file, overrides);
-  if (own === undefined || selectTrialRunner(own.plan).isDeterministic) return own;
-  const { plan, catalogue } = own;
+  const best = own && preferDeterministicHost(own, overrides, whyUnfit);
+  if (best?.whyHost !== undefined && !selectTrialRunner(best.plan).isDeterministic)
+    stderr.line(`${file}: ${best.whyHost}`);
+  return best;
+}
+
+function preferDeterministicHost(
+  own: HostedPlan,
+  overrides: Overrides,
+  whyUnfit: (plan: Plan, catalogue: Catalogue) => string | undefined,
+): HostedPlan {
+  const { file, plan, catalogue, whyHost } = own;
+  if (selectTrialRunner(plan).isDeterministic) return own;
   // Keep the plan's host if it is not the default one, because the user then chose that host deliberately.
-  if (plan.host !== defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
+  if (whyHost === undefined && plan.host !== defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts))
+    return own;
   if (plan.explore?.realTime === true) return own;
   const host = HOST_NAMES.find(
     (name) => hosts[name].isDeterministic && !isSimulator(name) && hosts[name].runs === hosts[plan.host].runs,
@@ -74,6 +87,6 @@ export async function withLockstepPreferred(file: string, overrides: Overrides):
 }
 
 async function loadHostedPlan(file: string, overrides: Overrides): Promise<HostedPlan | undefined> {
-  const loaded = await loadPlans([file], overrides);
+  const loaded = await loadPlans([file], overrides, { explainsHost: false });
   return loaded && { ...loaded.plans[0]!, catalogue: loaded.catalogue };
 }

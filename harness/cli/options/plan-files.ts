@@ -16,6 +16,8 @@ export interface LoadedPlan {
   readonly plan: Plan;
   /** True if no seed was given and a random one was chosen. */
   readonly isSeedDrawn?: boolean;
+  /** Why the plan has not got the usual host for its system. */
+  readonly whyHost?: string | undefined;
 }
 
 export interface LoadedPlans {
@@ -58,6 +60,7 @@ export function fileOfPlan(
 export async function loadPlans(
   files: readonly string[],
   overrides: Overrides,
+  { explainsHost = true } = {},
 ): Promise<LoadedPlans | undefined> {
   const catalogue = await loadCatalogue(files, overrides);
   const loaded = files.map((file) => ({ file, result: loadPlan(file, overrides, catalogue) }));
@@ -68,8 +71,9 @@ export async function loadPlans(
   }
   const plans = loaded.flatMap(({ file, result }) => {
     if (!('plan' in result)) return [];
+    if (explainsHost && result.whyHost !== undefined) stderr.line(`${file}: ${result.whyHost}`);
     if (result.remark !== undefined) stderr.line(`${file}: ${result.remark}`);
-    return [{ file, plan: result.plan, isSeedDrawn: result.isSeedDrawn === true }];
+    return [{ file, plan: result.plan, isSeedDrawn: result.isSeedDrawn === true, whyHost: result.whyHost }];
   });
   return { plans, catalogue };
 }

@@ -7,7 +7,7 @@ import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import { hasImages } from '../system/fields/container-fields.ts';
 import { describesProgram } from '../system/fields/fields.ts';
 import { workloads } from '../../../workloads/index.ts';
-import type { MachineNeeds } from '../../../platform/os/availability.ts';
+import type { FaultLimit, MachineNeeds } from '../../../platform/os/availability.ts';
 import type { HostDefinition, SystemKind } from '../../hosts/definition.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { HOST_NAMES, hosts as definitions } from '../../hosts/registry.ts';
@@ -23,15 +23,22 @@ import { workloadEntryOf as entryOfWorkload } from './workload-entry.ts';
 import { loadPlanWorkload } from './workload-named.ts';
 
 /** Every host, assumed to be available. */
-const allHosts: Catalogue['hosts'] = Object.fromEntries(
+export const allHosts: Catalogue['hosts'] = Object.fromEntries(
   HOST_NAMES.map((name) => [name, createHostEntry(definitions[name])]),
 );
 
-function createHostEntry({ faults: supported, cutModes, maxNodes }: HostDefinition): HostEntry {
+function createHostEntry(
+  { faults: supported, cutModes, maxNodes }: HostDefinition,
+  limits: readonly FaultLimit[] = [],
+): HostEntry {
+  const lacks = Object.fromEntries(limits.flatMap((limit) => limit.faults.map((name) => [name, limit.why])));
   return {
     available: true,
-    faults: Object.values(faults).flatMap(({ name }) => (supported.includes(name) ? [name] : [])),
+    faults: Object.values(faults).flatMap(({ name }) =>
+      supported.includes(name) && !(name in lacks) ? [name] : [],
+    ),
     modes: cutModes,
+    ...(limits.length > 0 && { lacks }),
     ...(maxNodes !== undefined && { maxNodes }),
   };
 }
@@ -56,7 +63,7 @@ export async function loadCatalogue(
     systems: knownSystems,
     moduleLoadErrors: modules.moduleLoadErrors,
     workloads: { ...builtIns.workloads, ...modules.workloads },
-    hosts: { ...allHosts, ...(await unavailableHosts(kinds, { hasImages: parts.some(hasImages) })) },
+    hosts: { ...allHosts, ...(await probeHosts(kinds, { hasImages: parts.some(hasImages) })) },
   };
 }
 
@@ -96,16 +103,17 @@ function builtInSystemsUsed(plans: readonly RawSections[]): readonly string[] | 
   return [...new Set(others)].filter((name) => Object.hasOwn(systems, name));
 }
 
-/** Returns the entries of the hosts that run these kinds of systems but do not work on this machine. */
-async function unavailableHosts(
-  kinds: readonly SystemKind[],
-  needs: MachineNeeds,
-): Promise<Catalogue['hosts']> {
+/** Returns the entries of the hosts that run these kinds of systems, as they work on this machine. */
+async function probeHosts(kinds: readonly SystemKind[], needs: MachineNeeds): Promise<Catalogue['hosts']> {
   const probed = HOST_NAMES.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
     const availability = await definitions[name].available?.(needs);
-    return availability?.available === false ? [[name, availability] as const] : [];
+    const entry =
+      availability?.available === false
+        ? availability
+        : createHostEntry(definitions[name], availability?.limits);
+    return [name, entry] as const;
   });
-  return Object.fromEntries((await Promise.all(probed)).flat());
+  return Object.fromEntries(await Promise.all(probed));
 }
 
 /** `system` is the unvalidated section of a plan. */

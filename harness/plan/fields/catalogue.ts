@@ -91,6 +91,8 @@ export type HostEntry =
       readonly modes: readonly CutMode[];
       /** The maximum number of nodes, if the host has a lower limit than systems do. */
       readonly maxNodes?: number;
+      /** Why the host cannot inject one of its usual faults on this machine, by fault. */
+      readonly lacks?: Readonly<Record<string, string>>;
       readonly why?: undefined;
     }
   | { readonly available: false; readonly why: string };

@@ -112,7 +112,7 @@ export const planSchema = strictObjectSchema({
     .enum(HOST_NAMES)
     .optional()
     .describe(
-      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if the machine has neither namespaces nor a container engine).',
+      "Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` or `lockstep` if `netns` cannot inject the plan's faults on this machine).",
     ),
   sim: simSchema,
   network: networkSchema,

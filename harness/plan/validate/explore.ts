@@ -13,6 +13,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
+import { checkHostSupport } from './nemesis.ts';
 import { planHostOrDefault } from '../host-of.ts';
 import { parseDuration, parseRate } from '../fields/units.ts';
 
@@ -153,16 +154,16 @@ function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }:
   return system?.isProgram === true ? String(planHostOrDefault(data, system, hosts)) : 'sim';
 }
 
-function checkFaults(rawFaults: unknown, name: string, { hosts }: Catalogue): Diagnostic[] {
-  const host = lookup(hosts, name);
-  if (!Array.isArray(rawFaults) || !host?.available) return [];
-  return rawFaults.flatMap((fault: unknown, index) => {
-    if (typeof fault !== 'string' || host.faults.some((knownFault) => knownFault === fault)) return [];
-    const message = `host ${inBackticks(name)} does not support fault ${inBackticks(fault)}`;
-    return [
-      { path: ['explore', 'faults', index], at: 'value', message, expected: formatAlternatives(host.faults) },
-    ];
-  });
+function checkFaults(rawFaults: unknown, host: string, catalogue: Catalogue): Diagnostic[] {
+  if (!Array.isArray(rawFaults)) return [];
+  return rawFaults.flatMap((fault: unknown, index) =>
+    (typeof fault === 'string' ? checkHostSupport([], fault, {}, { host, catalogue }) : []).map(
+      (mistake) => ({
+        ...mistake,
+        path: ['explore', 'faults', index],
+      }),
+    ),
+  );
 }
 
 function checkExpectedBugs(finds: unknown, { bugs }: SystemEntry): Diagnostic[] {

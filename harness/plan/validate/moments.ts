@@ -124,7 +124,10 @@ export function checkHasDisks(
     capableHosts.length > 0
       ? `this works for programs on: ${capableHosts.join(', ')}`
       : 'no host on this machine supports this; see `faultline doctor`';
-  return [{ path, at: 'value', message: `host ${inBackticks(host)} cannot ${purpose}`, hint }];
+  const entry = lookup(catalogue.hosts, host);
+  const lack = entry?.available ? entry.lacks?.['power-loss'] : undefined;
+  const message = `host ${inBackticks(host)} cannot ${purpose}${lack === undefined ? '' : ` here, because ${lack}`}`;
+  return [{ path, at: 'value', message, hint }];
 }
 
 /** Applies `defaultTargetToTrigger` to each entry of a raw plan's `nemesis`. */

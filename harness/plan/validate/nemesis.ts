@@ -85,7 +85,7 @@ export function checkHostSupport(
   path: Path,
   fault: string,
   entry: object,
-  { host, catalogue }: NemesisContext,
+  { host, catalogue }: Pick<NemesisContext, 'host' | 'catalogue'>,
 ): Diagnostic[] {
   const mode = ownProperty(entry, 'mode');
   return [
@@ -113,11 +113,12 @@ export function checkHostSupport(
     const missing = others.flatMap(([name, { why }]) =>
       isForProgram && why !== undefined ? [`host ${name} is not available: ${why}`] : [],
     );
+    const lack = lookup(hostEntry.lacks ?? {}, word);
     return [
       {
         path: [...path, field],
         at: 'value',
-        message: `host ${inBackticks(host)} does not support ${field} ${inBackticks(word)}`,
+        message: `host ${inBackticks(host)} does not support ${field} ${inBackticks(word)}${lack === undefined ? '' : ` here, because ${lack}`}`,
         expected: formatAlternatives(supportedBy(hostEntry)),
         hint:
           capableHosts.length > 0

@@ -1,5 +1,7 @@
+import type { Diagnosis } from '../../../platform/os/availability.ts';
+
 /** One result of the machine diagnostics, printed as a line with an optional hint. */
-export interface Diagnostic {
+export interface Diagnostic extends Pick<Diagnosis, 'isUsable' | 'limits'> {
   /** Name of the item that was checked. */
   readonly name: string;
   /** `poor`: works, but worse than it could. `missing`: does not work. `note`: for information only. */

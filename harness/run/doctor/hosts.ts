@@ -108,7 +108,7 @@ async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<
     const found = `${trialText} is ${verdict.verdict}: ${failedCheck?.checker}: ${failedCheck?.summary}`;
     // An `unknown` verdict means that the host works but the machine is busy.
     if (verdict.verdict === 'unknown')
-      return { state: 'poor', found, hint: 'try again when the machine is less busy' };
+      return { state: 'poor', found, hint: 'try again when the machine is less busy', isUsable: true };
     return { state: 'missing', found, hint, needed };
   } catch (error) {
     const found = error instanceof Error ? error.message.split('\n')[0]! : String(error);

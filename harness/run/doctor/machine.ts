@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import { execa } from 'execa';
+import { findExecutable } from '../../../platform/os/executables.ts';
 import type { Diagnostic } from './finding.ts';
 
 const MIN_NODE_VERSION = [20, 19] as const;
@@ -23,7 +24,15 @@ export async function diagnoseMachine(): Promise<readonly Diagnostic[]> {
     diagnoseClock(),
     await diagnoseOpenFileLimit(),
     diagnoseProc(),
+    diagnoseDebugger(),
   ];
+}
+
+function diagnoseDebugger(): Diagnostic {
+  const path = findExecutable('gdb', process.env['PATH'] ?? '');
+  return path === undefined
+    ? { name: 'gdb', state: 'note', found: 'not installed; `debug` needs it', hint: 'apt-get install gdb' }
+    : { name: 'gdb', state: 'ok', found: path };
 }
 
 function diagnoseNodeVersion(): Diagnostic {

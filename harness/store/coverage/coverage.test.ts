@@ -130,9 +130,15 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     },
   );
 
-  test.runIf(isInstalled('go'))('a line of Go whose arguments were only loaded early does not count as run', async () => {
-    const cwd = await buildFixtures('go build -o reload reload.go');
-    const lcov = readFileSync(join((await reportOf(cwd, ['./reload'])).folder, COVERAGE_FILE_NAMES.lcov), 'utf8');
-    expect(lcov.match(/^DA:(?:1[679]|20),.*/gm)).toEqual(['DA:16,1', 'DA:17,1', 'DA:19,1', 'DA:20,0']);
-  });
+  test.runIf(isInstalled('go'))(
+    'a line of Go whose arguments were only loaded early does not count as run',
+    async () => {
+      const cwd = await buildFixtures('go build -o reload reload.go');
+      const lcov = readFileSync(
+        join((await reportOf(cwd, ['./reload'])).folder, COVERAGE_FILE_NAMES.lcov),
+        'utf8',
+      );
+      expect(lcov.match(/^DA:(?:1[679]|20),.*/gm)).toEqual(['DA:16,1', 'DA:17,1', 'DA:19,1', 'DA:20,0']);
+    },
+  );
 });

@@ -17,8 +17,30 @@ const UNSTEPPABLE_OPCODES = new Set([
 const GROUP_9 = 0x1c7;
 /** The forms of `mov`, `movzx`, `movsx`, `movups` and `lea`, and `xor` and `xorps`, which clear a register. */
 const COPYING_OPCODES = new Set([
-  0x88, 0x89, 0x8a, 0x8b, 0xc6, 0xc7, 0xb8, 0xb9, 0xba, 0xbb, 0xbc, 0xbd, 0xbe, 0xbf, 0x1b6, 0x1b7, 0x63, 0x1be, 0x1bf,
-  0x110, 0x111, LEA, 0x31, 0x157,
+  0x88,
+  0x89,
+  0x8a,
+  0x8b,
+  0xc6,
+  0xc7,
+  0xb8,
+  0xb9,
+  0xba,
+  0xbb,
+  0xbc,
+  0xbd,
+  0xbe,
+  0xbf,
+  0x1b6,
+  0x1b7,
+  0x63,
+  0x1be,
+  0x1bf,
+  0x110,
+  0x111,
+  LEA,
+  0x31,
+  0x157,
 ]);
 const ADDRESS_BASES = new Map<number, AddressBase>([
   [BASE_REGISTER_CODES.none, 'none'],
@@ -67,7 +89,9 @@ function buildInstruction(decoder: Decoder, address: number, isFixed: boolean): 
     base: accesses ? (ADDRESS_BASES.get(base) ?? 'other') : 'none',
     operand: base === BASE_REGISTER_CODES.rip ? next + displacement : isAbsolute ? displacement : undefined,
     isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== BASE_REGISTER_CODES.none),
-    isCopy: COPYING_OPCODES.has(opcode) && (!accesses || base === BASE_REGISTER_CODES.none || base === BASE_REGISTER_CODES.rsp),
+    isCopy:
+      COPYING_OPCODES.has(opcode) &&
+      (!accesses || base === BASE_REGISTER_CODES.none || base === BASE_REGISTER_CODES.rsp),
     isPadding: !isVector && (opcode === LONG_NOP || (opcode === NOP && decoder.length <= 2)),
     isSteppable:
       isVector ||

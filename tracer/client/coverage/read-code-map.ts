@@ -50,7 +50,9 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
     const blocks = origin === 'toolchain' ? [] : blockAddresses(binary, func);
     if (blocks.length === 0) return [];
     const isGo = goTable !== undefined && isGoFunction(func);
-    const rows = isGo ? withoutMovedCopies(goTable.lineRows(func), file, func) : rowsInRange(nativeRows, func);
+    const rows = isGo
+      ? withoutMovedCopies(goTable.lineRows(func), file, func)
+      : rowsInRange(nativeRows, func);
     const home = rows.find(({ line }) => line > 0)?.file;
     if (home !== undefined && isStandard(home)) return [];
     const linesIn = (block: Range): number[] => {
@@ -77,7 +79,11 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
  * Go's table does not mark statements. The compiler may load a register long before its use, and gives the load the line of
  * that use. So a row of mere copies does not show that its line has run, unless the line has no other instructions.
  */
-function withoutMovedCopies(rows: readonly LineRow[], file: ElfFile, func: FunctionRange): readonly LineRow[] {
+function withoutMovedCopies(
+  rows: readonly LineRow[],
+  file: ElfFile,
+  func: FunctionRange,
+): readonly LineRow[] {
   const computingRows = new Set(
     decodeFunctionInstructions(file, func)!
       .filter(({ isCopy, isPadding, flow }) => !isCopy && !isPadding && flow !== 'jump')

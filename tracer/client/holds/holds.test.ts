@@ -54,7 +54,9 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
       const holds = { only: ['*pthread_mutex_*lock*'], locates: true };
       const files = new Set<string | undefined>();
       for (const seed of SEEDS.slice(0, 6))
-        for (const { hold, location } of readHolds((await trace(['./correct', 'mutex'], { cwd, seed, holds })).folder)!.held)
+        for (const { hold, location } of readHolds(
+          (await trace(['./correct', 'mutex'], { cwd, seed, holds })).folder,
+        )!.held)
           if (typeof hold.at === 'number') files.add(location?.file);
       expect([...files]).toEqual([expect.stringMatching(/correct\.c$/)]);
     }));

@@ -10,7 +10,8 @@ export function doctorCommand(): Command {
       'after',
       `
 Checks Node.js, CPUs, memory, the clock, resource limits, the loopback network, the results disk and the
-terminal, then runs a small cluster on each host. Takes a few seconds and changes no settings.
+terminal, then runs a small cluster on each host. Ends with what you can and cannot do here, and the change
+that would gain most. Takes a few seconds and changes no settings.
 
 Symbols: ✓ works, ! works with a warning, ✗ does not work, · information.
 Exit codes: 0 if the process and sim hosts work, 255 otherwise.

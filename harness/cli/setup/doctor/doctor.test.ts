@@ -40,6 +40,7 @@ test(
       'clock',
       'open files',
       '/proc',
+      'gdb',
       'loopback addresses',
       'ports',
       'network namespaces',
@@ -63,11 +64,13 @@ test(
   },
 );
 
-test('the text output of doctor ends with a summary line', { tags: ['deep'] }, async () => {
+test('the text output of doctor ends with what the user can do', { tags: ['deep'] }, async () => {
   const run = await runDoctor();
   expect(run.exitCode, run.stdout).toBe(0);
   expect(run.stdout).toMatch(/^ {2}✓ Node /m);
-  expect(run.stdout.trimEnd().split('\n').at(-1)).toContain('process and sim work here');
+  expect(run.stdout).toMatch(
+    /host ssh [^]*\nOn this machine you can\n(?: {2}✓ .*\n)* {2}✓ test JavaScript systems/,
+  );
 });
 
 test(

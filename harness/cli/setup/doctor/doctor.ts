@@ -1,5 +1,6 @@
 /** Implements `faultline doctor`: reports which features work on this machine. */
 import chalk from 'chalk';
+import { summarizeAbilities, type Abilities } from '../../../run/doctor/abilities.ts';
 import { diagnoseContainers } from '../../../run/doctor/containers.ts';
 import { runDiagnostic, type Diagnostic, type Section } from '../../../run/doctor/finding.ts';
 import { diagnoseHosts } from '../../../run/doctor/hosts.ts';
@@ -43,16 +44,27 @@ export async function doctor({
   const findings = sections.flatMap((section) => section.findings);
   const broken = findings.filter(({ needed, state }) => needed === true && state === 'missing');
   const works = broken.length === 0;
-  if (json) stdout.json({ works, sections });
-  else {
-    const poor = findings.filter(({ state }) => state === 'poor').length;
-    const better = poor === 0 ? '' : `, ${poor === 1 ? 'one thing' : `${poor} things`} could be better`;
-    const headline = works
-      ? chalk.green(`process and sim work here${better}`)
-      : chalk.red('some features do not work on this machine');
-    stdout.lines(['', `${headline}${works ? '' : `: ${broken.map(({ name }) => name).join(', ')}`}`]);
-  }
+  const abilities = summarizeAbilities(findings);
+  const failure = `some features do not work on this machine: ${broken.map(({ name }) => name).join(', ')}`;
+  if (json) stdout.json({ works, sections, ...abilities });
+  else stdout.lines([...abilityLines(abilities), ...(works ? [] : ['', chalk.red(failure)])]);
   return works ? EXIT.met : EXIT.harness;
+}
+
+function abilityLines({ can, cannot, advice }: Abilities): readonly string[] {
+  const list = (title: string, symbol: string, actions: readonly string[]): string[] =>
+    actions.length === 0 ? [] : ['', chalk.bold(title), ...actions.map((action) => `  ${symbol} ${action}`)];
+  return [
+    ...list('On this machine you can', STATE_SYMBOLS.ok, can),
+    ...list('You cannot', STATE_SYMBOLS.missing, cannot),
+    ...(advice
+      ? [
+          '',
+          `${chalk.bold('The change that gains most:')} ${advice.change}`,
+          `You could then ${advice.gain}.`,
+        ]
+      : []),
+  ];
 }
 
 function sectionLines({ title, findings }: Section): readonly string[] {

@@ -50,7 +50,7 @@ export async function validate(
     for (const one of loaded) {
       if (!('plan' in one)) continue;
       if (options.resolved) stdout.block(stringifyPlan(one.plan));
-      else stdout.line(`${one.file}: ok${one.remark === undefined ? '' : `; ${one.remark}`}`);
+      else stdout.line([`${one.file}: ok`, one.whyHost ?? [], one.remark ?? []].flat().join('; '));
       for (const line of one.needs?.lines ?? []) (options.resolved ? stderr : stdout).line(`  ${line}`);
     }
     if (problems.length > 0) stderr.block(formatProblems(problems, chalkStderr));

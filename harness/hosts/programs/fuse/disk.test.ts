@@ -14,6 +14,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { isAlive, pidsWithArgument } from '../../../../platform/os/testing/proc.ts';
 import { TestSandbox, worksInSandbox } from '../../../../platform/sandbox/testing/sandbox.ts';
+import { faultLimits } from '../netns/support.ts';
 import { checkSandboxSupport } from '../../../../platform/sandbox/support.ts';
 import { Disk } from './disk.ts';
 
@@ -208,6 +209,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
 });
 
 test('the disk fault tests are skipped only on a machine that cannot run disk faults', async () => {
-  const { isSupported, capabilities } = await checkSandboxSupport();
-  expect(isSupported && canMount).toBe(isSupported && capabilities.includes('disks'));
+  const { isSupported } = await checkSandboxSupport();
+  const isLimited = faultLimits().some(({ faults }) => faults.includes('disk'));
+  expect(isSupported && canMount).toBe(isSupported && !isLimited);
 });

@@ -6,8 +6,8 @@ import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
 import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { machineIsolation } from '../../../../platform/sandbox/isolation.ts';
-import { sandboxAvailability } from '../../../../platform/sandbox/support.ts';
-import { OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
+import { PLUG_AND_PLAY_PROBLEM, sandboxAvailability } from '../../../../platform/sandbox/support.ts';
+import { arch, OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
 
 interface SupportProblem {
   readonly reason: string;
@@ -37,13 +37,20 @@ export async function diagnose(): Promise<Diagnosis> {
 }
 
 function missingRequirement(): SupportProblem | undefined {
-  if (process.platform !== 'linux' || process.arch !== 'x64') {
-    const reason = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
-    return { reason, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
+  if (process.platform !== 'linux' || process.arch !== arch.id) {
+    const reason = `the tracer needs Linux on ${arch.name}, and this is ${process.platform} on ${process.arch}`;
+    const hint =
+      process.platform === 'linux'
+        ? `use a machine with ${arch.name}, not an emulator; checking histories, simulation and plans in real time work here`
+        : `use Linux on ${arch.name}, not an emulator; checking histories, simulation, JavaScript systems and images work here`;
+    return { reason, hint };
   }
   if (!isFfiInstalled())
- return { reason: `the optional package ${FFI_PACKAGE} is not installed`, hint: 'npm install --include=optional' };
-  return undefined;
+    return {
+      reason: `the optional package ${FFI_PACKAGE} is not installed`,
+      hint: 'npm install --include=optional',
+    };
+  return PLUG_AND_PLAY_PROBLEM;
 }
 
 async function tryTracer(): Promise<SupportProblem | undefined> {

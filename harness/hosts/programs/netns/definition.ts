@@ -23,8 +23,7 @@ export const netns: HostDefinition = {
   cutModes: ['stall', 'reset'],
   isVirtual: false,
   isDeterministic: false,
-  available: async (needs = { hasImages: false }) =>
-    (await import('../containers/place.ts')).sandboxRuntimeAvailability(needs),
+  available: async (needs = { hasImages: false }) => (await import('./support.ts')).netnsAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
   start: {
     kind: 'sandbox',

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import type { Link, Shape } from '../../../../nemesis/host.ts';
 import { Shaper } from './shaper.ts';
 import { TestSandbox, worksInSandbox } from '../../../../platform/sandbox/testing/sandbox.ts';
+import { faultLimits } from './support.ts';
 import { checkSandboxSupport } from '../../../../platform/sandbox/support.ts';
 
 const ADDRESSES = { n1: '10.9.0.1', n2: '10.9.0.2', clients: '10.9.0.254' };
@@ -170,6 +171,7 @@ test('the link shaper reports the requirements that the machine lacks', async ()
 });
 
 test('the link shaping tests are skipped only on a machine that cannot shape links', async () => {
-  const { isSupported, capabilities } = await checkSandboxSupport();
-  expect(isSupported && canShape).toBe(isSupported && capabilities.includes('links'));
+  const { isSupported } = await checkSandboxSupport();
+  const isLimited = faultLimits().some(({ faults }) => faults.includes('delay'));
+  expect(isSupported && canShape).toBe(isSupported && !isLimited);
 });

@@ -89,7 +89,9 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   peer.close(new Error('the sandbox has ended'));
   redactLogs(folder.path, secretsInLogs(fields));
   if (reason !== undefined) {
-    const advice = hosts[plan.host].runs === 'maelstrom' ? 'run it without lockstep' : 'use --host netns';
+    const realTimeHost = (await hosts.netns.available?.())?.available === false ? 'proxies' : 'netns';
+    const advice =
+      hosts[plan.host].runs === 'maelstrom' ? 'run it without lockstep' : `use --host ${realTimeHost}`;
     return {
       interrupted: signal.aborted,
       seen: undefined,
