@@ -7,7 +7,6 @@ import {
   lookup,
   formatAlternatives,
   ownProperty,
-  inBackticks,
   unknownNameDiagnostic,
   wrongValue,
   type Diagnostic,
