@@ -69,6 +69,27 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
     expect(exitCode, all).toBe(130);
   });
 
+  test.each([
+    ['netns', true, 'setup file command'],
+    ['lockstep', true, 'setup file command'],
+    ['lockstep', false, 'setup file command program'],
+  ])(
+    'on %s with `unsyncedStartup: %s`, a power loss keeps these files of start-up: %s',
+    async (host, unsyncedStartup, expected) => {
+      const { all } = await runScript(
+        `[ -e program ] && echo kept: $(grep -l x setup file command program) || echo x > program; ${SERVER_COMMAND}`,
+        {
+          setup: "sh -c 'printf x > setup'",
+          files: { file: 'x' },
+          prepare: { command: "sh -c 'printf x > tmp; mv tmp command'" },
+        },
+        { host, unsyncedStartup, nemesis: [{ ...CRASH_FAULT, fault: 'power-loss', after: '100ms' }] },
+      );
+      const output = readFileSync(join(folder, 'results/latest/nodes/n1/output.log'), 'utf8');
+      expect(/kept: (.*)/.exec(output)?.[1], all).toBe(expected);
+    },
+  );
+
   test('a program that never serves is reported with the last readiness error', async () => {
     const ready = { command: ['sh', '-c', 'echo still loading >&2; exit 3'], within: '3s' };
     const { all } = await runScript('echo warming up; exec sleep 3600', { ready });

@@ -66,6 +66,8 @@ export interface Plan {
   readonly isolation?: RequestedLevel | undefined;
   /** Records file operations even if no fault needs the disk. */
   readonly traceFiles?: boolean | undefined;
+  /** Lets a power loss undo what the program wrote during start-up and `prepare`. */
+  readonly unsyncedStartup?: boolean | undefined;
   /** Starts the nodes from a copy of the data folders of a prepared cluster. */
   readonly fromCopy?: boolean | undefined;
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */

@@ -85,6 +85,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.maxSteps !== undefined && { maxSteps: plan.maxSteps }),
     ...(plan.holds !== undefined && { holds: serializeHolds(plan.holds) }),
     ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
+    ...(plan.unsyncedStartup !== undefined && { unsyncedStartup: plan.unsyncedStartup }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

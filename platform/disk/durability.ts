@@ -52,8 +52,8 @@ export class Durability {
     return this.#sync([], [this.nameLog.sync(folder)]);
   }
 
-  syncAll(): SyncCommitCallback {
-    const inodes = [...this.#unsyncedInodes];
+  /** Syncs all names, and the data of `inodes`. */
+  syncAll(inodes: readonly Inode[] = [...this.#unsyncedInodes]): SyncCommitCallback {
     return this.#sync(inodes, [...inodes.map(({ undoLog: undo }) => undo.sync()), this.nameLog.sync('all')]);
   }
 

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import type { Losses } from '../../nemesis/host.ts';
 import { setAttributes, statOf, type Attributes, type FileOwner } from './attributes.ts';
+import { isPlanCommand, type SettleScope } from './command-writes.ts';
 import { Durability, type SyncCommitCallback } from './durability.ts';
 import { throwErrno } from './errno.ts';
 import { Folders, type FolderEntry } from './folders.ts';
@@ -37,6 +38,8 @@ export class Files {
   readonly #durability: Durability;
   /** Open files by handle. A handle is the backing file descriptor. */
   readonly #openFiles = new Map<number, Inode>();
+  /** The files that the plan's commands have written. Defined only while they are noted. */
+  #commandFiles: Set<Inode> | undefined;
 
   constructor(root: string, { logsNames = false } = {}) {
     const journal = new Journal();
@@ -159,9 +162,14 @@ export class Files {
     return this.#durability.syncAll();
   }
 
-  /** Makes everything durable. */
-  makeDurable(): void {
-    this.syncAll()();
+  makeDurable(scope: SettleScope = 'all'): void {
+    this.#durability.syncAll(scope === 'commands' ? [...(this.#commandFiles ?? [])] : undefined)();
+    this.#commandFiles = scope === 'before-startup' ? new Set() : undefined;
+  }
+
+  /** Call when process `pid` writes to a file. */
+  noteWriter(id: number, pid: number): void {
+    if (this.#commandFiles !== undefined && isPlanCommand(pid)) this.#commandFiles.add(this.#inodes.get(id));
   }
 
   /** Simulates a power loss, and returns what it undid. */

@@ -64,6 +64,7 @@ export interface Request {
   readonly node: number;
   readonly uid: number;
   readonly gid: number;
+  readonly pid: number;
   /** The request's body, which is valid only until the next request is read. */
   readonly body: RequestBody;
 }
@@ -75,6 +76,7 @@ export function readRequest(message: Buffer): Request {
     node: Number(message.readBigUInt64LE(16)),
     uid: message.readUInt32LE(24),
     gid: message.readUInt32LE(28),
+    pid: message.readUInt32LE(32),
     body: new RequestBody(message.subarray(HEADER_SIZE)),
   };
 }

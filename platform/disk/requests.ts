@@ -77,6 +77,7 @@ export class FuseRequestHandler {
         this.#diskHealth.checkPower();
       const operation = toFileOperation(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
+      if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
       // The request may outlive the buffer that it was read into.
       const copy = { ...request, body: new RequestBody(Buffer.from(body.bytes)) };
       const gate = this.#gate;

@@ -17,6 +17,7 @@ import type { MountPoint } from '../../platform/sandbox/container/container-file
 import type { ViewOptions } from './files/protocol.ts';
 import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
+import type { SettleScope } from '../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../platform/disk/flip.ts';
 import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
@@ -186,7 +187,7 @@ export interface TracerControl {
   addDisk(node: string, folder: string, settings: DiskSettings): void;
   trouble(node: string, diskFault: DiskFault | null): void;
   diskCounters(node: string): DiskCounters;
-  settle(node: string): void;
+  settle(node: string, scope: SettleScope): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
   /** Gives the node a new uptime, boot id and set of IPC keys. */
   restartMachine(node: string): void;

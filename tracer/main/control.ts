@@ -93,7 +93,7 @@ function createControlMethods(
     addDisk: (node, folder, settings) => disks.add(node, mounts.realPath(folder), settings),
     trouble: (node, diskFault) => disks.get(node).diskHealth.setFault(diskFault),
     diskCounters: (node) => disks.get(node).diskHealth.counters,
-    settle: (node) => disks.get(node).makeDurable(),
+    settle: (node, scope) => disks.get(node).makeDurable(scope),
     powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
     powerOn: (node) => disks.get(node).diskHealth.setPower(true),
     failWaitingSyncs: (node) => disks.get(node).abortRequests(),

@@ -39,7 +39,7 @@ system:
       headers: *admin
       json: { roles: [{ id: '{id}', zone: z, tags: [], capacity: 1000000000 }] }
     - { http: 'POST :3903/v2/ApplyClusterLayout', headers: *admin, json: { version: 1 } }
-    - { each: all, http: 'GET :3903/health', match: fully operational }
+    - { each: all, http: 'GET :3903/health', match: fully operational, within: 90s }
     - http: POST :3903/v2/ImportKey
       headers: *admin
       json:
@@ -64,7 +64,6 @@ system:
           headers: *admin,
           json: { version: '{version|plus:1}' },
         }
-    repair: { command: 'garage -c {data}/garage.toml repair --yes tables' }
   client:
     http: 3900
     aws: { service: s3, region: garage, accessKey: *key, secretKey: *secret }

@@ -30,6 +30,7 @@ system:
 host: lockstep
 workload: { name: kv }
 time: 10s
+unsyncedStartup: false
 `;
 
 /** Skips the validation of generated plans, which takes most of the time. */
@@ -91,6 +92,41 @@ function observeFileOperations(...texts: string[]): OutcomeOverrides {
   for (const text of texts) tracer.add(parseOperation(text)!, 0);
   return { observed: findOperationSequences({ n1: tracer.trace }) };
 }
+
+describe('at-unsynced-file', () => {
+  const blackoutsOf = (plans: readonly Plan[]) =>
+    plans.filter(isRepetition).flatMap(({ nemesis, unsyncedStartup }) => {
+      const last = nemesis.at(-1);
+      if (last?.fault !== 'power-loss' || last.target !== 'all') return [];
+      return {
+        unsyncedStartup,
+        loses: last.loses,
+        file: last.timing.kind === 'moment' ? last.timing.moment.file : undefined,
+      };
+    });
+
+  test('explore cuts the power of all nodes after a write to a file that is never synced, and to no other', () => {
+    const observed = {
+      writes: ['write layout', 'write log', 'write tmp'],
+      operations: { 'sync log': 1, 'rename tmp to db': 1, 'sync db': 1 },
+    };
+    expect(blackoutsOf(searchedPlans('', 30, () => ({ observed })))).toEqual([
+      { unsyncedStartup: false, loses: 'unsynced', file: 'layout' },
+      { unsyncedStartup: false, loses: 'torn', file: 'layout' },
+    ]);
+  });
+
+  test('the second seed of a program loses what start-up did not sync', () => {
+    const space = buildTestSpace();
+    const search = new Search(space, new Set());
+    const first = search.candidateFor(0);
+    Object.assign(first.plan, { unsyncedStartup: undefined });
+    search.learn(first, outcomeWith({}));
+    expect(blackoutsOf([search.candidateFor(1).plan])).toEqual([
+      { unsyncedStartup: true, loses: 'unsynced' },
+    ]);
+  });
+});
 
 describe('at-file-operation', () => {
   const SNAPSHOT = observeFileOperations(

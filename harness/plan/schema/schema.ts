@@ -231,6 +231,12 @@ export const planSchema = strictObjectSchema({
     .describe(
       "Records the file operations of a program's nodes in the run folder, even if no fault needs the disk.",
     ),
+  unsyncedStartup: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      'Lets a power loss undo what a program wrote during start-up and `prepare` and never synced. `explore` sets it in some seeds, unless it is `false`.',
+    ),
   fromCopy: z
     .boolean({ error: 'true or false' })
     .optional()

@@ -81,12 +81,25 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkStartup(data, knownSystem, catalogue),
     ...checkBurst(workload),
     ...checkSchedule(data, knownSystem, catalogue),
-    ...Object.entries({ traceFiles: 'see file operations', fromCopy: 'copy data folders' }).flatMap(
-      ([field, purpose]) =>
-        ownProperty(data, field) === true
-          ? checkHasDisks([field], nemesisContextOf(data, knownSystem, catalogue), purpose)
-          : [],
+    ...Object.entries({
+      traceFiles: 'see file operations',
+      fromCopy: 'copy data folders',
+      unsyncedStartup: 'undo the writes of start-up',
+    }).flatMap(([field, purpose]) =>
+      ownProperty(data, field) === true
+        ? checkHasDisks([field], nemesisContextOf(data, knownSystem, catalogue), purpose)
+        : [],
     ),
+    ...(ownProperty(data, 'unsyncedStartup') === true && ownProperty(data, 'fromCopy') === true
+      ? [
+          {
+            path: ['unsyncedStartup'],
+            at: 'name' as const,
+            message: 'a copy of the data folders is durable',
+            hint: 'remove `fromCopy`',
+          },
+        ]
+      : []),
     ...checkCpus(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),

@@ -106,6 +106,7 @@ export function writeFile(
       const { size } = fstatSync(handle);
       from = (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
       if (from + length > size) disk.diskHealth.checkSpace();
+      disk.files.noteWriter(file.id, thread.process.pid);
       disk.files.beforeWrite(handle, from, from + length);
       return thread.execute();
     });

@@ -6,6 +6,7 @@ import { lstatSync, openSync, type Stats } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DataLoss, Losses } from '../../../nemesis/host.ts';
 import type { FileOperation } from '../../../nemesis/moments/moment.ts';
+import type { SettleScope } from '../../../platform/disk/command-writes.ts';
 import { errnoOf } from '../../../platform/disk/errno.ts';
 import { Files } from '../../../platform/disk/files.ts';
 import { OperationGate } from '../../../platform/disk/gate.ts';
@@ -56,9 +57,9 @@ export class TracedDisk {
     this.#threads = threads;
   }
 
-  makeDurable(): void {
-    this.files.makeDurable();
-    this.mappedFiles.onSync();
+  makeDurable(scope: SettleScope): void {
+    this.files.makeDurable(scope);
+    if (scope !== 'commands') this.mappedFiles.onSync();
     this.gate.restartTrace();
   }
 

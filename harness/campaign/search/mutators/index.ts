@@ -2,6 +2,7 @@ import type { SearchSpace } from '../../space/space.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
 import { FunctionTriggerMutator } from './at-function.ts';
 import { MarkTriggerMutator } from './at-mark.ts';
+import { UnsyncedFileMutator } from './at-unsynced-file.ts';
 import { branchMutator } from './branch.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
@@ -16,5 +17,6 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     new MarkTriggerMutator(),
     new FileOperationMutator(),
     new FunctionTriggerMutator(),
+    new UnsyncedFileMutator(),
   ];
 }

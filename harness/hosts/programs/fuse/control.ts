@@ -2,14 +2,15 @@
 import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
+import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 
 export interface DiskCalls {
   /** Sets the disk fault. Responds once all earlier failures have been returned to the program. */
   trouble(diskFault: DiskFault | null): void;
   counters(): DiskCounters;
-  /** Makes all current data durable. Used at the end of setup. */
-  settle(): void;
+  /** Makes data durable, and restarts the trace of file operations. */
+  settle(scope: SettleScope): void;
   /** Undoes unsynced changes. Every request then fails until `powerOn`. */
   powerOff(loses: Losses, seed: number): DataLoss;
   failWaitingSyncs(): void;

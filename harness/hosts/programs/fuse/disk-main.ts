@@ -34,8 +34,8 @@ const requests = new FuseRequestHandler({ files, health: diskHealth, gate: opera
 const { ready, refuse } = serveHost<DiskCalls>({
   trouble: (diskFault) => diskHealth.setFault(diskFault),
   counters: () => diskHealth.counters,
-  settle() {
-    files.makeDurable();
+  settle(scope) {
+    files.makeDurable(scope);
     operationGate.restartTrace();
   },
   powerOff(loses, seed) {

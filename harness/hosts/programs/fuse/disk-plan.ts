@@ -17,6 +17,8 @@ export interface DiskPlan {
   readonly syncLatency: number;
   /** A plan with `disk` or `flip` faults and no `power-loss` gets a power loss with each crash. */
   readonly isCrashPowerLoss: boolean;
+  /** Whether a power loss can undo what the program wrote during start-up and `prepare`. */
+  readonly hasUnsyncedStartup?: boolean;
 }
 
 export function plannedMoments(planned: readonly (NemesisEntry | ScheduledFault)[]): Moment[] {

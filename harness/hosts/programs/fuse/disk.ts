@@ -12,6 +12,7 @@ import { builtModule } from '../../../../platform/node/built.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
 import { HelperProcess } from '../nodes/helper.ts';
 import type { DiskCalls } from './control.ts';
+import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 import { syncFilterCommandPrefix } from '../../../../platform/disk/sync-filter.ts';
 
@@ -78,9 +79,9 @@ export class Disk {
     return this.#helper.call('counters');
   }
 
-  /** Makes all current data durable. Used after setup, whose programs rarely sync. */
-  async settle(): Promise<void> {
-    await this.#helper.call('settle');
+  /** Makes data durable. Used after setup, whose programs rarely sync. */
+  async settle(scope: SettleScope = 'all'): Promise<void> {
+    await this.#helper.call('settle', scope);
   }
 
   /**

@@ -92,7 +92,7 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
       wrapper: [],
       trouble: async (diskFault) => request('trouble', node, diskFault),
       counters: async () => request('diskCounters', node),
-      settle: async () => request('settle', node),
+      settle: async (scope = 'all') => request('settle', node, scope),
       powerOff: async (loses = 'unsynced', seed = 0) => request('powerOff', node, loses, seed),
       failWaitingSyncs: async () => request('failWaitingSyncs', node),
       powerOn: async () => request('powerOn', node),

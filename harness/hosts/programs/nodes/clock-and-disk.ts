@@ -2,6 +2,7 @@
 import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../../nemesis/host.ts';
 import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock/clock.ts';
+import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 
 export interface ClockAndDiskOptions {
@@ -48,8 +49,8 @@ export class ClockAndDisk {
   }
 
   /** Makes the data written during setup durable, because few programs sync it. */
-  async makeDurable(): Promise<void> {
-    await this.#disk?.settle();
+  async makeDurable(scope: SettleScope): Promise<void> {
+    await this.#disk?.settle(scope);
   }
 
   /** Simulates a power loss on the disk. Call after the program was sent SIGKILL. */

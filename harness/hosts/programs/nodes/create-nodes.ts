@@ -59,6 +59,7 @@ export async function createNodes(
       sandbox,
       user,
       disk,
+      hasUnsyncedStartup: disks.hasUnsyncedStartup === true,
       boot,
       backingFolder: resolve(logs, 'data'),
       isRestored: copy?.kind === 'restore',

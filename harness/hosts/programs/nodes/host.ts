@@ -28,6 +28,7 @@ import { rethrowAsSetupError } from '../../prepare.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { uniformRandom } from '../../../../platform/os/random.ts';
 import { setTimer } from '../../../../platform/os/timer.ts';
+import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import { backdateFiles, startupSteps } from './cluster-copy.ts';
@@ -131,7 +132,7 @@ class ProgramHost implements Host {
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
     await untilAborted(this.#startNodes(nodes), this.#signal);
-    await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.makeDurable()));
+    await this.#makeDurable(this.#options.disks.hasUnsyncedStartup === true ? 'commands' : 'all');
     for (const { function: name, node } of this.#options.moments ?? []) {
       const problem =
         name && this.#backend.functions?.problemWith(name, node === undefined ? this.nodes : [node]);
@@ -154,7 +155,11 @@ class ProgramHost implements Host {
         nodes,
       );
     await runStartupPhase('forming', this, async () => {
-      await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
+      await startInOrder(program, nodes, this.#readiness, async (job) => {
+        await this.#containers.runJob(job);
+        // A job is part of the plan, and may write into the volume of any node.
+        if (this.#options.disks.hasUnsyncedStartup === true) await this.#makeDurable('before-startup');
+      });
       if (steps.settle) await watching(program.settle?.(env, this.#runOnNode, options));
       await this.#readiness.awaitAtStart(nodes);
     });
@@ -166,6 +171,10 @@ class ProgramHost implements Host {
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
+  }
+
+  #makeDurable(scope: SettleScope): Promise<unknown> {
+    return Promise.all([...this.#nodes.values()].map(({ clockAndDisk }) => clockAndDisk.makeDurable(scope)));
   }
 
   /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */

@@ -8,6 +8,7 @@ import type { Command, NodeProgram, ProgramNode as Described } from '../../../..
 import type { NodeContainer } from '../containers/node-container.ts';
 import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
+import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
@@ -36,6 +37,8 @@ export interface ProgramNodeOptions {
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
   readonly disk: NodeDisk | undefined;
+  /** Whether the program's own writes during start-up stay unsynced. */
+  readonly hasUnsyncedStartup?: boolean;
   readonly boot: NodeBoot | undefined;
   /** The absolute path of the data folder, bypassing `disk`. */
   readonly backingFolder: string;
@@ -154,6 +157,8 @@ export class ProgramNode {
       await this.#writeFiles(program.files?.(description) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
+      if (this.#options.hasUnsyncedStartup === true && !this.hasStarted)
+        await this.clockAndDisk.makeDurable('before-startup');
       await this.#options.awaitTurn?.();
       this.#hasLoggedReadyLine = false;
       this.#startedAt = performance.now();
@@ -289,7 +294,8 @@ export class ProgramNode {
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
     this.#lifecycle.checkNotStopped();
-    const { argv, env = {} } = this.#commandInNode(command);
+    const mark = this.#options.hasUnsyncedStartup === true && { [PLAN_COMMAND_VARIABLE]: '1' };
+    const { argv, env = {} } = this.#commandInNode({ ...command, env: { ...command.env, ...mark } });
     return this.#machine.run(argv, {
       cwd: this.#options.description.data,
       env,

@@ -75,7 +75,10 @@ async function startHost(
     planFolder: (described ?? extension)?.folder,
     withCredentials: createCredentialInjector({ folder: '/', ...(described ?? extension) }),
     moments: plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]),
-    disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
+    disks: {
+      ...diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
+      hasUnsyncedStartup: plan.unsyncedStartup === true,
+    },
   });
 }
 
