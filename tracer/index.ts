@@ -59,6 +59,7 @@ export {
   REFUSED_CALL_MESSAGE,
   STEPS_FILE,
   SUMMARY_FILE,
+  TEST_REPORT_FILE,
   TRACER_FOLDER,
   type FolderAlias,
   type TracerEnd,

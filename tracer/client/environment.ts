@@ -39,7 +39,10 @@ const PUBLIC_VALUES: readonly (readonly [name: RegExp, value: RegExp])[] = [
 
 /** Variables that differ between two terminals or two CI jobs on one machine. */
 const VOLATILE_VARIABLES =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*|FAULTLINE_CALL_LOG)$/;
+  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*|FAULTLINE_CALL_LOG)$/;
+/** Those that GitLab and Woodpecker define. Other names that start with `CI_` are the user's own. */
+const CI_JOB_VARIABLES =
+  /^CI_(API|APPLICATION|BUILDS?|COMMIT|CONCURRENT|CONFIG|DEBUG|DEFAULT|DEPENDENCY|DEPLOY|DISPOSABLE|ENVIRONMENT|EXTERNAL|FORGE|GITLAB|HAS|JOB|KUBERNETES|MACHINE|MERGE|NODE|OPEN|PAGES|PIPELINE|PREV|PROJECT|REGISTRY|RELEASE|REPO|REPOSITORY|RUNNER|SERVER|SHARED|STEP|SYSTEM|TEMPLATE|TRIGGER|UPSTREAM|WORKFLOW|WORKSPACE)(_|$)/;
 /** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 const PREFERENCE_VARIABLE = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
@@ -56,7 +59,7 @@ const PATH_PADDING = { unit: 2048, reserve: 1024 } as const;
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
   const keptVariables = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
-    .filter(([name]) => !VOLATILE_VARIABLES.test(name))
+    .filter(([name]) => !VOLATILE_VARIABLES.test(name) && !CI_JOB_VARIABLES.test(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(keptVariables);
 }

@@ -43,6 +43,8 @@ export const MAX_CPUS = 64;
 export const SUMMARY_FILE = 'lockstep.json';
 /** What a command reported through an Antithesis SDK. Absent if it reported nothing. */
 export const ASSERTIONS_FILE = 'assertions.jsonl';
+/** A file of this name that a command writes in `TRACER_FOLDER` is saved in the run's folder. */
+export const TEST_REPORT_FILE = 'test-report';
 export const STEPS_FILE = 'lockstep.steps';
 export const CALLS_FILE = 'lockstep.calls';
 /** Holds the output of a command. */

@@ -31,7 +31,7 @@ import { GoMonitors } from '../schedule/go-monitor.ts';
 import { RandomWalk } from '../schedule/policy.ts';
 import { RunQueue } from '../schedule/run-queue.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
-import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
+import { saveSdkOutput, saveTestReport, SDK_VARIABLES } from './sdk-output.ts';
 import { attachTools } from './tools.ts';
 import { createView, locateCommand } from './view.ts';
 import { writeReport } from '../view/report.ts';
@@ -125,6 +125,7 @@ export class Run {
     this.#memoryFolders.writeBack();
     if (world.view !== undefined) writeReport(world.view);
     if (!isDriver) saveSdkOutput(world.folder, folder);
+    if (!isDriver) saveTestReport(world.folder, folder);
     const summary: TracerSummary = {
       end,
       steps: log.steps,

@@ -2,9 +2,9 @@
  * Collects what the processes of a command report through an Antithesis SDK. They all inherit the same path, and an SDK
  * truncates the file when it starts, so each opening gets a new file.
  */
-import { appendFileSync, lstatSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { appendFileSync, copyFileSync, lstatSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { ASSERTIONS_FILE, TRACER_FOLDER } from '../client/protocol.ts';
+import { ASSERTIONS_FILE, TEST_REPORT_FILE, TRACER_FOLDER } from '../client/protocol.ts';
 
 /** The same in every run, because the environment affects a program's memory. */
 export const SDK_OUTPUT_PATH = join(TRACER_FOLDER, ASSERTIONS_FILE);
@@ -27,4 +27,11 @@ export function saveSdkOutput(privateFolder: string, folder: string): void {
       join(folder, ASSERTIONS_FILE),
       `${readFileSync(join(privateFolder, name), 'utf8').trimEnd()}\n`,
     );
+}
+
+/** Saves the report that a test runner was asked to write. Call after all programs have ended. */
+export function saveTestReport(privateFolder: string, folder: string): void {
+  const path = join(privateFolder, TEST_REPORT_FILE);
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === true)
+    copyFileSync(path, join(folder, TEST_REPORT_FILE));
 }

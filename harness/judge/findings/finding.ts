@@ -23,9 +23,13 @@ export function quotedSignature(finding: Pick<Finding, 'checker' | 'kind'>): str
   return `'${signatureOf(finding).replaceAll("'", "''")}'`;
 }
 
+/** Returns an alias that matches only if all of the signatures are listed, for what used to be several findings. */
+export const allOf = (signatures: readonly string[]): string => signatures.join('\0');
+
 export function matchesAnySignature(finding: Finding, signatures: ReadonlySet<string>): boolean {
   return (
-    signatures.has(signatureOf(finding)) || (finding.aliases ?? []).some((alias) => signatures.has(alias))
+    signatures.has(signatureOf(finding)) ||
+    (finding.aliases ?? []).some((alias) => alias.split('\0').every((part) => signatures.has(part)))
   );
 }
 

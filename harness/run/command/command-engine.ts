@@ -16,6 +16,7 @@ import {
 } from './traced-runs.ts';
 import { folderSeries } from '../../store/seed-folders.ts';
 import { buildTests, needsBuildStep } from '../runners/build/build-tests.ts';
+import { withTestReport } from '../runners/runners.ts';
 import { digestOfSources } from './sources.ts';
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
@@ -51,7 +52,10 @@ export async function prepareCommand(
   signal: AbortSignal,
   cwd = process.cwd(),
 ): Promise<PreparedCommand> {
-  if (!needsBuildStep(argv)) return { argv };
+  if (!needsBuildStep(argv)) {
+    const reporting = withTestReport(argv);
+    return reporting === argv ? { argv } : { argv: reporting, builtBy: argv };
+  }
   const sources = digestOfSources(cwd);
   return { argv: await buildTests(argv, join(parent, 'build'), signal, cwd), builtBy: argv, sources };
 }

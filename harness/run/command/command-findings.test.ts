@@ -9,7 +9,7 @@ import { determineCommandOutcome } from './command-findings.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function signaturesOf(end: TracerEnd | number, output: string, failOnCrash = false): string[] {
+function outcomeOf(end: TracerEnd | number, output: string, failOnCrash = false) {
   const outputFile = join(folder, 'output.log');
   writeFileSync(outputFile, output);
   const run = {
@@ -17,11 +17,15 @@ function signaturesOf(end: TracerEnd | number, output: string, failOnCrash = fal
     folder,
     outputFile,
   };
-  return determineCommandOutcome(run, 1000, failOnCrash).findings.map(signatureOf);
+  return determineCommandOutcome(run, 1000, failOnCrash);
 }
+
+const signaturesOf = (...args: Parameters<typeof outcomeOf>): string[] =>
+  outcomeOf(...args).findings.map(signatureOf);
 
 const GO_PANIC =
   'panic: index out of range [5]\n\ngoroutine 1 [running]:\npanic({0x1, 0x2})\n\t/src/main.go:9 +0x1\n';
+const TAP_FAILURE = '1..2\nnot ok 1 - mail\nok 2 - payment\n';
 const PYTHON_TRACEBACK =
   'Traceback (most recent call last):\n  File "a.py", line 3, in run\n    check()\nAssertionError: 8 != 9\n';
 
@@ -51,37 +55,37 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'failed subtests of Go',
     1,
     '--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/x (0.00s)\n        a_test.go:7: got 3\n    --- FAIL: TestA/y (0.00s)\n        a_test.go:9: too slow\nFAIL\n',
-    ['test: TestA/x: got #', 'test: TestA/y: too slow'],
+    ['test: TestA/x: got # (a_test.go)', 'test: TestA/y: too slow (a_test.go)'],
   ],
   [
     'failed tests of Go with -v',
     1,
     '=== RUN   TestA\n    a_test.go:3: fine\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n    a_test.go:7: lost\n--- FAIL: TestB (0.00s)\nFAIL\n',
-    ['test: TestB: lost'],
+    ['test: TestB: lost (a_test.go)'],
   ],
   [
     'unittest',
     1,
     `FAIL: test_add (a.T.test_add)\n-----\n${PYTHON_TRACEBACK}\nFAILED (failures=1)\n`,
-    ['test: test_add (a.T.test_add): AssertionError: # != #'],
+    ['test: test_add (a.T.test_add): AssertionError: # != # (a.py)'],
   ],
   [
     'pytest',
     1,
     'FAILED a.py::test_x - assert 1 == 2\nFAILED a.py::test_y\n2 failed in 0.03s\n',
-    ['test: a.py::test_x: assert # == #', 'test: a.py::test_y'],
+    ['test: a.py::test_x: assert # == # (a.py)', 'test: a.py::test_y: failed without a message (a.py)'],
   ],
   [
     'CTest',
     8,
     'The following tests did not run:\n\t  2 - b (Skipped)\n\nThe following tests FAILED:\n\t  1 - a (Failed)\n\t 13 - c (d) (SEGFAULT)    slow\nErrors while running CTest\n',
-    ['test: a: Failed', 'test: c (d): SEGFAULT'],
+    ['test: a failed', 'test: c (d) ended with SEGFAULT'],
   ],
   [
     'Jest',
     1,
     'FAIL ./a.test.js\n  ● Console\n\n    console.log\n\n  ● queue › keeps order\n\n    lost\n\n  ● b\n\n    TypeError: no\n\nTests:       2 failed, 2 total\n',
-    ['test: queue › keeps order: lost', 'test: b: TypeError: no'],
+    ['test: queue › keeps order: lost (a.test.js)', 'test: b: TypeError: no (a.test.js)'],
   ],
   [
     'Vitest',
@@ -99,44 +103,95 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'Maven',
     1,
     '[ERROR] Tests run: 2, Failures: 1, Errors: 1, Skipped: 0, Time elapsed: 0.1 s <<< FAILURE! -- in a.T\n[ERROR] a.T.add -- Time elapsed: 0.01 s <<< FAILURE!\njava.lang.AssertionError: lost\n[ERROR] get  Time elapsed: 0.01 s  <<< ERROR!\n[ERROR] Tests run: 2, Failures: 1, Errors: 1, Skipped: 0\n',
-    ['test: a.T.add: java.lang.AssertionError: lost', 'test: get'],
+    ['test: a.T.add: java.lang.AssertionError: lost', 'test: get: failed without a message'],
   ],
   [
     'Gradle',
     1,
     '> Task :test FAILED\nQueueTest > add() FAILED\nQueueTest > get() FAILED\n\n3 tests completed, 2 failed\n',
-    ['test: QueueTest > add()', 'test: QueueTest > get()'],
+    [
+      'test: QueueTest > add(): failed without a message',
+      'test: QueueTest > get(): failed without a message',
+    ],
   ],
-  ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ["test: c: 'lost'"]],
+  ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ['test: c: lost']],
   [
     'a silent exit after a failed test',
     1,
     '--- FAIL: TestKnown (0.00s)\n    a_test.go:7: lost\n=== RUN   TestExits\n',
-    ['test: TestKnown: lost', 'exit: exit code 1'],
+    ['test: TestKnown: lost (a_test.go)', 'exit: exit code 1'],
   ],
   [
     'a failed test in one program and a silent exit of another',
     1,
-    '--- FAIL: TestKnown (0.00s)\nFAIL\nFAIL a.test in a\nFAIL b.test in b\n',
-    ['test: TestKnown', 'exit: exit code 1: FAIL b.test in b'],
+    '[go test] a.test in a\n--- FAIL: TestKnown (0.00s)\nFAIL\nFAIL a.test in a (exit code 1)\n[go test] b.test in b\nFAIL b.test in b (exit code 1)\n',
+    ['test: TestKnown: failed without a message', 'exit: b.test in b exited with 1'],
   ],
   [
-    'failed tests in two programs',
+    'failed tests in two programs that the first release built',
     1,
     '--- FAIL: TestA (0.00s)\nFAIL\nFAIL a.test in a\n--- FAIL: TestA (0.00s)\nFAIL\nFAIL b.test in b\n',
-    ['test: TestA'],
+    ['test: TestA: failed without a message'],
   ],
   [
     'a test that `node --test` lists again after its summary',
     1,
     '✖ adds (1.2ms)\nℹ fail 1\n\n✖ failing tests:\n\n✖ adds (1.2ms)\n  Error: lost\n',
-    ['test: adds: Error: lost'],
+    ['test: adds: lost'],
   ],
   [
     'a signal after a failed test',
     { kind: 'killed', signal: 'SIGBUS' },
     'test a::b ... FAILED\nrunning\n',
-    ['test: a::b', 'exit: killed by SIGBUS'],
+    ['test: a::b: failed without a message', 'exit: killed by SIGBUS'],
+  ],
+  [
+    'a later step with another exit code',
+    3,
+    `${TAP_FAILURE}the migration is done\n`,
+    ['test: mail: failed without a message', 'exit: exit code 3: the migration is done'],
+  ],
+  [
+    'a later step with the same exit code',
+    1,
+    `${TAP_FAILURE}error: a table is lost\n`,
+    ['test: mail: failed without a message', 'exit: exit code 1: error: a table is lost'],
+  ],
+  [
+    'a script that passes on the failure',
+    1,
+    `${TAP_FAILURE}cleaning up\nSome tests failed!\nnpm error code 1\n`,
+    ['test: mail: failed without a message'],
+  ],
+  [
+    'a recursive make',
+    2,
+    `${TAP_FAILURE}make[1]: *** [Makefile:3: unit] Error 1\nmake[1]: Leaving directory '/a'\nmake: *** [Makefile:9: test] Error 2\n`,
+    ['test: mail: failed without a message'],
+  ],
+  [
+    'two recipes of make -k',
+    2,
+    `error: unused import\nmake: *** [Makefile:2: lint] Error 1\n${TAP_FAILURE}make: *** [Makefile:5: test] Error 1\n`,
+    ['test: mail: failed without a message', 'exit: lint exited with 1: error: unused import'],
+  ],
+  [
+    'a failed test in one package and an exit in another',
+    1,
+    '--- FAIL: TestA (0.00s)\nFAIL\nFAIL\tshop/a\t0.1s\nno database\nFAIL\tshop/b\t0.1s\nFAIL\n',
+    ['test: TestA: failed without a message', 'exit: shop/b failed: no database'],
+  ],
+  [
+    'a crash after a failed assertion of GoogleTest',
+    { kind: 'killed', signal: 'SIGSEGV' },
+    '[==========] Running 1 test from 1 test suite.\n[ RUN      ] A.B\na.cc:3: Failure\nValue of: open\n  Actual: false\n',
+    ['test: A.B: Value of: open (a.cc)', 'exit: killed by SIGSEGV'],
+  ],
+  [
+    'an assertion of testify',
+    1,
+    '--- FAIL: TestA (0.00s)\n    a_test.go:7: \n        \tError Trace:\t/src/a_test.go:7\n        \tError:      \tShould be true\n        \tTest:       \tTestA\nFAIL\n',
+    ['test: TestA: Should be true (a_test.go)'],
   ],
 ])('a command that fails with %s has one finding for each cause', (_, end, output, expected) => {
   expect(signaturesOf(end, output)).toEqual(expected);
@@ -146,4 +201,48 @@ test('a command that passes has no finding, whatever it prints, unless printed c
   const output = `${PYTHON_TRACEBACK}${GO_PANIC}--- FAIL: TestExpected (0.00s)\nok\n`;
   expect(signaturesOf(0, output)).toEqual([]);
   expect(signaturesOf(0, output, true)).toEqual(['crash: panic: index out of range [#]']);
+});
+
+test.each<[string, string, number, number]>([
+  ['Go', '--- SKIP: TestA (0.00s)\n--- PASS: TestB (0.00s)\nPASS', 1, 1],
+  ['Go with only skipped subtests', '--- PASS: TestA (0.00s)\n    --- SKIP: TestA/x (0.00s)\nPASS', 0, 1],
+  ['Go with a filter that selects nothing', 'testing: warning: no tests to run\nPASS', 0, 0],
+  ['Go with only a benchmark', 'testing: warning: no tests to run\nBenchmarkA-2 \t 100\t 5 ns/op', 1, 0],
+  [
+    'Rust',
+    'test result: ok. 0 passed; 0 failed; 2 ignored; 0 measured; 0 filtered out; finished in 0s',
+    0,
+    2,
+  ],
+  ['pytest', '===== 3 passed, 2 skipped in 0.12s =====', 3, 2],
+  ['pytest -q', '2 skipped in 0.01s', 0, 2],
+  ['unittest', 'ss\n---\nRan 2 tests in 0.000s\n\nOK (skipped=2)', 0, 2],
+  ['unittest with a skipped class', 's.\n---\nRan 1 test in 0.000s\n\nOK (skipped=1)', 1, 1],
+  ['unittest with no test', 'Ran 0 tests in 0.000s\n\nOK', 0, 0],
+  ['node --test', '# tests 2\n# pass 0\n# fail 0\n# skipped 2', 0, 2],
+  ['Jest', 'Tests:       2 skipped, 1 passed, 3 total', 1, 2],
+  ['Mocha', '  0 passing (2ms)\n  3 pending', 0, 3],
+  ['GoogleTest', '[  PASSED  ] 0 tests.\n[  SKIPPED ] 1 test, listed below:', 0, 1],
+  ['CTest', '1/2 Test #1: a ....***Skipped   0.00 sec\n2/2 Test #2: b ....   Passed    0.00 sec', 1, 1],
+  ['Maven', '[WARNING] Tests run: 2, Failures: 0, Errors: 0, Skipped: 2', 0, 2],
+  [
+    'Go with cached verbose output',
+    '=== RUN   TestA\n--- PASS: TestA (0.00s)\nPASS\nok  \tshop\t(cached)',
+    0,
+    0,
+  ],
+  ['Go without -v', 'ok  \tshop\t0.01s\n?   \tshop/a\t[no test files]', 1, 0],
+  ['a Go program whose TestMain exits', '[go test] shop.test in .\nno database', 0, 0],
+  ['a Rust target with its own harness', '[cargo test] shop-1a in .\nall well', 1, 0],
+  ['pytest that exits in a test', '===== test session starts =====\na.py ', 0, 0],
+])('a seed of %s passes only if a test is seen to have run', (_, output, passed, skippedTests) => {
+  expect(outcomeOf(0, output)).toMatchObject({ status: passed > 0 ? 'passed' : 'skipped', skippedTests });
+});
+
+test('a program that is not a test runner passes without counts', () => {
+  expect(outcomeOf(0, 'OK\n3 skipped records\n...\nPASS\n0 errors in 1.2s')).toEqual({
+    status: 'passed',
+    reason: 'exit code 0',
+    findings: [],
+  });
 });

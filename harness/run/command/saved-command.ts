@@ -64,7 +64,7 @@ export interface SavedCommand {
   readonly cwd: string;
   readonly seed: number;
   readonly settings: SeedSettings;
-  /** The user's command, if it built what `argv` runs. */
+  /** The user's command, if it built what `argv` runs, or if `argv` has further options for its test runner. */
   readonly builtBy?: readonly string[];
   readonly goTest?: SavedGoTest;
   /** The digest of the sources at the time of the build, if there was one. */

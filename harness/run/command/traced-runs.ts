@@ -13,6 +13,7 @@ import type { ReplaySettings } from '../plan/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../plan/sandbox/surroundings.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { testContextWriter } from '../runners/read-reports.ts';
 import { hasCommandPassed } from './command-findings.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
@@ -106,6 +107,7 @@ export function createTracedRuns(
     referenceTime,
     ...(cwd && { cwd }),
   };
+  const saveTestContext = testContextWriter(cwd ?? process.cwd(), replaying.recording);
   const configured = holdOptionsOf(settings);
   const notes = new HoldNotes(configured);
   const recordedLoops =
@@ -147,6 +149,7 @@ export function createTracedRuns(
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
         const run = { ...summary, folder, outputFile };
+        saveTestContext(argv, run);
         return { ...run, hasPassed: hasCommandPassed(run, settings.failOnCrash === true) };
       });
     } finally {

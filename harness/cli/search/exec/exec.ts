@@ -8,6 +8,7 @@ import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import { listedFindings } from '../../../campaign/tests/test-findings.ts';
 import { openCommand, type CommandDetails, type CommandSubject } from '../../../run/command/subject.ts';
 import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
+import { testNotes } from '../../../run/command/command-findings.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
 import { BuildError } from '../../../run/runners/build/build-tests.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
@@ -99,7 +100,7 @@ async function runAndReport(
     signal,
     listener: progress,
     rerunCommand: ({ seed }) => formatExecCommand(argv, seed, options),
-    notes: () => [...crashNotes(results), ...skipNotes(results)],
+    notes: () => [...crashNotes(results), ...skipNotes(results), ...testNotes(argv, results)],
     onRun({ outcome: { details: run }, status }, { tally }) {
       results.push({ ...run, result: status });
       const isListed =

@@ -2,12 +2,12 @@
 import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { tracedEnvironment, variablesMatching, type FolderAlias } from '../../../../tracer/index.ts';
-import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { inheritedVariablePatterns } from '../../../plan/schema/inherit-field.ts';
 import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '../../../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../../../store/surroundings.ts';
+import { commandEnvironment } from '../../runners/variables.ts';
 import type { ReplaySettings } from '../executor.ts';
 
 type EnvironmentVariables = Readonly<Record<string, string>>;
@@ -70,7 +70,7 @@ export function recordCommandSurroundings(
     folder,
     isTraced: true,
   });
-  const { env, record } = tracedEnvironment(applyFolderAlias(sandboxEnvironment(), alias), {
+  const { env, record } = tracedEnvironment(applyFolderAlias(commandEnvironment(), alias), {
     recordedEnvironment: surroundings?.environment,
     usesOwnVariables: replaySettings.usesOwnVariables,
     isCommand: true,
@@ -94,7 +94,7 @@ export function recordCommandSurroundings(
 export function usesPlaceholderValues(recording: string): boolean {
   const recordedEnvironment = readSurroundings(recording)?.environment;
   const [defaultEnvironment, ownEnvironment] = [false, true].map((usesOwnVariables) =>
-    JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recordedEnvironment, usesOwnVariables }).env),
+    JSON.stringify(tracedEnvironment(commandEnvironment(), { recordedEnvironment, usesOwnVariables }).env),
   );
   return defaultEnvironment !== ownEnvironment;
 }

@@ -48,13 +48,14 @@ export async function buildTests(
         HELPER_VARIABLE.test(name) ? hashOfFile(path) : [],
       ),
     );
-    const neutralScript = scriptFor(programs, identityOf);
+    const neutralScript = scriptFor(programs, cwd, identityOf);
     const build = resolve(folder, shortHash([neutralScript, ...helpers].join('\n')));
     const holdsValues = (): boolean =>
       holdsInheritedValue(Buffer.from(neutralScript)) ||
       programs.some(({ file }) => holdsInheritedValue(readFileSync(file)));
     install(
       programs,
+      cwd,
       build,
       command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined),
     );
@@ -64,7 +65,12 @@ export async function buildTests(
 }
 
 /** With `privateFolder`, the build's own folder only refers to the script and the programs. */
-function install(programs: readonly TestProgram[], build: string, privateFolder: string | undefined): void {
+function install(
+  programs: readonly TestProgram[],
+  cwd: string,
+  build: string,
+  privateFolder: string | undefined,
+): void {
   const home = privateFolder === undefined ? build : join(privateFolder, outsideName(build));
   // The tool overwrites a program that it keeps. The copy is beside it, because it may look for files there.
   const pathOf = (program: TestProgram): string =>
@@ -77,7 +83,7 @@ function install(programs: readonly TestProgram[], build: string, privateFolder:
     build,
     [
       ...programs.map((program) => ({ path: pathOf(program), source: program.file })),
-      { path: script, text: scriptFor(programs, pathOf) },
+      { path: script, text: scriptFor(programs, cwd, pathOf) },
       ...(isPrivate ? [{ path: join(build, SCRIPT_FILE), text: `. ${shellWord(script)}\n` }] : []),
     ],
     [...(isPrivate ? [home] : []), ...new Set(programs.filter(({ isKept }) => isKept).map(pathOf))],

@@ -23,7 +23,7 @@ export interface RecordedProgram {
 }
 
 /** What the output of a program must show: the results of Go tests or of Rust tests, or nothing for a doc test. */
-export type ProgramKind = 'go test' | 'cargo test' | 'doc test';
+export type ProgramKind = 'go test' | 'cargo test' | 'nextest' | 'doc test';
 
 export interface TestProgram extends Omit<RecordedProgram, 'id'> {
   /** Absent for `go run` and `cargo run`. */

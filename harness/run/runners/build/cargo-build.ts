@@ -81,7 +81,7 @@ function asNextestProgram(program: RecordedProgram): TestProgram {
   const test = program.args[program.args.indexOf('--exact') + 1];
   return {
     ...program,
-    kind: 'cargo test',
+    kind: 'nextest',
     title: `${program.name} ${test}`,
     variables: Object.fromEntries(variables),
   };

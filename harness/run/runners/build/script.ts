@@ -3,16 +3,31 @@ import { relative } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import type { TestProgram } from './build-tool.ts';
 
-/** `pathOf` returns where a program is installed. */
+/** Precedes the output of each program. The one before it may have left its last line unfinished. */
+export const PROGRAM_HEADING = /\[(go test|cargo test|nextest|doc test)\] (.+? in (.+))$/;
+const PROGRAM_FAILURE = /FAIL (.+ in .+) \(exit code (\d+)\)$/;
+
+export function parseHeading(line: string): { kind: string; label: string; folder: string } | undefined {
+  const [, kind, label = '', folder = ''] = PROGRAM_HEADING.exec(line) ?? [];
+  return kind === undefined ? undefined : { kind, label, folder };
+}
+
+export function parseFailure(line: string): { label: string; code: number } | undefined {
+  const [, label, code] = PROGRAM_FAILURE.exec(line) ?? [];
+  return label === undefined ? undefined : { label, code: Number(code) };
+}
+
+/** `folder` is where the user ran the tool. `pathOf` returns where a program is installed. */
 export function scriptFor(
   programs: readonly TestProgram[],
+  folder: string,
   pathOf: (program: TestProgram) => string,
 ): string {
   const lines = programs.flatMap((program) => {
     const { kind, name, title = name, cwd, mustFail } = program;
     const command = commandFor(program, pathOf(program));
     if (kind === undefined) return [command];
-    const label = `${title} in ${relative('.', cwd) || '.'}`;
+    const label = `${title} in ${relative(folder, cwd) || '.'}`;
     const heading = `printf '%s\\n' ${shellWord(`[${kind}] ${label}`)}`;
     const failure = `printf 'FAIL %s (exit code %s)\\n' ${shellWord(label)} $status`;
     if (mustFail === true)

@@ -1,5 +1,5 @@
-/** Recognizes the failed tests in the output of common test runners. */
-import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
+/** The first release's reader of failed tests. It must not change, because `released-signatures.ts` needs its guesses. */
+import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
 
 export interface FailedTest {
   readonly name: string;
@@ -17,7 +17,7 @@ interface RunnerFormat {
   readonly end: RegExp;
 }
 
-export interface FailedTests {
+interface FailedTests {
   readonly tests: readonly FailedTest[];
   /** Whether the failed tests explain the exit code. They do not if a runner ended before its last test. */
   readonly isComplete: boolean;

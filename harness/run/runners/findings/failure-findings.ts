@@ -1,0 +1,145 @@
+/** The findings of a command that has failed: one for each failure of a test, and one for each exit that those do not explain. */
+import { findCrashReports, type CrashReport } from '../../../../checkers/run/crashes/crash-reports.ts';
+import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
+import { anomalyKindFromOutput } from '../../../../checkers/run/crashes/log-template.ts';
+import { signatureOf } from '../../../judge/findings/finding.ts';
+import type { SeedFinding } from '../../command/engine.ts';
+import { kindOfMessage } from '../../command/message-pattern.ts';
+import { outputLines, type RunOutput, type TestResults } from '../read-reports.ts';
+import type { FailedProgram, Line, TestFailure } from '../runner.ts';
+import type { Sources } from '../sources.ts';
+import { withCause, type ExitCause } from './exit-cause.ts';
+import { ReleasedSignatures } from './released-signatures.ts';
+import { findUnexplained, lastLinesOf, type Exit } from './unexplained-exits.ts';
+
+/** How the command ended, if it did not stall. */
+export interface CommandExit {
+  /** Undefined if a signal killed it. */
+  readonly code: number | undefined;
+  readonly description: string;
+}
+
+const MAX_DETAIL_LENGTH = 120;
+
+export const crashFinding = ({ text, template }: CrashReport): SeedFinding => ({
+  checker: 'crash',
+  kind: template,
+  summary: text,
+});
+
+export const templateOfCrash = (text: string): string => anomalyKindFromOutput(formatLogLine(text.trim()));
+
+/** `crashes` are all reports in the output. Returns at least one finding if the command has exited. */
+export function failureFindings(
+  run: RunOutput,
+  exit: CommandExit | undefined,
+  { reports, sources }: TestResults,
+  crashes: readonly CrashReport[],
+): readonly SeedFinding[] {
+  const failures = reports.flatMap((report) => report.failures);
+  const programs = reports.flatMap((report) => report.programs);
+  const command: Exit = { ending: exit?.code ?? 'killed', from: 0, to: Infinity, isTest: false };
+  const tails = lastLinesOf([command, ...programs], outputLines(run));
+  const released = new ReleasedSignatures(outputLines(run), {
+    exit,
+    tail: tails.get(command)!,
+    crashes,
+    failures,
+    programs,
+  });
+  const ofTests = [
+    ...failures.flatMap((failure) => failure.crashes ?? []),
+    ...reports.flatMap((report) => report.expectedCrashes),
+  ];
+  const explained = new Set(ofTests.map(templateOfCrash));
+  const lastCrash = (list: readonly CrashReport[]) =>
+    list.findLast(({ template }) => !explained.has(template));
+
+  const testFindings = failures.map((failure) => {
+    const { finding, signatureWithoutPlace } = testFinding(failure, sources);
+    return {
+      ...finding,
+      aliases: [
+        signatureWithoutPlace,
+        ...released.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash)),
+      ],
+    };
+  });
+  const causes: (ExitCause | undefined)[] = [];
+  const programFindings = programs.flatMap((program) => {
+    const tail = tails.get(program)!;
+    const found = findUnexplained(program, tail, lastCrash(crashesIn(tail)), reports);
+    if (found === undefined) return [];
+    causes.push(found.cause);
+    return [{ ...programFinding(program, found.cause), aliases: released.ofExit(program, found.cause) }];
+  });
+  const found = exit && findUnexplained(command, tails.get(command)!, lastCrash(crashes), reports);
+  const exitFindings =
+    exit === undefined || found === undefined
+      ? []
+      : [
+          {
+            checker: 'exit',
+            ...withCause(exit.description, found.cause),
+            aliases: released.ofExit(undefined, found.cause),
+          },
+        ];
+  for (const cause of [...causes, found?.cause])
+    if (cause?.crash !== undefined) explained.add(cause.template);
+  const otherCrashes = crashes.filter(({ template }) => !explained.has(template)).map(crashFinding);
+  return withoutRepetitions([...testFindings, ...programFindings, ...exitFindings, ...otherCrashes]);
+}
+
+/** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */
+export function testFinding(
+  failure: TestFailure,
+  sources: Sources,
+): { finding: SeedFinding; signatureWithoutPlace: string } {
+  const [test, message] = [formatLogLine(failure.test), formatLogLine(failure.message)];
+  const location = sources.locate(failure);
+  const kind = `${test}: ${kindOfMessage(message) || 'failed without a message'}`;
+  const detail = failure.detail ?? '';
+  const shownDetail = formatLogLine(
+    detail.length > MAX_DETAIL_LENGTH ? `${detail.slice(0, MAX_DETAIL_LENGTH)}…` : detail,
+  );
+  return {
+    finding: {
+      checker: 'test',
+      kind: location === undefined ? kind : `${kind} (${formatLogLine(location.mark)})`,
+      summary:
+        message === '' ? `${test} failed` : `${test} failed: ${message}${shownDetail && ` · ${shownDetail}`}`,
+      ...(location && { place: formatLogLine(location.place) }),
+    },
+    signatureWithoutPlace: signatureOf({ checker: 'test', kind }),
+  };
+}
+
+function programFinding(
+  { name: rawName, isTest, ending }: FailedProgram,
+  cause: ExitCause | undefined,
+): SeedFinding {
+  const name = formatLogLine(rawName);
+  const how =
+    typeof ending === 'number'
+      ? `exited with ${ending}`
+      : ending === 'failed'
+        ? ending
+        : `ended with ${formatLogLine(ending)}`;
+  return { checker: isTest ? 'test' : 'exit', ...withCause(`${name} ${how}`, cause) };
+}
+
+function crashesIn(tail: readonly Line[]): readonly CrashReport[] {
+  return findCrashReports(tail.map(({ text }) => text)).map((crash) => ({
+    ...crash,
+    line: tail[crash.line - 1]!.number,
+  }));
+}
+
+/** A failure in a loop is one finding, and some runners list their failures twice. */
+function withoutRepetitions(findings: readonly SeedFinding[]): readonly SeedFinding[] {
+  const seen = new Set<string>();
+  return findings.filter((finding) => {
+    const key = `${signatureOf(finding)}\n${finding.place}`;
+    return !seen.has(key) && seen.add(key);
+  });
+}

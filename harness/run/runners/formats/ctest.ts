@@ -1,0 +1,38 @@
+/** The output of CTest, in which the output of each failed test follows its result. */
+import type { TestRunner } from '../runner.ts';
+import { programName } from './command-line.ts';
+
+const RESULT = /^ *\d+\/\d+ Test +#(\d+): .*?(?: Passed +[\d.]+ sec|\*\*\*(.*?) +[\d.]+ sec)$/;
+const START = /^ +Start +(\d+): /;
+const TOTAL = /^\d+% tests passed/;
+/** CTest lists the failures after its last test, each with how it ended and then its labels. */
+const LISTED_FAILURE = /^\t *(\d+) - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/;
+
+export const CTEST: TestRunner = {
+  name: 'ctest',
+  sign: /^Test project \/|^ *\d+\/\d+ Test +#\d+: |^No tests were found!!!|^The following tests FAILED:/,
+  exitCodes: [8],
+  matches: (argv) => programName(argv) === 'ctest',
+  read({ lines }, report) {
+    const spans = new Map<string, { from: number; to: number }>();
+    let open: { from: number; to: number } | undefined;
+    for (const { text, number } of lines) {
+      const result = RESULT.exec(text);
+      if (open !== undefined) open.to = number;
+      if (result !== null || START.test(text) || TOTAL.test(text)) open = undefined;
+      if (result !== null) {
+        const [, id, status] = result;
+        if (status === undefined) report.passed++;
+        else if (/^(?:Skipped|Not Run \(Disabled\))/.test(status)) report.skipped++;
+        else spans.set(id!, (open = { from: number, to: number + 1 }));
+      }
+      const [, id, name, status] = LISTED_FAILURE.exec(text) ?? [];
+      if (name !== undefined) {
+        const ending = status === 'Failed' ? 'failed' : status!;
+        const span = spans.get(id!) ?? { from: number - 1, to: number };
+        report.failProgram({ name, isTest: true, ending, ...span, releasedName: name });
+      }
+      if (name !== undefined || TOTAL.test(text) || text === 'Errors while running CTest') report.end(number);
+    }
+  },
+};

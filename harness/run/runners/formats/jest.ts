@@ -1,0 +1,89 @@
+/** The JSON report of Jest, or else its output. Both describe a failure in the same text. */
+import { stripVTControlCharacters } from 'node:util';
+import { z } from 'zod';
+import type { Line, TestReport, TestRunner } from '../runner.ts';
+import { blocksOf, linesBefore, linesOf, splitMessage } from './blocks.ts';
+import { programName, withOptions } from './command-line.ts';
+import { stackPlaces } from './stack-frames.ts';
+
+const FILE_RESULT = /^ ?(?:FAIL|PASS) +(?:\S+ +)??(\S+\.\w+)(?: \(.*\))?$/;
+const FAILURE = /^ {2}● (.+)/;
+const TOTALS = /^Tests: +\d+ .*total$/;
+/** The source excerpt or the stack, which follow the message. */
+const AFTER_MESSAGE = /^\s+(?:at |>? *\d+ \|)/;
+
+/** Vitest writes the same format, with the errors only in `failureMessages`. */
+const jsonReportSchema = z.object({
+  numPassedTests: z.number(),
+  numPendingTests: z.number(),
+  testResults: z.array(
+    z.object({
+      name: z.string(),
+      message: z.string(),
+      assertionResults: z.array(
+        z.object({
+          ancestorTitles: z.array(z.string()),
+          title: z.string(),
+          failureMessages: z.array(z.string()).nullish(),
+        }),
+      ),
+    }),
+  ),
+});
+
+export const JEST: TestRunner = {
+  name: 'Jest',
+  sign: /^Test Suites: +\d+ |^Tests: +\d+ .*total$|^No tests found, exiting with code|^ {2}● .* › /,
+  exitCodes: [1],
+  matches: (argv) => /^jest(?:\.js)?$/.test(programName(argv)),
+  withReportFile: (argv, file) =>
+    argv.some((word) => /^--(?:json|outputFile|listTests|showConfig)/.test(word))
+      ? argv
+      : withOptions(argv, '--json', `--outputFile=${file}`),
+  read({ lines, reportFile }, report) {
+    const json = readJsonReport(reportFile, report);
+    if (json === undefined) return readFailures(lines, undefined, report);
+    for (const { name, message } of json) {
+      const text = linesOf(stripVTControlCharacters(message));
+      readFailures(
+        text.map((line) => ({ ...line, number: 1 })),
+        name,
+        report,
+      );
+    }
+    for (const { number } of lines) report.end(number);
+  },
+};
+
+/** Adds the counts of a JSON report, and returns its files. */
+export function readJsonReport(text: string | undefined, report: TestReport) {
+  let json: z.infer<typeof jsonReportSchema>;
+  try {
+    json = jsonReportSchema.parse(JSON.parse(text ?? ''));
+  } catch {
+    return undefined;
+  }
+  report.passed += json.numPassedTests;
+  report.skipped += json.numPendingTests;
+  report.end(1);
+  return json.testResults;
+}
+
+function readFailures(lines: Iterable<Line>, firstFile: string | undefined, report: TestReport): void {
+  let file = firstFile;
+  for (const { heading, body } of blocksOf(lines, (text) =>
+    [FILE_RESULT, FAILURE, TOTALS].some((one) => one.test(text)),
+  )) {
+    const { text, number } = heading;
+    file = FILE_RESULT.exec(text)?.[1] ?? file;
+    const test = FAILURE.exec(text)?.[1];
+    if (TOTALS.test(text)) {
+      report.addCounts(text);
+      report.end(number + linesBefore(body, /^(?!Snapshots:|Time:|Ran all|Test results)/).length);
+    } else if (test !== undefined && test !== 'Console') {
+      const own = linesBefore(body, /^\S/);
+      const places = [...stackPlaces(own), ...(file === undefined ? [] : [{ file }])];
+      report.fail({ test, ...splitMessage(linesBefore(own, AFTER_MESSAGE)), places, line: number });
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/** The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. */
+import { basename } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { TestReport, TestRunner } from '../runner.ts';
+import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
+import { programName } from './command-line.ts';
+import { readJsonReport } from './jest.ts';
+import { javascriptPlaces, stackPlaces } from './stack-frames.ts';
+
+/** A project's name is between bars, or between spaces if it has a color. */
+const FAILURE = /^ FAIL {2}(?:\|(.+?)\| | (\S+) {2})?(.+)/;
+const UNHANDLED_ERROR = /^⎯+ (Unhandled (?:Rejection|Error)|Uncaught Exception) ⎯+$/;
+const TOTALS = /^ +Tests {2}(?:\d+ |no tests)/;
+const FRAME = /^ ❯ /;
+
+export const VITEST: TestRunner = {
+  name: 'Vitest',
+  sign: /^ RUN {2}v\d+\.\d+|^ Test Files {2}|^No test files found, exiting with code/,
+  exitCodes: [1],
+  matches: (argv) => /^vitest(?:\.mjs)?$/.test(programName(argv)),
+  // A reporter on the command line would replace those of the configuration.
+  withReportFile: (argv, file) =>
+    /--reporter[= ](?!default|verbose|dot|tap)/.test(argv.join(' ')) &&
+    !/--outputFile(?!\.)|\bjson\b|(?:^| )-- /.test(argv.join(' '))
+      ? [...argv, '--reporter=json', `--outputFile.json=${file}`]
+      : argv,
+  read({ lines, reportFile }, report) {
+    /** Tests with the same error are listed together above it. */
+    let tests: { test: string; releasedName: string }[] = [];
+    let last = 0;
+    const isHeading = (text: string): boolean =>
+      FAILURE.test(text) || text.startsWith('⎯') || TOTALS.test(text) || text.startsWith(' Test Files ');
+    for (const { heading, body, end } of blocksOf(lines, isHeading)) {
+      const { text, number } = heading;
+      last = end;
+      if (TOTALS.test(text)) report.addCounts(text);
+      if (TOTALS.test(text) || text.startsWith(' Test Files ')) report.end(number);
+      const [, project, coloredProject = project, name = UNHANDLED_ERROR.exec(text)?.[1]] =
+        FAILURE.exec(text) ?? [];
+      if (name === undefined) continue;
+      const test = `${coloredProject === undefined ? '' : `|${coloredProject}| `}${name.replace(/ \[ .* \]$/, '')}`;
+      tests.push({ test, releasedName: text.slice(' FAIL  '.length) });
+      if (body.length === 0) continue;
+      const places = javascriptPlaces(body.filter((line) => FRAME.test(line)));
+      for (const one of tests)
+        report.fail({ ...one, ...splitMessage(linesBefore(body, FRAME)), places, line: number });
+      tests = [];
+    }
+    if (report.ends.length === 0 && readReportFile(reportFile, report)) report.end(last);
+  },
+};
+
+function readReportFile(text: string | undefined, report: TestReport): boolean {
+  const files = readJsonReport(text, report);
+  for (const { name, message, assertionResults } of files ?? []) {
+    const add = (titles: readonly string[], error: string): void => {
+      const lines = stripVTControlCharacters(error).split('\n');
+      const test = [basename(name), ...titles].join(' > ');
+      const places = [...stackPlaces(lines), { file: name }];
+      report.fail({ test, ...splitMessage(linesBefore(lines, /^\s+at /)), places, line: 1 });
+    };
+    if (message !== '') add([], message);
+    for (const { ancestorTitles, title, failureMessages } of assertionResults)
+      for (const error of failureMessages ?? []) add([...ancestorTitles, title], error);
+  }
+  return files !== undefined;
+}

@@ -1,0 +1,101 @@
+/**
+ * Reads what test runners reported in a run, from the run's folder alone. `tests.json` there has what the output does not
+ * say: the runner that the command started, and the answers of the sources.
+ */
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { z } from 'zod';
+import { TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
+import { readLogLines } from '../../judge/logs.ts';
+import { isSafeFile } from '../../store/run-files.ts';
+import { ProjectFiles } from './project-files.ts';
+import { TestReport, type Line } from './runner.ts';
+import { runnerOf, RUNNERS } from './runners.ts';
+import { Sources } from './sources.ts';
+
+const CONTEXT_FILE = 'tests.json';
+const MAX_LINE_LENGTH = 1000;
+const MAX_FILE_BYTES = 256 << 20;
+/** The sources say little about a run that passed, so a long output is not read twice for it. */
+const MAX_PASSED_OUTPUT_BYTES = 1 << 20;
+const ANY_SIGN = new RegExp(RUNNERS.map(({ sign }) => sign.source).join('|'));
+
+const contextSchema = z.object({ runner: z.string().optional(), sources: z.record(z.string(), z.string()) });
+
+export interface RunOutput {
+  readonly folder: string;
+  readonly outputFile: string;
+}
+
+export interface TestResults {
+  /** One for each runner that the command started or whose output it printed. */
+  readonly reports: readonly TestReport[];
+  /** Whether one of them runs tests, which `make` need not. */
+  readonly hasRunner: boolean;
+  readonly sources: Sources;
+}
+
+export function* outputLines({ folder, outputFile }: RunOutput): Generator<Line> {
+  let number = 0;
+  for (const raw of readLogLines(folder, outputFile)) {
+    const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
+    yield { text: text.slice(0, MAX_LINE_LENGTH).trimEnd(), number: ++number };
+  }
+}
+
+export function readTestResults(run: RunOutput): TestResults {
+  const context = readContext(run.folder);
+  return readReports(run, context?.runner, new Sources(context?.sources ?? {}));
+}
+
+/**
+ * Returns a function that writes `tests.json` for a run in `cwd`. A replay gets the answers of its recording, so that an
+ * edit does not change its findings, and none if an earlier release made the recording.
+ */
+export function testContextWriter(
+  cwd: string,
+  recording: string | undefined,
+): (argv: readonly string[], run: RunOutput & { readonly end: TracerEnd }) => void {
+  const recorded = recording === undefined ? { sources: {} } : readContext(recording);
+  const project = new ProjectFiles(cwd);
+  return (argv, run) => {
+    if (recorded === undefined) return;
+    const runner = runnerOf(argv)?.name;
+    const sources = new Sources(recorded.sources, project);
+    const hasPassed = run.end.kind === 'exited' && run.end.code === 0;
+    if (!hasPassed || statSync(run.outputFile).size <= MAX_PASSED_OUTPUT_BYTES)
+      for (const { failures } of readReports(run, runner, sources).reports)
+        for (const failure of failures) sources.locate(failure);
+    const context = { runner, sources: Object.fromEntries(sources.answers) };
+    writeFileSync(join(run.folder, CONTEXT_FILE), `${JSON.stringify(context, null, 2)}\n`);
+  };
+}
+
+function readReports(run: RunOutput, started: string | undefined, sources: Sources): TestResults {
+  const seen = new Set(RUNNERS.filter(({ name }) => name === started));
+  for (const { text } of outputLines(run))
+    if (ANY_SIGN.test(text)) for (const runner of RUNNERS) if (runner.sign.test(text)) seen.add(runner);
+  const reports = [...seen].map((runner) => {
+    const report = new TestReport(runner.exitCodes);
+    const reportFile = runner.name === started ? readRunFile(run.folder, TEST_REPORT_FILE) : undefined;
+    runner.read({ lines: outputLines(run), reportFile, sources }, report);
+    return report;
+  });
+  return { reports, hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true), sources };
+}
+
+function readContext(folder: string): z.infer<typeof contextSchema> | undefined {
+  try {
+    return contextSchema.parse(JSON.parse(readRunFile(folder, CONTEXT_FILE) ?? ''));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined also for an empty file, which a runner leaves if it is killed. */
+function readRunFile(folder: string, name: string): string | undefined {
+  const file = join(folder, name);
+  const isReadable = existsSync(file) && isSafeFile(folder, file) && statSync(file).size <= MAX_FILE_BYTES;
+  return (isReadable && readFileSync(file, 'utf8')) || undefined;
+}

@@ -1,0 +1,115 @@
+/** The interface of a test runner: how to recognize it, and how to read what it reports. */
+import type { Sources } from './sources.ts';
+
+/** A line of output without colors. Numbers start at 1. */
+export interface Line {
+  readonly text: string;
+  readonly number: number;
+}
+
+/** A source location as a runner prints it. */
+export interface Place {
+  readonly file: string;
+  readonly line?: number;
+}
+
+/** One failed assertion, error or panic. A test can have several. */
+export interface TestFailure {
+  readonly test: string;
+  /** One line, which identifies the failure apart from its values. Empty if the runner printed none. */
+  readonly message: string;
+  /** Further text for the reader, such as the compared values. */
+  readonly detail?: string | undefined;
+  /** Where it happened, innermost first. */
+  readonly places: readonly Place[];
+  /** The number of a line of output that reports it. */
+  readonly line: number;
+  /** The text of the crash report that shows the same failure. */
+  readonly crashes?: readonly string[];
+  /** Set if the message may be only a line of the test's log. */
+  readonly isUncertain?: boolean;
+  /** The test's name in the signatures of earlier releases, if it differs. */
+  readonly releasedName?: string;
+}
+
+/** A program that a runner started and that failed. The failures that its output reports may explain that. */
+export interface FailedProgram {
+  readonly name: string;
+  /** Whether the runner regards the program as one test. */
+  readonly isTest: boolean;
+  /** How it ended: its exit code, `failed` if the runner does not show the code, or the runner's word for a crash. */
+  readonly ending: number | string;
+  /** Its output lies between these lines, which are the runner's own. */
+  readonly from: number;
+  readonly to: number;
+  readonly releasedName?: string;
+}
+
+/** Bounds the memory. The exit code counts as unexplained if a report has more. */
+export const MAX_FAILURES = 5000;
+
+/** What one runner has reported in the output of a command, which may have started it several times. */
+export class TestReport {
+  passed = 0;
+  skipped = 0;
+  readonly failures: TestFailure[] = [];
+  readonly programs: FailedProgram[] = [];
+  /** The codes with which the runner exits because of these failures. */
+  readonly exitCodes: Set<number>;
+  /** The ranges of lines with which the runner has ended a report, in ascending order. */
+  readonly ends: { readonly first: number; last: number }[] = [];
+  /** Crash reports that belong to tests that passed. */
+  readonly expectedCrashes: string[] = [];
+  /** Sentences about tests that did not run. */
+  readonly notes = new Set<string>();
+
+  constructor(exitCodes: readonly number[]) {
+    this.exitCodes = new Set(exitCodes);
+  }
+
+  fail(failure: TestFailure): void {
+    if (this.failures.length < MAX_FAILURES) this.failures.push(failure);
+  }
+
+  failProgram(program: FailedProgram): void {
+    if (this.programs.length < MAX_FAILURES) this.programs.push(program);
+  }
+
+  end(line: number): void {
+    const range = this.ends.at(-1);
+    if (range !== undefined && line <= range.last + 1) range.last = Math.max(range.last, line);
+    else this.ends.push({ first: line, last: line });
+  }
+
+  /** Adds the counts of a summary such as "3 passed, 1 skipped". */
+  addCounts(summary: string): void {
+    for (const [, count, word] of summary.matchAll(
+      /(\d+) (passed|xfailed|xpassed|measured|skipped|ignored|todo)\b/g,
+    ))
+      if (/^(?:skipped|ignored|todo)$/.test(word!)) this.skipped += Number(count);
+      else this.passed += Number(count);
+  }
+}
+
+export interface RunnerOutput {
+  /** Can be read once. */
+  readonly lines: Iterable<Line>;
+  /** The contents of the file that `withReportFile` asked for, if the runner has written it. */
+  readonly reportFile: string | undefined;
+  readonly sources: Sources;
+}
+
+export interface TestRunner {
+  readonly name: string;
+  /** Matches a line that only this runner prints. It has no flags and no backreference. */
+  readonly sign: RegExp;
+  /** The exit codes that mean that a test has failed. */
+  readonly exitCodes: readonly number[];
+  /** Set for a tool such as `make`, which need not run any test. */
+  readonly isWrapper?: true;
+  /** Whether a command starts this runner directly. Such a command must report a test, whatever it prints. */
+  matches?(argv: readonly string[]): boolean;
+  /** Returns such a command with arguments that make it write a structured report, unless that would disturb it. */
+  withReportFile?(argv: readonly string[], file: string): readonly string[];
+  read(output: RunnerOutput, report: TestReport): void;
+}

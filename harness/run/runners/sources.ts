@@ -1,0 +1,64 @@
+/**
+ * What the sources of a project say about the output of its tests. The answers are saved with a run, so that its folder
+ * is judged in the same way on another machine and after an edit.
+ */
+import { createHash } from 'node:crypto';
+import { basename, relative } from 'node:path';
+import type { ProjectFiles } from './project-files.ts';
+import type { Place, TestFailure } from './runner.ts';
+
+export interface SourceLocation {
+  /** Such as `mail/mail_test.go:17`. */
+  readonly place: string;
+  /** The file's name and a hash of the line's text, which stay the same when other lines or the project move. */
+  readonly mark: string;
+}
+
+/** The files of runtimes and dependencies, whose lines differ between machines. */
+const LIBRARY_FILE =
+  /^(?:node:|internal\/|<|\/rustc\/|\/usr\/(?:local\/)?(?:lib|include|share)\/)|(?:^|\/)(?:node_modules|(?:site|dist)-packages|lib\/python[\d.]+t?|rustlib|\.cargo|pkg\/mod|rustdoctest\w+)\//;
+
+export class Sources {
+  readonly answers: Map<string, string>;
+  readonly #project: ProjectFiles | undefined;
+
+  /** Without `project`, only the saved answers are known. */
+  constructor(answers: Readonly<Record<string, string>>, project?: ProjectFiles) {
+    this.answers = new Map(Object.entries(answers));
+    this.#project = project;
+  }
+
+  ask(question: string, answer: (project: ProjectFiles) => string | undefined): string | undefined {
+    const found = this.answers.get(question) ?? (this.#project && answer(this.#project));
+    if (found !== undefined) this.answers.set(question, found);
+    return found;
+  }
+
+  /** Returns the innermost place of a failure in the project's own code. */
+  locate({ test, places }: Pick<TestFailure, 'test' | 'places'>): SourceLocation | undefined {
+    const own = places.filter(({ file }) => !LIBRARY_FILE.test(file));
+    for (const place of own) {
+      const answer = this.ask(`place ${formatPlace(place)} of ${test}`, (project) =>
+        describe(project, place, test),
+      );
+      if (answer === undefined) continue;
+      const [hash, file = ''] = answer.split(/ (.*)/);
+      return { place: formatPlace({ ...place, file }), mark: `${basename(file)}@${hash}` };
+    }
+    const name = own[0] && basename(own[0].file);
+    return name === undefined ? undefined : { place: formatPlace({ ...own[0], file: name }), mark: name };
+  }
+}
+
+const formatPlace = ({ file, line }: Place): string => (line === undefined ? file : `${file}:${line}`);
+
+/** Returns the hash of a line, and the path of its file. */
+function describe(project: ProjectFiles, { file, line }: Place, test: string): string | undefined {
+  const path = project.find(file, /\w+/.exec(test)?.[0]);
+  const text = path === undefined || line === undefined ? '' : project.lines(path)[line - 1];
+  if (path === undefined || text === undefined) return undefined;
+  const shown = relative(project.cwd, path);
+  const stablePath = shown.startsWith('../') ? basename(path) : shown;
+  const hash = createHash('sha256').update(`${stablePath}\n${text.replaceAll(/\s/g, '')}`);
+  return `${hash.digest('hex').slice(0, 6)} ${shown}`;
+}
