@@ -46,6 +46,9 @@ inputs:
   keep-going:
     description: Whether an exploration collects every finding (true) or stops at the first (false). Defaults to the plan's choice.
     default: ''
+  from:
+    description: A folder with the results of earlier jobs. The campaign reruns the findings of the newest, and continues its search.
+    default: ''
   host:
     description: How nodes run, such as sim, lockstep or netns. Defaults to the plan's host.
     default: ''
@@ -83,6 +86,7 @@ runs:
         INPUT_BUDGET: ${{ inputs.budget }}
         INPUT_KNOWN: ${{ inputs.known }}
         INPUT_KEEP_GOING: ${{ inputs.keep-going }}
+        INPUT_FROM: ${{ inputs.from }}
         INPUT_HOST: ${{ inputs.host }}
         INPUT_BIN: ${{ inputs.bin }}
         INPUT_TREND: ${{ inputs.trend }}
@@ -98,6 +102,8 @@ runs:
         options+=(--reporter "junit=$INPUT_JUNIT" --reporter github ${INPUT_TREND:+--trend "$INPUT_TREND"})
         [ -n "$INPUT_MERGE" ] || options+=(${INPUT_SHARD:+--shard "$INPUT_SHARD"} ${INPUT_SEED:+--seed "$INPUT_SEED"} ${INPUT_JOBS:+--jobs "$INPUT_JOBS"})
         options+=(${INPUT_KNOWN:+--known "$INPUT_KNOWN"} ${INPUT_HOST:+--host "$INPUT_HOST"} ${INPUT_BIN:+--bin "$INPUT_BIN"})
+        # The first job has no earlier results.
+        [ -z "$INPUT_FROM" ] || { mkdir -p -- "$INPUT_FROM"; options+=(--from "$INPUT_FROM"); }
         case $INPUT_KEEP_GOING in
           true) [ -n "$INPUT_EXEC" ] || options+=(--keep-going) ;;
           false) if [ -n "$INPUT_EXEC" ]; then options+=(--fail-fast); else options+=(--no-keep-going); fi ;;

@@ -183,6 +183,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     mutators: search.results,
     earlier: earlier && { findings: carryOver.earlierFindings, parents: search.earlierParents },
     corpus: {
+      isShard: shard.of > 1,
       nextSeed: seedAt(firstSeed, seedCount),
       findings: carryOver.findings,
       // A campaign that ends early must not lose the parents that it had no time for.

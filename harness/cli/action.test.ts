@@ -1,6 +1,6 @@
 /** Runs the GitHub workflow of docs/guides/ci.md with action.yml, executing each job's step as GitHub would. */
 import { execa, type Result } from 'execa';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -26,9 +26,10 @@ interface Workflow {
 
 const action = parse(readFileSync(join(root, 'action.yml'), 'utf8')) as Action;
 const ciGuide = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
-const workflow = [...ciGuide.matchAll(/```yaml\n(.*?)```/gs)]
-  .map(([, text]) => parse(text!) as Workflow)
-  .find(({ jobs }) => jobs?.['shards'] !== undefined)!;
+const jobs: Workflow['jobs'] = Object.assign(
+  {},
+  ...[...ciGuide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => (parse(text!) as Workflow).jobs),
+);
 
 let folder: string;
 beforeAll(() => {
@@ -44,7 +45,7 @@ async function runJob(
   shard: number,
   extraInputs: { readonly [input: string]: string } = {},
 ): Promise<Result<{ reject: false }>> {
-  const step = workflow.jobs[name]!.steps.find(({ uses }) => uses?.startsWith('OWNER/faultline'))!;
+  const step = jobs[name]!.steps.find(({ uses }) => uses?.startsWith('OWNER/faultline'))!;
   const filled = (text: string, values: { readonly [name: string]: string }): string =>
     text.replaceAll(/\$\{\{ ([\w.-]+) \}\}/g, (_, key: string) => values[key] ?? `no ${key}`);
   const givenInputs = Object.entries({ ...step.with, ...extraInputs }).map(([input, value]) => [
@@ -94,24 +95,24 @@ test(
 );
 
 test(
-  'a nightly exploration passes with a file of known findings, and reports them as skipped',
+  "the nightly job reruns the last night's findings from the cache, passes once they are known, and reports them as skipped",
   { tags: ['deep'] },
   async () => {
     const nightly = {
-      shard: '',
       seeds: '2',
-      'keep-going': 'true',
+      seed: '7',
+      known: 'known findings.yaml',
       explore: join(root, 'plans/bugs/raft-kv/stale-read.yaml'),
     };
     const options = '--no-shrink --no-steer --set expect=valid';
-    const knownFile = 'known findings.yaml';
-    const first = await runJob('shards', 0, {
-      ...nightly,
-      known: knownFile,
-      options: `${options} --update-known`,
-    });
+    const results = join(folder, 'results');
+    rmSync(results, { recursive: true, force: true });
+    const first = await runJob('nightly', 0, { ...nightly, options: `${options} --update-known` });
     expect([first.exitCode, first.stdout]).toEqual([1, expect.stringMatching(/::error.*linearizable/)]);
-    expect((await runJob('shards', 0, { ...nightly, known: knownFile, options })).exitCode).toBe(0);
+    for (const entry of readdirSync(results, { recursive: true, withFileTypes: true }))
+      if (!entry.isDirectory() && entry.name !== 'corpus.json') rmSync(join(entry.parentPath, entry.name));
+    const second = await runJob('nightly', 0, { ...nightly, seeds: '1', options });
+    expect([second.exitCode, second.stdout]).toEqual([0, expect.stringMatching(/remains +linearizable/)]);
     expect(readFileSync(join(folder, 'results/junit.xml'), 'utf8')).toMatch(
       /name="linearizable: [^"]+".*<skipped/,
     );

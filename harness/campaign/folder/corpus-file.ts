@@ -16,6 +16,8 @@ const corpusSchema = z.object({
   command: z.enum(['explore', 'exec', 'go-test']),
   /** The name of the plan, the command or the package. */
   subject: z.string(),
+  /** Set for one shard of a campaign, whose findings are incomplete. */
+  isShard: z.boolean().default(false),
   /** The seed after the last that the campaign reached. */
   nextSeed: z.int().min(0),
   /** Each command has its own form of a case. */
@@ -61,5 +63,5 @@ export function mergedCorpus(corpora: readonly SavedCorpus[]): SavedCorpus {
     .sort(([a], [b]) => a - b)
     .map(([, parent]) => parent);
   const nextSeed = Math.max(...corpora.map((corpus) => corpus.nextSeed));
-  return { ...corpora[0]!, nextSeed, findings: [...findings.values()], parents, features };
+  return { ...corpora[0]!, isShard: false, nextSeed, findings: [...findings.values()], parents, features };
 }

@@ -117,7 +117,8 @@ function findEarlier(from: string, request: StartRequest): StartOrProblem {
   }
   for (const folder of findCampaigns(from)) {
     const earlier = readCorpus(folder);
-    if (earlier?.command === command && earlier.subject === subject) return startFrom(folder, earlier);
+    if (earlier?.command === command && earlier.subject === subject && !earlier.isShard)
+      return startFrom(folder, earlier);
   }
   return {
     request,

@@ -1,11 +1,13 @@
 /** Combines the shards of a campaign in one results folder, as if it had run on one machine. */
 import { cpSync, existsSync, lstatSync, readFileSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, extname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { OUTPUT_FILE } from '../../../tracer/index.ts';
 import { saveMergedCodeCoverage } from '../../store/coverage/code-files.ts';
 import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
+import { folderSeries } from '../../store/seed-folders.ts';
 import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
 import { mergedCorpus, readCorpus, saveCorpus } from '../folder/corpus-file.ts';
@@ -14,6 +16,9 @@ import { relocateReport } from '../report/relocate-report.ts';
 import type { CampaignReport } from '../report/report.ts';
 import type { MergedCampaign } from './merge.ts';
 import type { FoundRecord, ShardRun } from './shard-record.ts';
+
+/** Below the folder of a command or package. Their entries are named by their contents. */
+const BUILD_FOLDERS = ['build', 'modules'];
 
 export function isComplete({ missing, records }: MergedCampaign): boolean {
   return missing.length === 0 && records.every(({ record }) => !record.interrupted);
@@ -96,11 +101,14 @@ function copyShardFile(out: string, path: string, found: FoundRecord, target = r
   return relative(process.cwd(), target);
 }
 
-/** The files of a test are named after its seed alone, so `out` may have those of another build under the same name. */
+/** Copies the recordings of tests, and the builds that they ran. */
 function testFileCopier(report: CampaignReport, out: string, found: FoundRecord): (path: string) => string {
-  const failures = [...report.failures, ...(report.known ?? []), ...report.unknowns].flatMap(
-    (group) => group.failures,
-  );
+  for (const kind of BUILD_FOLDERS) {
+    const builds = join(report.tests!.folder, kind);
+    const source = sourceOf(found.out, builds);
+    for (const name of source === undefined ? [] : readdirSync(source))
+      copyShardFile(out, join(builds, name), found);
+  }
   const copies = new Map<string, string>();
   const copy = (path: string): string => {
     const target =
@@ -109,17 +117,25 @@ function testFileCopier(report: CampaignReport, out: string, found: FoundRecord)
     copies.set(path, target);
     return target;
   };
-  const outputs = new Set(failures.map(({ output }) => output));
-  const isInSeedFolder = (path: string): boolean =>
-    outputs.has(path) && /^seed-\d/.test(basename(dirname(path)));
-  return (path) => (isInSeedFolder(path) ? join(copy(dirname(path)), basename(path)) : copy(path));
+  return (path) => {
+    if (basename(path) === OUTPUT_FILE) return join(copy(dirname(path)), OUTPUT_FILE);
+    // Only the first seed of a finding names its folder, which is beside its log.
+    const logged = path.endsWith('.log')
+      ? folderSeries(resolve(found.out, path.slice(0, -'.log'.length))).at(-1)
+      : undefined;
+    if (logged !== undefined) copy(relative(found.out, logged));
+    return copy(path);
+  };
 }
 
-/** Returns `target` or a numbered name beside it, which is free or already has the contents of `source`. */
+/**
+ * The files of a test are named after its seed alone, so the results may have those of another build. Returns the first
+ * name in the series of `target` that is free or already has the contents of `source`.
+ */
 function freePlace(target: string, source: string | undefined): string {
-  const extension = extname(target);
+  const [, stem, extension = ''] = /^(.*?)(?:\.\d+)?(\.log)?$/s.exec(target)!;
   for (let n = 1; ; n++) {
-    const path = n === 1 ? target : `${target.slice(0, target.length - extension.length)}-${n}${extension}`;
+    const path = `${stem}${n === 1 ? '' : `.${n}`}${extension}`;
     if (source === undefined || !existsSync(path) || hasContentsOf(path, source)) return path;
   }
 }

@@ -11,6 +11,7 @@ import { parseCountArgument, parseDurationArgument, parseSeedArgument } from './
 import { reporterOption, type Reporter } from './reporter-option.ts';
 import { forOption, fromOption, resumeOption, type LastingOptions } from './campaign-options.ts';
 import type { KnownOptions } from './known-option.ts';
+import { testQueueOption } from './queue-option.ts';
 import { addShardOption } from './shard-option.ts';
 
 export interface SeedOptions extends RunSettings, KnownOptions, LastingOptions {
@@ -22,6 +23,7 @@ export interface SeedOptions extends RunSettings, KnownOptions, LastingOptions {
   readonly out: string;
   readonly for?: number;
   readonly shard?: Shard;
+  readonly queue?: string;
   /** A share between 0 and 1. */
   readonly maxUnknown?: number;
   readonly reporter: readonly Reporter[];
@@ -75,6 +77,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
       .option('--no-holds', 'switch threads only at system calls')
       .option('--no-shrink', 'do not search for the holds that a failure needs'),
   )
+    .addOption(testQueueOption())
     .addOption(resumeOption())
     .addOption(fromOption())
     .option(

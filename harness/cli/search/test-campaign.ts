@@ -22,7 +22,7 @@ export function campaignSettingsOf(
   defaultSeeds: number | undefined,
 ): TestCampaignSettings | { readonly problem: string } {
   const seeds = options.seeds ?? (options.for === undefined ? defaultSeeds : Infinity);
-  const needy = (['shard', 'resume', 'from'] as const).find((name) => options[name] !== undefined);
+  const needy = (['shard', 'queue', 'resume', 'from'] as const).find((name) => options[name] !== undefined);
   if (seeds === undefined && needy !== undefined) return { problem: `--${needy} requires --seeds or --for` };
   const problem = whyUnwritable(options.reporter);
   const known = problem === undefined ? readKnownOption(options) : { problem };

@@ -1,6 +1,9 @@
 /** The subject of `faultline exec`: one command. */
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
+import { findExecutable } from '../../../platform/os/executables.ts';
+import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
@@ -51,4 +54,16 @@ export async function openCommand(
       })),
     close: engine.close,
   };
+}
+
+export async function whyCannotRun(program: string): Promise<string | undefined> {
+  const availability = await lockstepAvailability();
+  if (!availability.available) return `exec is not available: ${availability.why}`;
+  const found = program.includes('/')
+    ? findExecutable(basename(program), dirname(program))
+    : findExecutable(program, sandboxEnvironment()['PATH'] ?? '');
+  if (found !== undefined) return undefined;
+  return program.includes('/')
+    ? `${program} does not exist or is not executable`
+    : `${program} was not found on PATH; for a program in this directory, write ./${program}`;
 }

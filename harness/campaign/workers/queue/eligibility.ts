@@ -20,14 +20,14 @@ const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export function whyIneligible(
-  { faultline, module, host }: CampaignNotice,
+  { faultline, module, host, tests }: CampaignNotice,
   workerAbilities: WorkerAbilities,
 ): string | undefined {
   if (faultline !== workerAbilities.faultline)
     return `the campaign uses Faultline ${faultline}, but the worker runs ${workerAbilities.faultline}; install the same version on both`;
-  if (startsPrograms(host))
+  if (tests !== undefined || startsPrograms(host))
     return workerAbilities.programs === undefined
-      ? 'its plan runs an external program; start the worker with --allow-programs DIR, where DIR is a copy of the project'
+      ? `${tests === undefined ? 'its plan runs an external program' : 'it runs tests'}; start the worker with --allow-programs DIR, where DIR is a copy of the project`
       : undefined;
   if (module === undefined) return undefined;
   if (workerAbilities.modules === undefined)

@@ -10,6 +10,7 @@ import { setMaxListeners } from 'node:events';
 import type { PlanSubject, SeedOutcome } from '../../outcome.ts';
 import { unlessAborted } from '../../../../platform/node/grace.ts';
 import type { Plan } from '../../../plan/index.ts';
+import type { TestCase } from '../../../run/command/engine.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { QueueUnusable, describeConnectionError, type Server } from './redis.ts';
@@ -22,6 +23,7 @@ import {
   type JobResult,
   type SeedResult,
   type JobPayload,
+  type TestResult,
   type WorkerNotice,
 } from './wire.ts';
 
@@ -31,7 +33,7 @@ export interface QueueClientOptions {
   /** Called when a worker refuses the campaign. */
   readonly onRefusal: (worker: string, reason: string) => void;
   /** Saves the packed folder of a run on processes that was not valid, and returns its local path. */
-  readonly onRun: (plan: Plan, run: PackedRun) => string;
+  readonly onRun?: (plan: Plan, run: PackedRun) => string;
 }
 
 /** Polling interval for finished jobs, far shorter than a batch takes. */
@@ -123,6 +125,17 @@ export class QueueClient implements PlanSubject {
     });
   }
 
+  /** Returns undefined if the case is aborted or withdrawn. Rejects with `QueueUnusable` if no worker can run it. */
+  async runTest(testCase: TestCase, signal: AbortSignal): Promise<TestResult | undefined> {
+    const id = `test-${createHash('sha256').update(JSON.stringify(testCase)).digest('hex').slice(0, 16)}`;
+    const answer = this.#submitJob(id, { kind: 'test', testCase });
+    const outstandingJob = this.#outstandingJobs.get(id)!;
+    const result = await unlessAborted(answer, signal);
+    outstandingJob.isWithdrawn = true;
+    if (result instanceof Error) throw new QueueUnusable(result.message);
+    return result?.kind === 'test' ? result : undefined;
+  }
+
   /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
   async requestRunFolder(
     kind: 'record' | 'shrink',
@@ -142,7 +155,8 @@ export class QueueClient implements PlanSubject {
   /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
   withdraw(): void {
     for (const outstandingJob of this.#outstandingJobs.values())
-      outstandingJob.isWithdrawn = outstandingJob.work.kind === 'seeds';
+      outstandingJob.isWithdrawn =
+        outstandingJob.work.kind === 'seeds' || outstandingJob.work.kind === 'test';
   }
 
   /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
@@ -185,7 +199,8 @@ export class QueueClient implements PlanSubject {
     if (outcome.kind !== 'judged' && outcome.kind !== 'crashed') return outcome;
     // Drop `folder`, which is a path on the worker's machine.
     const { folder: _, ...rest } = outcome;
-    return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
+    const folder = run && this.#options.onRun?.(plan, run);
+    return folder === undefined ? rest : { ...rest, folder };
   }
 
   #submitJob(id: string, work: JobPayload, isUrgent = false): Promise<JobOutcome> {

@@ -3,6 +3,7 @@ import { execa, type Result } from 'execa';
 import { once } from 'node:events';
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
@@ -15,9 +16,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import type { CampaignReport } from '../../report/report.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 
+const { available } = await lockstepAvailability();
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 const BUGGY_PLAN = `
 name: small
@@ -76,6 +79,31 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(exploreProcess.stderr).toMatch(/to reproduce: +.*results\/small-shrunk/);
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
   });
+
+  test.runIf(available)(
+    'a worker runs the seeds of exec in its copy of the project, unless that copy differs, and returns recordings that replay',
+    async () => {
+      const copy = join(folder, 'copy');
+      mkdirSync(copy);
+      for (const project of [folder, copy]) writeFileSync(join(project, 'check.sh'), 'echo broken; exit 3\n');
+      const worker = start('worker', '--jobs', '1', '--allow-programs', copy);
+      const exec = () =>
+        start('exec', '--seeds', '2', '--json', '--no-shrink', '--queue', '--', 'sh', 'check.sh');
+      const found = await exec();
+      writeFileSync(join(folder, 'check.sh'), 'exit 4\n');
+      const stale = await exec();
+      worker.kill('SIGTERM');
+      expect((await worker).stdout).toMatch(/joined/);
+      expect(found.exitCode, found.stderr).toBe(1);
+      const { findings } = JSON.parse(found.stdout) as { findings: { output: string }[] };
+      expect(findings).toMatchObject([{ seeds: [1, 2], reproduced: true }]);
+      expect(readFileSync(join(folder, findings[0]!.output), 'utf8')).toBe('broken\n');
+      expect([stale.exitCode, stale.stderr]).toEqual([
+        255,
+        expect.stringContaining('another version of check.sh'),
+      ]);
+    },
+  );
 
   test('a campaign is not resumed with a changed plan', async () => {
     const runs = join(folder, 'results/small');

@@ -2,10 +2,21 @@
 import { sep } from 'node:path';
 import type { SeedOutcome } from '../../outcome.ts';
 import type { Plan } from '../../../plan/index.ts';
+import type { TestCase } from '../../../run/command/engine.ts';
+import type { JudgedTest, TestSpec } from '../../../run/command/test-subject.ts';
 import type { PackedFolder } from './packed-folder.ts';
 
 /** Seeds per batch: enough to amortize the round trip, and few enough to keep the wait for the last batch short. */
 export const SEEDS_PER_BATCH = 4;
+
+/** What a worker needs to open the subject of `exec` or `go-test`. */
+export interface QueuedTests {
+  readonly spec: TestSpec;
+  /** The working directory of the campaign. Workers map paths below it to their own copy. */
+  readonly project: string;
+  /** The digest of the sources, if they are compiled. */
+  readonly sources: string | undefined;
+}
 
 /** Campaign description that workers read before taking its jobs. */
 export interface CampaignNotice {
@@ -23,6 +34,8 @@ export interface CampaignNotice {
   readonly module: { readonly path: string; readonly digest: string } | undefined;
   /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
+  /** Present for `exec` and `go-test`. */
+  readonly tests?: QueuedTests;
 }
 
 export interface WorkerNotice {
@@ -37,6 +50,7 @@ export interface WorkerNotice {
 /** A job's payload. Plans are serialized with `serializePlan`. */
 export type JobPayload =
   | { readonly kind: 'seeds'; readonly plans: readonly string[] }
+  | { readonly kind: 'test'; readonly testCase: TestCase }
   /** Reruns the plan and records a full run folder. */
   | { readonly kind: 'record'; readonly plan: string }
   | { readonly kind: 'shrink'; readonly plan: string };
@@ -53,7 +67,19 @@ export interface SeedResult {
   readonly run?: PackedRun;
 }
 
+export interface TestResult {
+  readonly kind: 'test';
+  readonly worker: string;
+  /** Its `inputs` are all files of the project that the worker's runs have read. */
+  readonly outcome: JudgedTest;
+  /** Present for a run that did not pass. `name` is relative to the subject's folder. */
+  readonly recording?: { readonly name: string; readonly files: PackedFolder };
+  /** The output of a Go test, which is also kept beside its recording. */
+  readonly log?: string;
+}
+
 export type JobResult =
+  | TestResult
   | { readonly kind: 'seeds'; readonly results: readonly SeedResult[] }
   /** `run` is undefined if there was no violation to shrink. */
   | { readonly kind: 'run'; readonly run: PackedRun | undefined };

@@ -21,6 +21,7 @@ import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { resolveQueuedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
+import { serveTests } from './test-runs.ts';
 import { QueueUnusable, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
@@ -66,7 +67,8 @@ const MAX_REASSIGNMENTS = 5;
 interface ServedCampaign {
   readonly campaign: CampaignNotice;
   readonly worker: BullWorker<JobPayload, JobResult>;
-  readonly threads: SeedRunnerPool;
+  /** Ends the threads or processes that ran its seeds. */
+  close(): Promise<void>;
 }
 
 /** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
@@ -75,7 +77,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const signal = AbortSignal.any([options.signal, server.lostSignal]);
   /** Aborts when batches in progress are to be handed back unfinished. */
   const giveUp = AbortSignal.any([abortAfterGrace(options.signal), server.lostSignal]);
-  setMaxListeners(0, giveUp);
+  setMaxListeners(0, giveUp, signal);
   const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
   const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
   const servedCampaigns = new Map<string, ServedCampaign>();
@@ -92,9 +94,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const campaignNotices = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of campaignNotices ?? []) {
       if (servedCampaigns.has(id) || refuses[id] !== undefined) continue;
-      const reason = whyIneligible(campaign, abilities);
-      if (reason === undefined) servedCampaigns.set(id, serve(campaign));
-      else refuses[id] = reason;
+      const reason = whyIneligible(campaign, abilities) ?? (await startServing(campaign));
+      if (reason !== undefined) refuses[id] = reason;
       onEvent(
         reason === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why: reason },
       );
@@ -115,7 +116,38 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await unlessAborted(posted, server.lostSignal);
   if (server.lostSignal.aborted) throw server.lostSignal.reason as QueueUnusable;
 
-  function serve(campaign: CampaignNotice): ServedCampaign {
+  /** Returns why the worker cannot run the campaign's tests, if it cannot. */
+  async function startServing(campaign: CampaignNotice): Promise<string | undefined> {
+    if (campaign.tests === undefined) return void servedCampaigns.set(campaign.id, servePlan(campaign));
+    try {
+      const tests = await serveTests(campaign.tests, {
+        name,
+        programs: abilities.programs!,
+        jobs: threads,
+        signal,
+      });
+      const worker = takeJobs(campaign, threads, async ({ data }) => {
+        if (data.kind !== 'test')
+          throw new server.bull.UnrecoverableError('received a plan instead of a test');
+        const run = new AbortController();
+        const abort = (): void => run.abort();
+        signal.addEventListener('abort', abort, { once: true });
+        if (signal.aborted) abort();
+        const result = await tests
+          .run(data.testCase, run.signal)
+          .finally(() => signal.removeEventListener('abort', abort));
+        onEvent({ kind: 'done', seeds: 1 });
+        return result;
+      });
+      return void servedCampaigns.set(campaign.id, { campaign, worker, close: tests.close });
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error);
+    } finally {
+      last = performance.now();
+    }
+  }
+
+  function servePlan(campaign: CampaignNotice): ServedCampaign {
     const { limit, fallback, project } = campaign;
     const isCheap = selectTrialRunner(campaign).cost === 'thread';
     // Run a JavaScript system on real processes one seed at a time, because concurrent runs would disturb the timing.
@@ -123,12 +155,24 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const pool = isCheap
       ? startThreads({ threads, limit, memory: options.memory })
       : createSeedProcessPool({ jobs, limit, fallback, resultsFolder, reproduce: () => [] });
+    // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one more
+    // batch to cover the round trip to Redis.
+    const concurrency = isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs;
+    const worker = takeJobs(campaign, concurrency, (job) => answer(job, campaign, pool));
+    return { campaign, worker, close: () => pool.close() };
+  }
+
+  function takeJobs(
+    campaign: CampaignNotice,
+    concurrency: number,
+    answerJob: (job: Job<JobPayload, JobResult>) => Promise<JobResult>,
+  ): ServedCampaign['worker'] {
     const worker = new server.bull.Worker<JobPayload, JobResult>(
       queueNameOf(campaign.id),
       async (job, token) => {
         busy++;
         try {
-          return await answer(job, campaign, pool);
+          return await answerJob(job);
         } catch (error) {
           if (!options.signal.aborted) throw error;
           // A shutdown is not the batch's fault, so requeue the batch without using up an attempt.
@@ -143,21 +187,19 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
         connection: server.client,
         skipVersionCheck: true,
         name,
-        // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
-        // more batch to cover the round trip to Redis.
-        concurrency: isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs,
+        concurrency,
         lockDuration: LOCK_DURATION_MS,
         stalledInterval: STALL_CHECK_INTERVAL_MS,
         maxStalledCount: MAX_REASSIGNMENTS,
       },
     );
     worker.on('error', () => undefined); // ignore: BullMQ retries, and `lost` signals a permanent failure
-    return { campaign, worker, threads: pool };
+    return worker;
   }
 
-  async function leave({ worker, threads: pool }: ServedCampaign): Promise<void> {
+  async function leave({ worker, close }: ServedCampaign): Promise<void> {
     await unlessAborted(worker.close(server.lostSignal.aborted), server.lostSignal).catch(() => undefined);
-    await pool.close();
+    await close();
   }
 
   async function answer(
@@ -166,6 +208,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     pool: SeedRunnerPool,
   ): Promise<JobResult> {
     const { data } = job;
+    if (data.kind === 'test') throw new server.bull.UnrecoverableError('received a test instead of a plan');
     const fitted = (text: string): Plan => {
       try {
         return resolveQueuedPlan(deserializePlan(text), campaign, abilities);

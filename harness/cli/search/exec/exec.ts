@@ -1,12 +1,14 @@
 /** Implements `faultline exec`. */
-import { basename, dirname } from 'node:path';
-import { findExecutable } from '../../../../platform/os/executables.ts';
-import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
-import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
+import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import { listedFindings } from '../../../campaign/tests/test-findings.ts';
-import { openCommand, type CommandDetails, type CommandSubject } from '../../../run/command/subject.ts';
+import {
+  openCommand,
+  whyCannotRun,
+  type CommandDetails,
+  type CommandSubject,
+} from '../../../run/command/subject.ts';
 import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
 import { testNotes } from '../../../run/command/command-findings.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
@@ -38,7 +40,8 @@ export interface ExecOptions extends SeedOptions, FileOptions {
 }
 
 export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
-  const settings = (await whyCannotRun(argv[0]!)) ?? campaignSettingsOf(options, undefined);
+  const problem = await whyCannotRun(argv[0]!);
+  const settings = problem === undefined ? campaignSettingsOf(options, undefined) : { problem };
   if ('problem' in settings) {
     printError(settings.problem);
     return EXIT.usage;
@@ -180,17 +183,4 @@ function failureJson(run: CommandDetails, argv: readonly string[], options: Exec
     holdsDropped,
     repeat: formatExecCommand(argv, seed, options),
   };
-}
-
-async function whyCannotRun(program: string): Promise<{ readonly problem: string } | undefined> {
-  const availability = await lockstepAvailability();
-  if (!availability.available) return { problem: `exec is not available: ${availability.why}` };
-  const found = program.includes('/')
-    ? findExecutable(basename(program), dirname(program))
-    : findExecutable(program, sandboxEnvironment()['PATH'] ?? '');
-  if (found !== undefined) return undefined;
-  const problem = program.includes('/')
-    ? `${program} does not exist or is not executable`
-    : `${program} was not found on PATH; for a program in this directory, write ./${program}`;
-  return { problem };
 }

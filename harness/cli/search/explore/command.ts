@@ -9,7 +9,7 @@ import { addOverridesExceptHost } from '../../options/overrides.ts';
 import { addShardOption } from '../../options/shard-option.ts';
 import { PLAN_HELP } from '../../options/plan-argument.ts';
 import { reporterOption } from '../../options/reporter-option.ts';
-import { queueOption } from '../worker/command.ts';
+import { queueOption } from '../../options/queue-option.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { verboseOption } from '../../options/verbose-option.ts';
 import { parseCountArgument, parseDurationArgument } from '../../options/parsers.ts';

@@ -91,7 +91,8 @@ async function runAll(
     settings.seeds < Infinity
       ? `with ${plural(settings.seeds, 'seed')}`
       : `for ${formatDuration(settings.for!)}`;
-  output.line(`running ${plural(tests.length, 'test')} ${extent}, ${settings.jobs} at a time`);
+  const place = settings.queue === undefined ? `${settings.jobs} at a time` : 'on the workers of a queue';
+  output.line(`running ${plural(tests.length, 'test')} ${extent}, ${place}`);
   const progress = createTestProgress(stderr, output.line, { unit: 'run', duration: settings.for });
   const campaign = await runTestCampaign(subject, settings, {
     signal,

@@ -18,7 +18,7 @@ import { findingSection, seedList, whyChartId } from './finding-section.ts';
 import { listCampaignFindings, groupByCause, listRecordedRuns, type CampaignFinding } from './findings.ts';
 import { causeSection, earlierSection, overviewSection } from './overview-sections.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
-import { testFindingSection } from './test-finding-section.ts';
+import { firstStoredSeed, testFindingSection } from './test-finding-section.ts';
 
 /** Further findings appear only in the overview. */
 const MAX_SECTIONS = 50;
@@ -87,7 +87,11 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
 
 /** Returns the run folders to which the page links. */
 export function listLinkedRunFolders(campaign: StoredCampaign): readonly string[] {
-  const { unknowns } = campaign.report;
+  const { unknowns, failures, known = [], tests } = campaign.report;
+  if (tests !== undefined) {
+    const groups = [...failures, ...known].slice(0, MAX_SECTIONS);
+    return [...new Set(groups.flatMap((group) => firstStoredSeed(campaign, group)?.folder ?? []))];
+  }
   const runs = [
     ...listCampaignFindings(campaign)
       .slice(0, MAX_SECTIONS)

@@ -1,0 +1,67 @@
+/** Runs the cases of `exec` and `go-test` on this machine, or on the workers of a queue. */
+import type { TestCase } from '../../run/command/engine.ts';
+import type { JudgedTest, TestSubject } from '../../run/command/test-subject.ts';
+import type { Subject } from '../../run/subject.ts';
+import { createNewInputFilter } from '../../store/inputs.ts';
+import type { Journal } from '../folder/journal.ts';
+import type { Executor } from '../plans/executor.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../seeds-in-flight.ts';
+
+export interface TestExecutor<Details>
+  extends
+    Subject<TestCase, JudgedTest<Details>>,
+    Pick<Executor, 'jobs' | 'threads' | 'workerStatus' | 'abortQueuedSeeds' | 'failureSignal' | 'close'> {}
+
+export function localTestExecutor<Details>(
+  { run }: TestSubject<Details>,
+  jobs: number,
+): TestExecutor<Details> {
+  return {
+    run,
+    jobs,
+    threads: () => jobs,
+    workerStatus: () => undefined,
+    failureSignal: new AbortController().signal,
+    close: () => Promise.resolve(),
+  };
+}
+
+/** Rejects with `QueueUnusable`. */
+export async function queuedTestExecutor<Details>(
+  { spec, name, folder, sources }: TestSubject<Details>,
+  queue: string,
+  { head: { id, seed, faultline } }: Journal,
+  { signal, onNote }: { readonly signal: AbortSignal; readonly onNote: (line: string) => void },
+): Promise<TestExecutor<Details>> {
+  const [{ connectToQueue }, { receiveTest }] = await Promise.all([
+    import('../workers/queue/connection.ts'),
+    import('../workers/queue/test-runs.ts'),
+  ]);
+  const tests = { spec, sources, project: process.cwd() };
+  const campaign = {
+    id,
+    seed,
+    faultline,
+    plan: name,
+    tests,
+    host: 'lockstep',
+    module: undefined,
+    limit: 0,
+  } as const;
+  const { client, workerStatus, close } = await connectToQueue(queue, { campaign, signal, onNote });
+  const newInputs = createNewInputFilter();
+  return {
+    async run(testCase, runSignal) {
+      const result = await client.runTest(testCase, runSignal);
+      return result === undefined
+        ? { kind: 'aborted' }
+        : (receiveTest(result, folder, newInputs) as JudgedTest<Details>);
+    },
+    jobs: MAX_SEEDS_IN_FLIGHT,
+    threads: () => client.cores,
+    workerStatus,
+    abortQueuedSeeds: () => client.withdraw(),
+    failureSignal: client.failureSignal,
+    close,
+  };
+}

@@ -1,0 +1,41 @@
+/** Builds the report of `exec` or `go-test`. */
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import { elideMiddle } from '../../../platform/text/text.ts';
+import type { TestCase } from '../../run/command/engine.ts';
+import { lastLines } from '../../run/command/output-file.ts';
+import type { TestSubject } from '../../run/command/test-subject.ts';
+import type { CampaignResults } from '../campaign.ts';
+import type { FailureGroup } from '../report/failures.ts';
+import { buildReport, type CampaignReport } from '../report/report.ts';
+
+const EXCERPT_LINES = 30;
+const MAX_EXCERPT_WIDTH = 1000;
+/** The parts of a report that only a plan fills. */
+const PLAN_FIELDS = { expect: 'valid', steered: false, marks: [], met: [], recorded: [] } as const;
+
+type TestFields = Pick<
+  CampaignReport,
+  'maxUnknown' | 'first' | 'interrupted' | 'jobs' | 'elapsed' | 'tests' | 'earlier'
+>;
+
+/** Each finding gets what a reader needs to see and repeat its first seed, even without the seed's folder. */
+export function buildTestReport(
+  { spec, name, host, folder }: TestSubject,
+  results: CampaignResults,
+  fields: TestFields,
+  rerunCommand: (testCase: TestCase) => string,
+): CampaignReport {
+  const plan =
+    basename(folder)
+      .replace(/[^\w.-]/g, '-')
+      .replace(/^[^A-Za-z0-9]+/, '') || spec.command;
+  const report = buildReport(results, { ...PLAN_FIELDS, plan, file: name, host, ...fields });
+  const withExample = (group: FailureGroup): FailureGroup => {
+    const { seed, output } = group.failures[0]!;
+    const lines = output !== undefined && existsSync(output) ? lastLines(output, EXCERPT_LINES) : [];
+    const excerpt = lines.map((line) => elideMiddle(line, MAX_EXCERPT_WIDTH));
+    return { ...group, repeat: rerunCommand({ test: group.test ?? '', seed }), excerpt };
+  };
+  return { ...report, failures: report.failures.map(withExample), known: report.known?.map(withExample) };
+}
