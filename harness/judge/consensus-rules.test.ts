@@ -1,7 +1,9 @@
 /** The consensus invariants that the conventional fields of a status turn on. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { invariantsLackingFields } from '../plan/system/chosen-invariants.ts';
+import { coverageWarnings } from '../campaign/report/campaign-result.ts';
+import type { Tally } from '../campaign/report/tally.ts';
+import { uncheckedInvariantsOf } from '../plan/system/chosen-invariants.ts';
 import {
   anomalyKindsOf,
   plansIn,
@@ -12,7 +14,7 @@ import {
   type Step,
 } from './testing/statuses.ts';
 
-const { checkInvariants } = plansIn(import.meta.dirname);
+const { checkInvariants, planOf } = plansIn(import.meta.dirname);
 
 const FIELD_NAMES = 'vote applied logEnd lastTerm snapshot stateHash matchIndex nextIndex commitTerm'.split(
   ' ',
@@ -147,10 +149,15 @@ test('no rule is broken by a correct node that reads the fields of a response at
   );
 });
 
-test('the rules that lack a field are named with that field, unless the plan turns them off', () => {
+test('a campaign names the rules that lack a field, unless the plan turns them off', () => {
   const { vote: _, stateHash: __, ...status } = POLLED.status as Record<string, string>;
-  expect(invariantsLackingFields({ status, invariants: { 'states-match': false } })).toEqual([
-    { name: 'one-vote-a-term', fields: ['vote'] },
+  const warningsFor = (system: object): readonly string[] =>
+    coverageWarnings({
+      tally: { seeds: 1, crashed: 0, hung: 0 } as Tally,
+      uncheckedInvariants: uncheckedInvariantsOf(planOf(system)),
+    });
+  expect(warningsFor({ status, invariants: { 'states-match': false } })).toEqual([
+    '1 invariant of consensus went unchecked, because `status` lacks `vote` (one-vote-a-term)',
   ]);
-  expect(invariantsLackingFields({ status: { role: 'role' } })).toEqual([]);
+  expect([POLLED, { status: { http: 'GET :80/', role: 'role' } }].flatMap(warningsFor)).toEqual([]);
 });

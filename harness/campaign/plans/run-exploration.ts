@@ -1,6 +1,7 @@
 /** Runs the campaign of a plan from its start to its report, and records and shrinks its failures. */
 import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
@@ -176,6 +177,7 @@ async function reportOf(
     expect: plan.expect,
     ...(plan.expectedFindings && { expectedFindings: plan.expectedFindings }),
     maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN_FRACTION,
+    uncheckedInvariants: uncheckedInvariantsOf(plan),
     file,
     host: plan.host,
     first: plan.seed,

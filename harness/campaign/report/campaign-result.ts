@@ -70,7 +70,28 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
 }
 
 /** Returns what the campaign did not test, although its seeds were conclusive. */
-export function coverageWarnings({ tally }: Pick<CampaignReport, 'tally'>): readonly string[] {
+export function coverageWarnings(
+  report: Pick<CampaignReport, 'tally' | 'uncheckedInvariants'>,
+): readonly string[] {
+  return [...faultWarnings(report), ...invariantWarnings(report)];
+}
+
+/** Lists each invariant under the last field that it lacks. */
+function invariantWarnings({
+  uncheckedInvariants = [],
+}: Pick<CampaignReport, 'uncheckedInvariants'>): readonly string[] {
+  const names = new Map<string | undefined, readonly string[]>();
+  for (const { name, fields } of uncheckedInvariants)
+    names.set(fields.at(-1), [...(names.get(fields.at(-1)) ?? []), name]);
+  const lacked = [...names].map(([field, rules]) => `\`${field}\` (${rules.join(', ')})`);
+  return lacked.length === 0
+    ? []
+    : [
+        `${plural(uncheckedInvariants.length, 'invariant')} of consensus went unchecked, because \`status\` lacks ${lacked.join(', ')}`,
+      ];
+}
+
+function faultWarnings({ tally }: Pick<CampaignReport, 'tally'>): readonly string[] {
   const { seeds, crashed, hung, faultless = 0, offTarget = 0 } = tally;
   const judgedCount = seeds - crashed - hung;
   if (judgedCount === 0) return [];

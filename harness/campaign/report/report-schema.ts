@@ -36,6 +36,10 @@ export const campaignReportSchema = z.object({
   expect: z.enum(['valid', 'invalid']),
   expectedFindings: z.array(z.string()).readonly().optional(),
   maxUnknown: z.number().min(0).max(1).optional(),
+  uncheckedInvariants: z
+    .array(z.object({ name: z.string(), fields: z.array(z.string()).readonly() }))
+    .readonly()
+    .optional(),
   host: z.string(),
   first: wholeNumber,
   steered: z.boolean(),

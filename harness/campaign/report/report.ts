@@ -61,6 +61,10 @@ export interface CampaignReport {
   readonly expectedFindings?: readonly string[] | undefined;
   /** The tolerated share of unknown seeds. Absent in reports of earlier releases. */
   readonly maxUnknown?: number | undefined;
+  /** The consensus invariants that were off because the plan's `status` lacks these fields. Absent if there are none. */
+  readonly uncheckedInvariants?:
+    | readonly { readonly name: string; readonly fields: readonly string[] }[]
+    | undefined;
   readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;

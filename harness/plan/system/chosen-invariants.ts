@@ -51,7 +51,7 @@ function lackedFields(name: ConsensusName, status: unknown): readonly string[] {
 }
 
 /** Returns the consensus invariants that are off only because no status has their fields, with those fields. */
-export function invariantsLackingFields(
+function invariantsLackingFields(
   system: unknown,
 ): readonly { readonly name: string; readonly fields: readonly string[] }[] {
   const [status] = statusSettingsOf(system).filter(isConsensusStatus);
@@ -60,6 +60,18 @@ export function invariantsLackingFields(
   return CONSENSUS_NAMES.filter(
     (name) => !chosen.includes(name) && ownProperty(ownProperty(system, 'invariants'), name) === undefined,
   ).map((name) => ({ name, fields: lackedFields(name, status) }));
+}
+
+/** Returns undefined if the plan does not check invariants, or if none lacks a field. */
+export function uncheckedInvariantsOf({
+  checks,
+  system,
+}: {
+  readonly checks: readonly string[];
+  readonly system: { readonly described?: unknown; readonly extension?: unknown };
+}): ReturnType<typeof invariantsLackingFields> | undefined {
+  const lacking = invariantsLackingFields(system.described ?? system.extension);
+  return checks.includes('invariants') && lacking.length > 0 ? lacking : undefined;
 }
 
 export function consensusInvariantsOf(system: unknown): readonly ConsensusName[] {
