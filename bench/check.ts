@@ -1,8 +1,8 @@
 /**
- * `npm run bench:check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed
+ * `npm run bench -- check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed
  * from the command to the verdict; the others time the search alone. Figures are medians.
  *
- *     npm run bench:check -- --only '^faultline check' --peer ./my-checker
+ *     npm run bench -- check --only '^faultline check' --peer ./my-checker
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -37,7 +37,7 @@ const parsePattern = (text: string): RegExp => {
   }
 };
 
-await new Command('bench:check')
+await new Command('npm run bench -- check')
   .option(
     '--peer <command>',
     'also time COMMAND FILE in the "faultline check" cases; exit code 0 is valid, 1 invalid',

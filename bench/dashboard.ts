@@ -1,5 +1,5 @@
 /**
- * `npm run bench:dashboard`: the dashboard's CPU cost, and how soon it shows a violation. Measures the built program in
+ * `npm run bench -- dashboard`: the dashboard's CPU cost, and how soon it shows a violation. Measures the built program in
  * a real pseudo-terminal. `--only cost|run|violation` runs one part.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

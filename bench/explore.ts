@@ -1,5 +1,5 @@
 /**
- * `npm run bench:explore`: how much faster `faultline explore` is on several threads than on one.
+ * `npm run bench -- explore`: how much faster `faultline explore` is on several threads than on one.
  *
  * Both commands run the same `--seeds N` (10,000 by default), one with `--jobs 1` and one with `--jobs N` (2 by
  * default), twice each. Starting and compiling count, and the single thread may use the other cores for its compiler

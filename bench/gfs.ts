@@ -1,5 +1,5 @@
 /**
- * `npm run bench:gfs`: streams a file through gfs (a master and three chunkservers that sync every mutation), and
+ * `npm run bench -- gfs`: streams a file through gfs (a master and three chunkservers that sync every mutation), and
  * compares that with a plain copy through a loopback socket into a file that is synced once. The two alternate on the
  * same disk, and the result is their ratio. The data read back is verified.
  *

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:go-test [-- PACKAGE [SEEDS]]`: virtual seconds per second of CPU time, on the tests of the Raft
+ * `npm run bench -- go-test [PACKAGE [SEEDS]]`: virtual seconds per second of CPU time, on the tests of the Raft
  * fixture or of another package. Includes compiling the WebAssembly, but not the Go build. Exits with 1 below the goal.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:inspect [RUN]`: opens a run of a million operations in the inspector, in a real pseudo-terminal.
+ * `npm run bench -- inspect [RUN]`: opens a run of a million operations in the inspector, in a real pseudo-terminal.
  * Measures the time to the first screen, indexing time, key latency (during and after indexing, and while filtering),
  * filter time and memory. Without RUN, first simulates a run, which takes a minute or two.
  */

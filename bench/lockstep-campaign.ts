@@ -2,7 +2,7 @@
  * Runs seeds of swarms on host `lockstep` as a campaign does, once for each number of jobs, and then each seed alone. Exits with 1 if a hash or a
  * history differs, and then keeps both run folders.
  *
- *   node dist/bench/lockstep-campaign.js [--seed FIRST] [--seeds COUNT] [--jobs COUNT,...] [--time DURATION] PLAN...
+ *   npm run bench -- lockstep-campaign [--seed FIRST] [--seeds COUNT] [--jobs COUNT,...] [--time DURATION] PLAN...
  */
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * The memory of all processes of a long campaign on host `lockstep`. Prints the peak of each fifth of its duration.
  *
- *   node dist/bench/lockstep-memory.js [SEEDS]
+ *   npm run bench -- lockstep-memory [SEEDS]
  */
 import { execa } from 'execa';
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:lockstep -- [--baseline CHECKOUT] [--rounds COUNT] [--only WORD]`: the CPU time of campaigns on host
+ * `npm run bench -- lockstep [--baseline CHECKOUT] [--rounds COUNT] [--only WORD]`: the CPU time of campaigns on host
  * `lockstep`, for all processes, beside that of another built checkout.
  */
 import { execa } from 'execa';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:logs -- CHECKOUT`: times the checker on the etcd and key-value histories in a checkout of Porcupine.
+ * `npm run bench -- logs CHECKOUT`: times the checker on the etcd and key-value histories in a checkout of Porcupine.
  * Measures warm checks of the verdict only, excluding parsing.
  */
 import { Command } from 'commander';
@@ -14,7 +14,7 @@ import { median } from './check/measure.ts';
 const WARM_UP_ROUNDS = 40;
 const ROUNDS = 41;
 
-await new Command('bench:logs')
+await new Command('npm run bench -- logs')
   .argument('<checkout>', 'a checkout of Porcupine')
   .action(runBenchmark)
   .parseAsync();

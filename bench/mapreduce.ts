@@ -1,5 +1,5 @@
 /**
- * `npm run bench:mapreduce`: compares a 100 MB word count by a coordinator and two worker processes with a sequential
+ * `npm run bench -- mapreduce`: compares a 100 MB word count by a coordinator and two worker processes with a sequential
  * run in one process. The two alternate on the same files, and the result is their ratio.
  *
  * The input is on every worker's disk beforehand, as in a shared file system. The outputs are compared. `--mb N` sets

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:queue`: how many cores one `faultline explore --queue` can keep busy.
+ * `npm run bench -- queue`: how many cores one `faultline explore --queue` can keep busy.
  *
  * Redis, `explore` and the workers' queue code are real, but the threads are stubs: each waits as long as a sampled
  * real seed took and returns that seed's outcome. Two cores can thus emulate a hundred. Each count in `--cores

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:real`: the harness's overhead when testing etcd. Measures the time from the command to the first
+ * `npm run bench -- real`: the harness's overhead when testing etcd. Measures the time from the command to the first
  * operation, and puts per second compared with the same client in a bare loop.
  */
 import { execa } from 'execa';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:report`: measures the report of a run of 100,000 operations: time to write, size and, if a browser is
+ * `npm run bench -- report`: measures the report of a run of 100,000 operations: time to write, size and, if a browser is
  * installed, time to first paint.
  */
 import { execa } from 'execa';

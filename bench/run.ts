@@ -1,5 +1,5 @@
 /**
- * `npm run bench:run`: measures the harness against its performance goals, using baselines from the same run. `--only
+ * `npm run bench -- run`: measures the harness against its performance goals, using baselines from the same run. `--only
  * noop|puts|start|small` runs one part.
  */
 import { execa } from 'execa';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:shrink`: how far the failure of each seeded bug with a plan shrinks. Simulates each plan with seeds
+ * `npm run bench -- shrink`: how far the failure of each seeded bug with a plan shrinks. Simulates each plan with seeds
  * from 1 until one fails, then shrinks that run. `-- NAME...` selects bugs, `--budget 60s` sets the time limit per bug,
  * and `--system txn-kv` selects a system other than raft-kv.
  */

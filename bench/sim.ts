@@ -1,5 +1,5 @@
 /**
- * `npm run bench:sim`: speed and memory use of simulations on one core, including checking.
+ * `npm run bench -- sim`: speed and memory use of simulations on one core, including checking.
  *
  * Uses five nodes, ten clients, 100 operations per second, and one lane per fault family of the simulated host.
  * Measures `--seeds N` seeds (default 40) after an equally long warm-up, then tracks memory over `--memory N` shorter

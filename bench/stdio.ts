@@ -1,5 +1,5 @@
 /**
- * `npm run bench:stdio`: throughput and CPU cost of routing messages between nodes that use stdin and stdout. The nodes
+ * `npm run bench -- stdio`: throughput and CPU cost of routing messages between nodes that use stdin and stdout. The nodes
  * only forward messages, and use the rest of the machine.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

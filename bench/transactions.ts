@@ -1,5 +1,5 @@
 /**
- * `npm run bench:transactions`: CPU time and memory of checking transaction isolation, first excluding and then
+ * `npm run bench -- transactions`: CPU time and memory of checking transaction isolation, first excluding and then
  * including reading the file. Each measurement uses a separate process. Times without reading are the best of several
  * rounds.
  */

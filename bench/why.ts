@@ -1,7 +1,7 @@
 /**
  * Measures how often the interval of `faultline why` contains the known cause of a seeded bug's failure.
  *
- *     node dist/bench/why.js [BUG...]
+ *     npm run bench -- why [BUG...]
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:workers`: how much sooner workers find a rare bug than a single thread.
+ * `npm run bench -- workers`: how much sooner workers find a rare bug than a single thread.
  *
  * The bug is raft-kv's `vote-not-persisted`, in the general swarm and without invariants, so only the client history
  * can reveal it. One thread and `--workers N` (default 2, one thread each, on a private Redis server) each search twice

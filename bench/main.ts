@@ -1,0 +1,55 @@
+/** `npm run bench -- NAME [ARGUMENTS]`: runs one benchmark in a process of its own. Each file's first comment has its options. */
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+
+interface Benchmark {
+  readonly measures: string;
+  /** The arguments of Node.js, which end with the script. Defaults to the script with the benchmark's name. */
+  readonly node?: readonly string[];
+}
+
+const built = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+
+const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
+  check: { measures: 'checking linearizability' },
+  logs: { measures: 'checking the histories in a checkout of Porcupine' },
+  transactions: {
+    measures: 'checking transactions',
+    node: ['--max-old-space-size=8000', built('transactions.js')],
+  },
+  run: { measures: 'the harness alone' },
+  real: { measures: "the harness's overhead on etcd" },
+  stdio: { measures: 'routing the messages of Maelstrom nodes' },
+  sim: { measures: 'simulations', node: ['--expose-gc', built('../bundled/bench/sim.js')] },
+  lockstep: { measures: 'deterministic runs of programs' },
+  'lockstep-campaign': { measures: 'whether a seed is the same in a campaign and alone' },
+  'lockstep-memory': { measures: 'the memory of a long deterministic campaign' },
+  'go-test': { measures: 'Go tests in virtual time' },
+  explore: { measures: 'the threads of a campaign' },
+  workers: { measures: 'workers on a rare bug' },
+  queue: { measures: 'the cores that one queue keeps busy' },
+  shrink: { measures: 'how far seeded bugs shrink' },
+  why: { measures: 'how often `why` finds a known cause' },
+  dashboard: { measures: 'the dashboard' },
+  inspect: { measures: 'the inspector on a long run' },
+  report: { measures: 'the page of a long run' },
+  gfs: { measures: 'the throughput of GFS' },
+  mapreduce: { measures: 'a word count by MapReduce' },
+};
+
+const [name = '', ...args] = process.argv.slice(2);
+if (Object.hasOwn(BENCHMARKS, name)) {
+  const { node = [built(`${name}.js`)] } = BENCHMARKS[name]!;
+  process.exitCode = spawnSync(process.execPath, [...node, ...args], { stdio: 'inherit' }).status ?? 1;
+} else {
+  const isHelp = ['', '--help', '-h'].includes(name);
+  const rows = Object.entries(BENCHMARKS).map(([other, { measures }]) => `  ${other.padEnd(19)}${measures}`);
+  const lines = [
+    ...(isHelp ? [] : [`There is no benchmark ${name}.`]),
+    'Usage: npm run bench -- NAME [ARGUMENTS]',
+    '',
+    ...rows,
+  ];
+  console[isHelp ? 'log' : 'error'](lines.join('\n'));
+  process.exitCode = isHelp ? 0 : 2;
+}
