@@ -10,6 +10,7 @@ import { measurePlanSize } from './failing.ts';
 import { recordShrunkRun } from './record.ts';
 import { shrinkRun } from './shrink.ts';
 import { findingBySignature } from '../recording/same-failure.ts';
+import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
 
 const componentCatalogue = await loadCatalogue();
 const HOUR = 3_600_000;
@@ -25,6 +26,17 @@ function planOf(file: string, seed: number): Plan {
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   return loaded.plan;
 }
+
+test('a plan that lists its operations runs with the weights that its file would give', async () => {
+  const given = planOf('plans/raft-kv.yaml', 1);
+  const operations = [{ at: 0, client: 0, f: 'put', key: 'k1', value: '1' }];
+  const listed: Plan = { ...given, time: 1000, nemesis: [], workload: { ...given.workload, ops: { get: 1, put: 10 }, operations } };
+  const [asListed, asShrunk, asStored] = await Promise.all(
+    [listed, withStoredWeights(listed, componentCatalogue), revalidate(listed, componentCatalogue).plan!].map(async (plan) => (await simulate(plan)).history),
+  );
+  expect(asShrunk).toEqual(asStored);
+  expect(asListed).not.toEqual(asStored);
+});
 
 test(
   'a seeded bug shrinks to a few operations and one fault, in a plan file that fails by itself',
@@ -53,10 +65,10 @@ test(
 
     const reloaded = loadPlan(new RunFolder(folder).plan, {}, componentCatalogue);
     if ('problems' in reloaded) throw new Error(JSON.stringify(reloaded.problems));
-    // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
-    const { rate, ops } = reloaded.plan.workload;
+    // `rate` has no effect on listed operations, so it is not saved and comes back as the default.
+    const { rate } = reloaded.plan.workload;
     const { plan } = shrunk!.smallestRun;
-    expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
+    expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate } });
     expect(findingBySignature(await simulate(reloaded.plan), shrunk!.targetSignature)).toBeDefined();
   },
 );
