@@ -12,6 +12,7 @@ const MANIFEST = join(BUNDLED, 'precompiled.json');
 const INPUTS = [
   'dist/.tsbuildinfo',
   'checkers/porcupine/dist/.tsbuildinfo',
+  'package.json',
   'package-lock.json',
   ...readdirSync(import.meta.dirname).map((file) => `build/${file}`),
 ];
@@ -22,6 +23,7 @@ async function bundle() {
   const { CHECK_MODULES, precompiledManifest } = await import('./precompiled.js');
   const { mergedChunks } = await import('./chunks.js');
   const { entryPoints } = await import('./entries.js');
+  const { notices } = await import('./notices.js');
   const { minifyLibraries } = await import('./minify.js');
   const {
     INPUT_OPTIONS,
@@ -29,7 +31,6 @@ async function bundle() {
     directTracerImports,
     importMeta,
     lazyChildProcess,
-    licenses,
     productionReact,
   } = await import('./plugins.js');
 
@@ -44,7 +45,7 @@ async function bundle() {
       productionReact,
       importMeta,
       plugin,
-      licenses,
+      notices,
       minifyLibraries,
     ],
     output: {

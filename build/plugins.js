@@ -1,5 +1,5 @@
 /** The bundler's options and plugins. */
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BUNDLED, DIST, ROOT, relativePath } from './paths.js';
 
@@ -88,21 +88,5 @@ export const productionReact = {
       code
         .replace(/^if \(process\.env\.NODE_ENV === 'production'\) \{\n(.*)\n\} else \{\n.*\n\}/m, '$1')
         .replaceAll('isDev()', 'false'),
-  },
-};
-
-/** Collects the license of each package whose code is bundled. */
-export const licenses = {
-  name: 'licenses',
-  generateBundle() {
-    const inPackage = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
-    const folders = new Set([...this.getModuleIds()].flatMap((id) => inPackage.exec(id) ?? []));
-    const texts = [...folders].sort().map((folder) => {
-      const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-      const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
-      const text = file === undefined ? license : readFileSync(join(folder, file), 'utf8').trim();
-      return `${name} ${version}\n\n${text}\n`;
-    });
-    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('\n---\n\n') });
   },
 };

@@ -30,9 +30,16 @@ function planOf(file: string, seed: number): Plan {
 test('a plan that lists its operations runs with the weights that its file would give', async () => {
   const given = planOf('plans/raft-kv.yaml', 1);
   const operations = [{ at: 0, client: 0, f: 'put', key: 'k1', value: '1' }];
-  const listed: Plan = { ...given, time: 1000, nemesis: [], workload: { ...given.workload, ops: { get: 1, put: 10 }, operations } };
+  const listed: Plan = {
+    ...given,
+    time: 1000,
+    nemesis: [],
+    workload: { ...given.workload, ops: { get: 1, put: 10 }, operations },
+  };
   const [asListed, asShrunk, asStored] = await Promise.all(
-    [listed, withStoredWeights(listed, componentCatalogue), revalidate(listed, componentCatalogue).plan!].map(async (plan) => (await simulate(plan)).history),
+    [listed, withStoredWeights(listed, componentCatalogue), revalidate(listed, componentCatalogue).plan!].map(
+      async (plan) => (await simulate(plan)).history,
+    ),
   );
   expect(asShrunk).toEqual(asStored);
   expect(asListed).not.toEqual(asStored);
