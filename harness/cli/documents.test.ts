@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { CHECKER_NAMES } from '../../checkers/catalogue.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
-import { SUBCOMMANDS } from '../../platform/text/own-name.ts';
+import { COMMAND_NAMES } from '../../platform/text/command-groups.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -37,19 +37,13 @@ describe('every command', () => {
   test('the top-level help lists the main commands', () =>
     expect(commands).toEqual(expect.arrayContaining(['run', 'check', 'init', 'doctor', 'complete'])));
 
-  test('the list of subcommands used to print command lines matches the help', () => {
-    expect(SUBCOMMANDS.toSorted()).toEqual(commands.toSorted());
-  });
+  test('the top-level help lists the commands in the order of their groups', () =>
+    expect(commands).toEqual(COMMAND_NAMES));
 
   test.each(commands)('the help of %s has examples that use the command', async (command) => {
     const helpText = await helpTextOf(command);
     const [, examples] = /Examples:\n((?: {2}.*\n?)+)/.exec(helpText) ?? [];
     expect(examples, helpText).toContain(`faultline ${command}`);
-  });
-
-  test('every command is listed in docs/reference/commands.md', () => {
-    const page = readFileSync(join(root, 'docs/reference/commands.md'), 'utf8');
-    for (const command of commands) expect(page).toMatch(new RegExp(`^\\| \`faultline ${command}\\b`, 'm'));
   });
 });
 

@@ -1,10 +1,47 @@
-/** Generates the section "Options" of docs/reference/commands.md from the commands' own definitions. */
+/** Generates the table of commands and the section "Options" of the manual from the commands' own definitions. */
 import type { Command, Option } from 'commander';
+import { COMMAND_GROUPS } from '../../platform/text/command-groups.ts';
 
 export const OPTIONS_HEADING = '## Options';
 
 /** An option that at least this many commands define alike is listed once. */
 const MIN_SHARING_COMMANDS = 3;
+
+/** The page that describes each command, relative to `docs/`. */
+const PAGES: Readonly<Record<string, string>> = {
+  init: 'guides/your-system.md',
+  run: 'reference/commands.md#run',
+  explore: 'guides/exploring-programs.md',
+  exec: 'guides/races.md',
+  'go-test': 'guides/labs.md',
+  check: 'reference/history.md',
+  replay: 'guides/debugging.md#check-the-fix',
+  shrink: 'guides/simulation.md#shrink',
+  why: 'guides/debugging.md',
+  trace: 'guides/debugging.md#read-the-timeline',
+  debug: 'guides/debugging.md#open-the-debugger',
+  inspect: 'reference/commands.md#inspect',
+  report: 'reference/commands.md#report',
+  serve: 'reference/commands.md#serve',
+  worker: 'guides/campaigns.md#workers',
+  merge: 'guides/campaigns.md#shards',
+  maelstrom: 'guides/maelstrom.md',
+  isolation: 'guides/sql.md#isolation-levels',
+  script: 'guides/sql.md#scripts',
+};
+
+/** Replaces the table of commands in a page. `docs` is the path from that page to `docs/`. */
+export function withCommandTable(page: string, docs: string): string {
+  const rows = COMMAND_GROUPS.flatMap(({ task, commands }) =>
+    Object.entries(commands).map(([name, use], index) => {
+      const command = PAGES[name] === undefined ? `\`${name}\`` : `[\`${name}\`](${docs}${PAGES[name]})`;
+      return `| ${index === 0 ? task : ''} | ${command} | ${use} |\n`;
+    }),
+  );
+  const table = /^\| task +\| command .*\n(?:\|.*\n)+/m;
+  if (!table.test(page)) throw new Error('the page has no table of commands');
+  return page.replace(table, () => `| task | command | use it to |\n| --- | --- | --- |\n${rows.join('')}`);
+}
 
 export function optionReference(commands: readonly Command[]): string {
   const usersByRow = new Map<string, string[]>();

@@ -2,6 +2,7 @@
 import { Command, CommanderError } from 'commander';
 import { packageVersion } from '../run/plan/environment.ts';
 import { respectNoColour } from '../../platform/text/colours.ts';
+import { COMMAND_GROUPS, COMMAND_NAMES } from '../../platform/text/command-groups.ts';
 import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
 import { stderr, stdout } from './output.ts';
@@ -10,27 +11,26 @@ respectNoColour(process.env);
 
 const rootCommand = (): Command =>
   new Command('faultline')
-    .description('Test a distributed system by injecting faults and checking the history of its operations.')
+    .description(
+      'Find consistency bugs and races in unchanged programs, replay them exactly, and show their cause.',
+    )
     .version(packageVersion())
     .showHelpAfterError('(run "faultline --help" or "faultline COMMAND --help" for usage)')
     .showSuggestionAfterError(true)
     .exitOverride()
+    .commandsGroup(`${COMMAND_GROUPS.at(-1)!.task}:`)
+    .helpCommand(true)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .configureOutput({ writeOut: (text) => stdout.help(text), writeErr: (text) => stderr.help(text) })
     .addHelpText(
       'after',
       `
 Examples:
-  faultline init demo                         # create a starter project
-  faultline run                               # run the plan in the current directory
+  faultline init mine --program               # create a small server, and plans for it
+  faultline explore plan.yaml                 # search it for failures
+  faultline exec --seeds 100 -- go test ./... # search a test suite for races
+  faultline why                               # find the cause of the newest failure
   faultline run raft-kv                       # run a built-in plan (faultline list plans)
-  faultline explore raft-kv                   # simulate 1,000 random variations of the plan
-  faultline inspect                           # browse past runs
-  faultline check results/latest              # check a recorded run again
-  faultline replay results/latest             # repeat the same operations and faults
-  faultline shrink results/latest             # reduce a failing run to a minimal case
-  faultline why results/latest                # find out when and why a run failed
-  faultline list bugs                         # list the seeded bugs of the built-in systems
-  faultline doctor                            # check which features work on this machine
 
 Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was not found), 2 unknown,
 130 interrupted, 254 invalid arguments or plan, 255 internal error.`,
@@ -39,7 +39,7 @@ Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was 
 type InterpretationNamesLoader = () => Promise<InterpretationNames>;
 
 /**
- * The subcommands, in help order. Each `command.ts` declares only arguments and options and imports its
+ * The subcommands. Each `command.ts` declares only arguments and options and imports its
  * implementation lazily, which keeps `--help` and tab completion fast.
  */
 const COMMANDS: { readonly [name: string]: (names: InterpretationNamesLoader) => Promise<Command> } = {
@@ -76,8 +76,13 @@ const emptyInterpretationNames: InterpretationNamesLoader = () =>
   Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */
-export async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
-  return Promise.all(names.map((name) => COMMANDS[name]!(emptyInterpretationNames)));
+export async function commandStubs(names = COMMAND_NAMES): Promise<readonly Command[]> {
+  return Promise.all(
+    names.map(async (name) => {
+      const { task, commands } = COMMAND_GROUPS.find((group) => Object.hasOwn(group.commands, name))!;
+      return (await COMMANDS[name]!(emptyInterpretationNames)).helpGroup(`${task}:`).summary(commands[name]!);
+    }),
+  );
 }
 
 /** Returns the command named `word` (none if the name is unknown), or all commands if `word` is undefined. */

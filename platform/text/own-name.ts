@@ -1,13 +1,11 @@
 /** Works out how the user can invoke this program, since `faultline` is not on `PATH` in every installation. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, sep } from 'node:path';
+import { COMMAND_NAMES } from './command-groups.ts';
 import { shellWord } from './shell-words.ts';
 
-export const SUBCOMMANDS =
-  `run maelstrom go-test exec check explore worker merge replay trace debug inspect report serve repeat shrink
-  why isolation script validate list schema init doctor complete`.split(/\s+/);
 /** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
-const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');
+const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${COMMAND_NAMES.join('|')})\\b)`, 'g');
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
 const NPM_BIN_FOLDER = join('node_modules', '.bin');
 

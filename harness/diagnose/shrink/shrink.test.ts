@@ -34,7 +34,7 @@ test('a plan that lists its operations runs with the weights that its file would
     ...given,
     time: 1000,
     nemesis: [],
-    workload: { ...given.workload, ops: { get: 1, put: 10 }, operations },
+    workload: { ...given.workload, ops: { get: 1 }, operations },
   };
   const [asListed, asShrunk, asStored] = await Promise.all(
     [listed, withStoredWeights(listed, componentCatalogue), revalidate(listed, componentCatalogue).plan!].map(

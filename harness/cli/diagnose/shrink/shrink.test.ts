@@ -122,9 +122,9 @@ describe('replay', () => {
     expect(differs.stdout).toContain('"time":9');
     expect(differs.exitCode).toBe(255);
 
-    // A different history is not an internal error if another version made the recording.
-    const verdict = readFileSync(join(run, 'verdict.json'), 'utf8');
-    writeFileSync(join(run, 'verdict.json'), verdict.replace(/"faultline": "[^"]*"/, '"faultline": "0.0.1"'));
+    // A different history is not an internal error if another build made the recording.
+    const metadata = readFileSync(join(run, 'run.json'), 'utf8');
+    writeFileSync(join(run, 'run.json'), metadata.replace(/"faultline": "[^"]*"/, '"faultline": "0.0.1"'));
     const old = await faultline('replay', run);
     expect(old.stdout).toContain('recorded by Faultline 0.0.1');
     expect(old.exitCode).toBe(2);
