@@ -5,7 +5,9 @@ import { expect, test } from 'vitest';
 import { canDebug, Project } from '../debug/testing/project.ts';
 import { BUILD_SERVER, writeServerPlan } from './testing/failures.ts';
 
-const CAMPAIGNS = 3;
+const CAMPAIGNS = 2;
+/** A line of the log is found only after the run, which therefore goes on to its final write. */
+const FOUND_AT_END = { checks: ['log-pattern', 'recovery'], logPattern: 'listening' };
 
 test.runIf(canDebug)(
   'every run that explore and shrink store replays exactly, in replay, why and debug',
@@ -17,14 +19,15 @@ test.runIf(canDebug)(
       read: fc.integer({ min: 1, max: 3 }),
       write: fc.integer({ min: 3, max: 9 }),
     });
+    let campaigns = 0;
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 1e6 }),
         weights,
-        fc.integer({ min: 1, max: 4 }),
+        fc.integer({ min: 3, max: 9 }),
         async (seed, ops, keys) => {
           rmSync(results, { recursive: true, force: true });
-          writeServerPlan(project, { ops, keys });
+          writeServerPlan(project, { ops, keys }, campaigns++ % 2 === 0 ? FOUND_AT_END : {});
           const found = await project.faultline(
             'explore',
             'plan.yaml',

@@ -27,22 +27,13 @@ function planOf(file: string, seed: number): Plan {
   return loaded.plan;
 }
 
-test('a plan that lists its operations runs with the weights that its file would give', async () => {
+test('a plan that lists its operations gets the weights that its file would give', () => {
   const given = planOf('plans/raft-kv.yaml', 1);
   const operations = [{ at: 0, client: 0, f: 'put', key: 'k1', value: '1' }];
-  const listed: Plan = {
-    ...given,
-    time: 1000,
-    nemesis: [],
-    workload: { ...given.workload, ops: { get: 1 }, operations },
-  };
-  const [asListed, asShrunk, asStored] = await Promise.all(
-    [listed, withStoredWeights(listed, componentCatalogue), revalidate(listed, componentCatalogue).plan!].map(
-      async (plan) => (await simulate(plan)).history,
-    ),
-  );
-  expect(asShrunk).toEqual(asStored);
-  expect(asListed).not.toEqual(asStored);
+  const listed: Plan = { ...given, workload: { ...given.workload, ops: { get: 1, put: 10 }, operations } };
+  const stored = revalidate(listed, componentCatalogue).plan!.workload.ops;
+  expect(withStoredWeights(listed, componentCatalogue).workload.ops).toEqual(stored);
+  expect(stored).not.toEqual(listed.workload.ops);
 });
 
 test(

@@ -8,7 +8,7 @@ export const BUILD_SERVER = 'cc -g -O0 -o server server.c';
 export const BUILD_RACE = 'cc -g -O0 -pthread -o booking booking.c';
 
 /** Writes a plan for a server that loses its writes from the fifth on. */
-export function writeServerPlan({ folder }: Project, workload: object = {}): void {
+export function writeServerPlan({ folder }: Project, workload: object = {}, fields: object = {}): void {
   const client = {
     http: 8080,
     get: { do: 'GET /', ok: { 200: 'text', 404: null } },
@@ -27,6 +27,7 @@ export function writeServerPlan({ folder }: Project, workload: object = {}): voi
     },
     time: '400ms',
     explore: { faults: [], clients: 1, rate: '50/s' },
+    ...fields,
   };
   writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
 }
