@@ -3,6 +3,8 @@
  * leaving the supervisor to kill the nodes.
  */
 import { constants } from 'node:os';
+import { EXIT, type ExitCode } from './exit-codes.ts';
+import { stderr } from './output.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -26,4 +28,21 @@ export function listenForInterruption(write: (line: string) => void): Interrupti
       for (const name of SIGNALS) process.off(name, onSignal);
     },
   };
+}
+
+/** Runs `work` until a signal interrupts it. */
+export async function interruptibly(
+  work: (signal: AbortSignal) => Promise<ExitCode>,
+  write: (line: string) => void = stderr.line,
+): Promise<ExitCode> {
+  const { signal, dispose } = listenForInterruption(write);
+  try {
+    const code = await work(signal);
+    return signal.aborted ? EXIT.interrupted : code;
+  } catch (error) {
+    if (signal.aborted) return EXIT.interrupted;
+    throw error;
+  } finally {
+    dispose();
+  }
 }

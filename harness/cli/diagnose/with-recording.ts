@@ -5,7 +5,6 @@ import { formatProblems, InvalidPlanError } from '../../plan/index.ts';
 import { BuildError } from '../../run/runners/build/build-tests.ts';
 import { GoTestError } from '../../run/go/toolchain.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { listenForInterruption } from '../interruption.ts';
 import { stderr } from '../output.ts';
 import { confirmConnection } from './consent.ts';
 
@@ -31,22 +30,5 @@ export async function withRecording(
     return EXIT.usage;
   } finally {
     await recording?.close();
-  }
-}
-
-/** Runs `work` until a signal interrupts it. */
-export async function interruptibly(
-  work: (signal: AbortSignal) => Promise<ExitCode>,
-  write: (line: string) => void = stderr.line,
-): Promise<ExitCode> {
-  const { signal, dispose } = listenForInterruption(write);
-  try {
-    const code = await work(signal);
-    return signal.aborted ? EXIT.interrupted : code;
-  } catch (error) {
-    if (signal.aborted) return EXIT.interrupted;
-    throw error;
-  } finally {
-    dispose();
   }
 }

@@ -14,7 +14,8 @@ import { recordedBuildLines } from '../../../views/terminal/change-lines.ts';
 import { divergenceLines } from '../../../views/terminal/comparison-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stderr, stdout } from '../../output.ts';
-import { interruptibly, withRecording } from '../with-recording.ts';
+import { withRecording } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 
 export interface DebugOptions extends StopPointOptions {
   readonly listen?: string | true;

@@ -16,7 +16,8 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { addRunFolderTracking } from '../../failure.ts';
 import { humanOutput, stderr, stdout } from '../../output.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
-import { interruptibly, withRecording, type RecordingOptions } from '../with-recording.ts';
+import { withRecording, type RecordingOptions } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 
 export interface ReplayCliOptions extends VerboseOptions, RecordingOptions {
   readonly out: string;

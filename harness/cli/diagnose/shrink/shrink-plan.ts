@@ -24,7 +24,7 @@ import { loadPlans } from '../../options/plan-files.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { planOfDatabase } from '../../run/sql/database.ts';
 import { confirmConnection } from '../consent.ts';
-import { interruptibly } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 import { DEFAULT_BUDGET_MS, DEFAULT_CONFIRMATIONS, type ShrinkCliOptions } from './options.ts';
 
 /** The interval in ms between progress lines when there is no terminal. */

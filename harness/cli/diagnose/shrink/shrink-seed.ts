@@ -18,7 +18,8 @@ import { shrinkProgressText, shrunkHoldLines } from '../../../views/terminal/see
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { formatExecCommand } from '../../search/exec/rerun-command.ts';
-import { interruptibly, withRecording } from '../with-recording.ts';
+import { withRecording } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 import { DEFAULT_BUDGET_MS, type ShrinkCliOptions } from './options.ts';
 
 const LOG_EVERY_MS = 10_000;

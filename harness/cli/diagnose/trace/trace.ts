@@ -13,7 +13,8 @@ import { divergenceLines } from '../../../views/terminal/comparison-lines.ts';
 import { formatEvent } from '../../../views/terminal/trace-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stderr, stdout } from '../../output.ts';
-import { interruptibly, withRecording } from '../with-recording.ts';
+import { withRecording } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 
 export interface TraceOptions extends Omit<EventFilter, 'kinds'> {
   readonly kind?: readonly Kind[];

@@ -17,7 +17,8 @@ import { nextStepLines, whyLines } from '../../../views/terminal/why-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseBudget } from '../../options/budget-option.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
-import { interruptibly, withRecording, type RecordingOptions } from '../with-recording.ts';
+import { withRecording, type RecordingOptions } from '../with-recording.ts';
+import { interruptibly } from '../../interruption.ts';
 
 export interface WhyOptions extends Pick<RecordingOptions, 'bin' | 'yes'> {
   readonly budget?: string;

@@ -21,7 +21,7 @@ import {
   useBrowser,
 } from '../../../views/report/testing/browser.ts';
 import { whyExample } from '../../../views/report/testing/examples.ts';
-import { resultsServer } from '../serve/serve.ts';
+import { resultsServer } from '../../../views/site/server.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 /** About half of the seeds of the variant `buggy` fail, and no others. */

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RunVerdict } from '../../../store/verdict.ts';
-import { resultsServer } from './serve.ts';
+import { resultsServer } from '../../../views/site/server.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 const PLAN =

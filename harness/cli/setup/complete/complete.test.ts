@@ -25,6 +25,7 @@ beforeEach(() => {
     'results/a/2026-01-01T000000Z-1/history.jsonl',
     'results/b/2026-01-02T000000Z-1/history.jsonl',
     'results/b/empty/x',
+    'results/exec-test/seed-3/command.json',
   ];
   const unsafeNames = ['plans/\u001b[31m.yaml', 'plans/$(touch pwned).yaml', 'plans/a;b.yaml'];
   for (const file of [...files, ...runs, ...unsafeNames]) {
@@ -58,8 +59,13 @@ describe('completions', () => {
   });
 
   test('shell completion offers run folders newest first, and history files for `check`', async () => {
-    const runs = ['results/b/2026-01-02T000000Z-1', 'results/a/2026-01-01T000000Z-1'];
+    const runs = [
+      'results/exec-test/seed-3',
+      'results/b/2026-01-02T000000Z-1',
+      'results/a/2026-01-01T000000Z-1',
+    ];
     expect(await completionsOf('replay', '')).toEqual(runs);
+    expect(await completionsOf('why', '')).toEqual(runs);
     expect(await completionsOf('check', '')).toEqual([...runs, 'old.jsonl']);
   });
 

@@ -7,6 +7,7 @@ import { isRunHistory } from '../../../../history/long.ts';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOST_NAMES } from '../../../hosts/registry.ts';
+import { isSeedFolder } from '../../../store/seed-folders.ts';
 import { planNames } from '../../../plan/catalogue/plan-names.ts';
 
 /** Search limits that keep completion fast in large directories. */
@@ -106,6 +107,7 @@ function suggestionsForArgument(
     case 'repeat':
       return () => suggestPlanFiles(typed);
     case 'replay':
+    case 'why':
     case 'report':
     case 'inspect':
       return suggestRunFolders;
@@ -218,7 +220,8 @@ function filesBelow(prefix: string, names: RegExp, depth = 0): readonly Suggesti
 
 /** Suggests the run folders in `results`, newest first. */
 function suggestRunFolders(): readonly Suggestion[] {
-  const isRun = (path: string): boolean => readFolderEntries(path).some(({ name }) => isRunHistory(name));
+  const isRun = (path: string): boolean =>
+    isSeedFolder(path) || readFolderEntries(path).some(({ name }) => isRunHistory(name));
   const runs = readFolderEntries('results')
     .filter((plan) => plan.isDirectory())
     .flatMap(({ name }) =>

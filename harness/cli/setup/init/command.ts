@@ -81,7 +81,7 @@ Examples:
       if (
         from !== undefined &&
         projectKind === undefined &&
-        (await import('./source.ts')).isComposeSource(from)
+        (await import('../../../plan/starters/source.ts')).isComposeSource(from)
       ) {
         const { initFromCompose } = await import('./from-compose.ts');
         process.exitCode = initFromCompose(argument, { ...options, from: paths });

@@ -1,58 +1,22 @@
-/** Implements `faultline init --for go-lab --from PATH`. It only reads PATH. */
-import { execa } from 'execa';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { devNull } from 'node:os';
-import { basename, dirname, join, posix, relative, resolve } from 'node:path';
-import { z } from 'zod';
-import { makeFolder } from '../../../store/make-folder.ts';
-import { templateFolder } from '../../../../platform/node/templates.ts';
-import { shellWord } from '../../../../platform/text/shell-words.ts';
+/** Implements `faultline init --for go-lab --from PATH`. */
+import { basename, join, relative, resolve } from 'node:path';
+import { importLab } from '../../../plan/starters/go-lab/import-lab.ts';
+import { LabError } from '../../../plan/starters/go-lab/layout.ts';
+import { formatPathArgument } from '../../../store/follow-up-commands.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { printError, stderr, stdout } from '../../output.ts';
-import { createProject } from './create-project.ts';
-import { LabError, MANIFEST_FILE, readLayout, type Layout } from '../../../plan/starters/go-lab/layout.ts';
-import { projectFiles } from '../../../plan/starters/go-lab/project-files.ts';
-
-const manifestSchema = z.object({
-  plan: z.string(),
-  // Running `init --from` again deletes the listed files, so accept only Go files inside the project.
-  files: z.array(z.string().regex(/^(?!.*\.\.)(go\.mod|go\.sum|.*\.go)$/)),
-});
-type Manifest = z.infer<typeof manifestSchema>;
+import { stderr, stdout } from '../../output.ts';
 
 export async function initFromLab(path: string, from: string): Promise<ExitCode> {
-  let layout: Layout;
-  try {
-    layout = readLayout(from);
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    printError(error.message);
-    return EXIT.usage;
-  }
-  const folder = resolve(path);
-  const plan = layout.service.startsWith('kvsrv') ? 'single.yaml' : 'replicated.yaml';
-  const earlier = readManifest(folder);
-  if (earlier !== undefined && earlier.plan !== plan) {
-    printError(`${path} was created for another lab than ${layout.service}; choose another name`);
-    return EXIT.usage;
-  }
-  if (earlier === undefined) {
-    const template = (name: string, file: string): string => join(templateFolder(name), file);
-    const files = new Map([
-      ['plan.yaml', template('go-lab-from', plan)],
-      ['README.md', template('go-lab-from', 'README.md')],
-      ['.gitignore', template('go-lab', 'gitignore')],
-    ]);
-    if (!(await createProject(path, files))) return EXIT.usage;
-  }
-
-  const errors = await writeUntilItBuilds(folder, layout, plan);
-  const displayPath = shellWord(relative(process.cwd(), folder) || '.');
+  const { layout, isNew, errors } = await importLab(path, from).catch((error: unknown) => {
+    throw error instanceof LabError ? new SetupError(error.message) : error;
+  });
+  const displayPath = formatPathArgument(path);
   const source = relative(process.cwd(), join(layout.root, layout.service));
   const service = layout.service.startsWith('raft') ? ', with a minimal key-value service on top' : '';
-  stdout.line(`${earlier === undefined ? 'created' : 'updated'} ${displayPath} from ${source}${service}`);
+  stdout.line(`${isNew ? 'created' : 'updated'} ${displayPath} from ${source}${service}`);
   if (errors !== undefined) {
-    stderr.block(`faultline: ${basename(folder)} does not build:\n${errors}`);
+    stderr.block(`faultline: ${basename(resolve(path))} does not build:\n${errors}`);
     return EXIT.usage;
   }
   stdout.lines([
@@ -64,40 +28,4 @@ export async function initFromLab(path: string, from: string): Promise<ExitCode>
     'After you change your code, repeat this command to update the copy.',
   ]);
   return EXIT.met;
-}
-
-/**
- * Builds the project. If the lab code uses declarations from the omitted test helpers, the compiler reports their
- * names, and the declarations are added. Returns the remaining errors, or undefined if there are none or Go is not
- * installed.
- */
-async function writeUntilItBuilds(folder: string, layout: Layout, plan: string): Promise<string | undefined> {
-  const needed = new Set<string>();
-  for (;;) {
-    replaceGoFiles(folder, projectFiles(layout, needed), plan);
-    const args = ['build', '-mod=mod', '-buildvcs=false', '-gcflags=-e', '-o', devNull, '.'];
-    const build = await execa('go', args, { cwd: folder, env: { GOWORK: 'off' }, reject: false });
-    if (!build.failed || build.code === 'ENOENT') return undefined;
-    const previousSize = needed.size;
-    for (const [, file = '', qualifier, name] of build.stderr.matchAll(
-      /^(.+?):\d+:\d+: undefined: (\w+\.)?(\w+)/gm,
-    ))
-      needed.add(`${qualifier === undefined ? posix.dirname(file.replaceAll('\\', '/')) : '*'} ${name}`);
-    if (needed.size === previousSize) return build.stderr;
-  }
-}
-
-function replaceGoFiles(folder: string, files: ReadonlyMap<string, string>, plan: string): void {
-  for (const file of readManifest(folder)?.files ?? []) rmSync(join(folder, file), { force: true });
-  const manifest: Manifest = { plan, files: [...files.keys()].sort() };
-  writeFileSync(join(folder, MANIFEST_FILE), `${JSON.stringify(manifest, null, 2)}\n`);
-  for (const [file, content] of files) {
-    makeFolder(dirname(join(folder, file)));
-    writeFileSync(join(folder, file), content);
-  }
-}
-
-function readManifest(folder: string): Manifest | undefined {
-  if (!existsSync(join(folder, MANIFEST_FILE))) return undefined;
-  return manifestSchema.safeParse(JSON.parse(readFileSync(join(folder, MANIFEST_FILE), 'utf8'))).data;
 }

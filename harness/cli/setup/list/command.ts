@@ -1,7 +1,7 @@
 /** `faultline list [WHAT]`: lists the names that plans and commands accept. */
 import { Argument, Command } from 'commander';
 import type { ListCliOptions } from './list.ts';
-import { KINDS, type Kind } from './list-kinds.ts';
+import { KINDS, type Kind } from '../../../plan/catalogue/list-kinds.ts';
 
 export function listCommand(): Command {
   return new Command('list')

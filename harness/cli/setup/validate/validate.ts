@@ -18,7 +18,7 @@ import { hasChoices } from '../../../campaign/space/swarm.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import type { ResolveResult } from '../../../plan/resolve.ts';
 import { filesOfPlans } from '../../options/plan-files.ts';
-import { checkFailpoints } from './failpoints.ts';
+import { checkFailpoints } from '../../../run/plan/failpoints.ts';
 
 export interface ValidateCliOptions extends OverrideOptions {
   readonly json?: boolean;

@@ -1,7 +1,7 @@
 /** Decides whether the paths of `init --from` are compose files or a Go lab solution. */
 import { statSync } from 'node:fs';
-import { findMainFile } from '../../../plan/system/compose/files.ts';
-import { LabError, readLayout } from '../../../plan/starters/go-lab/layout.ts';
+import { findMainFile } from '../system/compose/files.ts';
+import { LabError, readLayout } from './go-lab/layout.ts';
 
 /** Any file is read as a compose file. A folder is a compose project if it has a compose file and no lab. */
 export function isComposeSource(path: string): boolean {

@@ -1,18 +1,18 @@
 /** Looks up the functions of a plan's failpoints in its programs, as far as that is possible without starting them. */
 import { execa } from 'execa';
-import { isProgram } from '../../../../systems/program.ts';
+import { isProgram } from '../../../systems/program.ts';
 import {
   ElfFile,
   functionMatcher,
   noFunctionText,
   readFunctions,
   similarNames,
-} from '../../../../tracer/index.ts';
-import { plannedMoments } from '../../../hosts/programs/fuse/disk-plan.ts';
-import { resolveRelease } from '../../../hosts/programs/nodes/release.ts';
-import { SetupError } from '../../../../platform/node/setup-error.ts';
-import type { Plan } from '../../../plan/index.ts';
-import { loadPlanSystem } from '../../../plan/system/system-of.ts';
+} from '../../../tracer/index.ts';
+import { plannedMoments } from '../../hosts/programs/fuse/disk-plan.ts';
+import { resolveRelease } from '../../hosts/programs/nodes/release.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import type { Plan } from '../../plan/index.ts';
+import { loadPlanSystem } from '../../plan/system/system-of.ts';
 
 export type FailpointCheck = { readonly problem: string } | { readonly remark: string } | undefined;
 

@@ -1,0 +1,57 @@
+/** The starter projects of `faultline init`. They have no runtime dependencies, so they work without an install step. */
+
+export type InitKind = 'system' | 'program' | 'go-lab';
+
+interface StarterProject {
+  /** A directory in `templates/`. */
+  readonly template: string;
+  /** Returns the instructions to print after the project is created. */
+  readonly formatInstructions: (folder: string) => readonly string[];
+}
+
+const PROGRAM_PROJECT: StarterProject = {
+  template: 'program',
+  formatInstructions: (folder) => [
+    `created ${folder}: a replicated key-value server in Python, with test plans`,
+    '',
+    `  cd ${folder}`,
+    '  faultline run plan.yaml           # tests three servers under faults; should be valid',
+    '  faultline run bug.yaml            # finds and explains a seeded bug',
+    '',
+    `See ${folder}/README.md to test your own program. For "faultline explore", give its plan a status with role,`,
+    'term and commit, small snapshot and segment sizes, and actions such as compaction.',
+  ],
+};
+
+const SYSTEM_PROJECT: StarterProject = {
+  template: 'primary-kv',
+  formatInstructions: (folder) => [
+    `created ${folder}: a replicated key-value store in ${folder}/system, with test plans`,
+    '',
+    `  faultline run ${folder}/plan.yaml           # tests real processes under faults; should be valid`,
+    `  faultline run ${folder}/bug.yaml            # finds and explains a seeded bug`,
+    `  faultline explore ${folder}/explore.yaml    # simulates many variations`,
+    '',
+    `See ${folder}/README.md for next steps.`,
+  ],
+};
+
+const GO_LAB_PROJECT: StarterProject = {
+  template: 'go-lab',
+  formatInstructions: (folder) => [
+    `created ${folder}: Go packages for the labs' RPC and persister, an example server and clerk, and test plans`,
+    '',
+    `  cd ${folder} && go build -o server .`,
+    '  faultline run plan.yaml           # injects message loss and crashes; should be valid',
+    '  faultline run bug.yaml            # finds and explains a seeded bug',
+    '',
+    'To test your own solution, add "--from PATH" with the path of your repository.',
+  ],
+};
+
+/** The starter projects: a JavaScript system, a Python server, and Go lab code. */
+export const STARTER_PROJECTS: { readonly [kind in InitKind]: StarterProject } = {
+  system: SYSTEM_PROJECT,
+  program: PROGRAM_PROJECT,
+  'go-lab': GO_LAB_PROJECT,
+};
