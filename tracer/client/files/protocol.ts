@@ -10,7 +10,8 @@ export const bytesOf = (path: BytePath): Buffer => Buffer.from(path, 'latin1');
 /** Starts the name of each temporary folder that holds stores. */
 export const SCRATCH_PREFIX = 'faultline-files-';
 /** Files in a store: the run's `FileChange`s and its `Observation`s, as JSON. */
-export const [CHANGES_FILE, OBSERVATIONS_FILE] = ['changes.json', 'observations.json'];
+export const CHANGES_FILE = 'changes.json';
+export const OBSERVATIONS_FILE = 'observations.json';
 
 export interface ViewOptions {
   /** An empty folder that receives everything that the command writes. */
