@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { judge } from './judge.ts';
+import { readLogLines } from './logs.ts';
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-logs-'))));
@@ -49,4 +50,11 @@ test("a plan's log pattern replaces the default pattern for panics", async () =>
 
 test('the log check is unknown if there is no log', async () => {
   expect(await judgeOutput(undefined)).toBe('unknown: there are no logs');
+});
+
+test('a log is read whole if a line ending straddles two reads, and a line of several MiB is split', () => {
+  const [first, long] = ['a'.repeat(2 ** 16 - 1), 'é'.repeat(3 * 2 ** 20)];
+  writeFileSync(join(folder, 'log'), `${first}\r\n\n${long}`);
+  const [one, two, ...pieces] = readLogLines(folder, join(folder, 'log'));
+  expect([one === first, two, pieces.length, pieces.join('') === long]).toEqual([true, '', 3, true]);
 });

@@ -47,9 +47,11 @@ export function* readLogLines(run: string, path: string): Generator<string> {
     const decoder = new StringDecoder('utf8');
     let rest = '';
     for (let read = readSync(fd, bytes); read > 0; read = readSync(fd, bytes)) {
-      const lines = (rest + decoder.write(bytes.subarray(0, read))).split(/\r?\n/);
+      // Only the new text is searched, because the rest of a long line has been searched before.
+      const lines = decoder.write(bytes.subarray(0, read)).split('\n');
+      lines[0] = rest + lines[0];
       rest = lines.pop()!;
-      yield* lines;
+      for (const line of lines) yield line.endsWith('\r') ? line.slice(0, -1) : line;
       if (rest.length <= MAX_LINE_LENGTH) continue;
       yield rest;
       rest = '';

@@ -102,6 +102,6 @@ function namespacesDeniedHint(): string {
   if (process.getuid?.() !== 0 && existsSync(restricted) && readFileSync(restricted, 'utf8').trim() === '1') {
     return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';
   }
-  if (existsSync('/.dockerenv')) return 'this is a container: start it with docker run --privileged';
+  if (existsSync('/.dockerenv')) return 'start this container with docker run --privileged';
   return 'run as root, or enable unprivileged user namespaces';
 }
