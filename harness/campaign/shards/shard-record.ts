@@ -21,7 +21,7 @@ const campaignSchema = z.object({
   command: z.enum(['run', 'explore', 'exec', 'go-test']),
   faultline: z.string(),
   of: z.number().int().min(1),
-  /** For tests, the command or package, without a text. */
+  /** For tests, the command or package, with the digest of its sources if it compiles them. */
   plans: z.array(z.object({ name: z.string(), seed: z.number(), text: z.string() })),
   /** Options that decide what is run. */
   options: z.record(z.string(), z.json()),
@@ -148,7 +148,9 @@ export function describeDifference(campaign: ShardIdentity, other: ShardIdentity
       plan.text === otherPlan.text ||
       'known' in campaign.options !== 'known' in other.options
       ? seeds
-      : [`a different version of the plan ${plan.name}`];
+      : [
+          `a different version of ${campaign.command === 'run' || campaign.command === 'explore' ? 'the plan' : 'the sources of'} ${plan.name}`,
+        ];
   });
   return [...differences, ...new Set(ofPlans)].join(', ');
 }

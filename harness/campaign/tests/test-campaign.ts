@@ -1,5 +1,6 @@
 /** The campaign of `exec` or `go-test`: every test with every seed. */
 import { relative } from 'node:path';
+import { formatWithCommas } from '../../../platform/text/text.ts';
 import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { TestCase } from '../../run/command/engine.ts';
@@ -146,7 +147,9 @@ async function runTests<Details>(
   const holdNotes = subject.holdNotes?.emptyCopy();
   const hungTests = new Set<string>();
   const begin = performance.now();
-  let [tally, nextSeed] = [EMPTY_TALLY, firstSeed];
+  let tally = EMPTY_TALLY;
+  let nextSeed = firstSeed;
+  let keptRuns = 0;
   const showProgress = (): void =>
     hooks.listener.onProgress(tally, { total, replayed: journal?.size ?? 0 }, executor.workerStatus());
   const ticks = setInterval(() => {
@@ -170,8 +173,7 @@ async function runTests<Details>(
     endsAt: ({ status }) => settings.failFast === true && status === 'invalid',
     omits: ({ test }) => hungTests.has(test),
     isOver: () =>
-      (total === Infinity &&
-        (hungTests.size === subject.tests.length || tally.seeds - tally.valid >= MAX_KEPT_RUNS)) ||
+      (total === Infinity && (hungTests.size === subject.tests.length || keptRuns >= MAX_KEPT_RUNS)) ||
       // A shard runs on, or `merge` would count too few unknown runs.
       (shard.of === 1 && isHopeless(tally, total, subject.tests.length, maxUnknown)),
     onCase(counted, soFar) {
@@ -180,6 +182,8 @@ async function runTests<Details>(
       if (outcome.kind !== 'judged') return;
       // A known hang must not keep the other seeds from showing something new.
       if (outcome.isHung && status === 'invalid' && index >= required) hungTests.add(testCase.test);
+      if (outcome.folder !== undefined && ++keptRuns === MAX_KEPT_RUNS && total === Infinity)
+        hooks.listener.onNote(`stopping early, because ${formatWithCommas(keptRuns)} runs have not passed`);
       if (index >= required) nextSeed = testCase.seed + 1;
       for (const note of outcome.holdNotes ?? []) holdNotes?.addNote(note);
       carryOver.add(counted);

@@ -34,7 +34,7 @@ export function campaignSettingsOf(
 /** Writes the known findings, the reports and the record of a shard, and returns the exit code. */
 export function finishTestCampaign(
   campaign: TestCampaign,
-  { spec, name }: TestSubject,
+  { spec, name, sources = '' }: TestSubject,
   { knownSignatures, seeds, failFast = false }: TestCampaignSettings,
   options: SeedOptions,
 ): ExitCode {
@@ -56,7 +56,7 @@ export function finishTestCampaign(
       ...(Number.isFinite(seeds) && { seeds }),
       ...(options.for !== undefined && { for: options.for }),
     };
-    const plans = [{ name, seed: report.first, text: '' }];
+    const plans = [{ name, seed: report.first, text: sources }];
     output.line(
       saveCampaignShard(
         { command: spec.command, plans, options: shared, shard, out, knownSignatures },

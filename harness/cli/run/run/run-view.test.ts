@@ -11,7 +11,7 @@ import { loadCatalogue } from '../../../plan/index.ts';
 import { resolvePlan } from '../../../plan/resolve.ts';
 import { runVerdictSchema, type RunVerdict } from '../../../store/verdict.ts';
 import { Terminal } from '../../../views/tui/testing/terminal.ts';
-import { canShowDashboard } from './run-view.ts';
+import { canShowDashboard } from '../../../views/terminal/run/run-view.ts';
 
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 const plansFolder = fileURLToPath(new URL('../../../../plans/', import.meta.url));

@@ -24,8 +24,14 @@ import { checkSharedSeed } from '../../options/shard-option.ts';
 import type { Reporter } from '../../options/reporter-option.ts';
 import { report, whyUnwritable } from '../../../views/ci/reporters.ts';
 import { testCaseForRun, type ReportedRun } from '../../../views/ci/outcome.ts';
-import { canShowDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
-import { outcomeLines, summaryLines } from '../../../views/terminal/run-summary.ts';
+import {
+  canShowDashboard,
+  isCi,
+  plainView,
+  quietView,
+  type RunView,
+} from '../../../views/terminal/run/run-view.ts';
+import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summary.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
@@ -57,7 +63,7 @@ interface PlanOutcome extends ReportedRun {
 }
 
 export async function run(planArguments: readonly string[], options: RunCliOptions): Promise<ExitCode> {
-  if (options.job === true) (await import('./job.ts')).endWithParent();
+  if (options.job === true) (await import('../../../campaign/runs/job.ts')).endWithParent();
   const files = filesOfPlans(planArguments);
   const overrides =
     options.known === undefined ? overridesOf(options) : withContinueOnViolation(overridesOf(options));
@@ -145,8 +151,8 @@ export async function runLoadedPlans(
       const place = { runNumber: turns.indexOf(turn) + 1, runCount: turns.length };
       const isLive = !options.plain && !options.json && canShowDashboard(turn.plan, process);
       view = isLive
-        ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
-        : plainView(write, options);
+        ? (await import('../../../views/tui/dashboard-view.ts')).dashboardView(place, write, options)
+        : plainView(stderr, write, options);
       const outcome = await runOne(turn, options, knownSignatures, signal, view);
       view = undefined;
       return outcome;
@@ -257,13 +263,29 @@ async function runInChildProcess(
   write: (line: string) => void,
 ): Promise<PlanOutcome> {
   const { file, plan, round } = scheduledRun;
-  const { runJob } = await import('./job.ts');
+  const { runJob } = await import('../../../campaign/runs/job.ts');
   const begin = performance.now();
   const name = options.repeat > 1 ? `${plan.name}, seed ${plan.seed}` : plan.name;
   const onLine = (line: string): void => write(`[${name}] ${printableLine(line)}`);
-  const outcome = await runJob(scheduledRun, options, { signal, onLine });
+  const { exitCode, ...outcome } = await runJob(jobArguments(scheduledRun, options), { signal, onLine });
+  const exit = Object.values(EXIT).find((code) => code === exitCode) ?? EXIT.harness;
   const seconds = (performance.now() - begin) / 1000;
-  return { file, plan: plan.name, seed: plan.seed, round, wasRun: true, seconds, ...outcome };
+  return { file, plan: plan.name, seed: plan.seed, round, wasRun: true, seconds, exit, ...outcome };
+}
+
+function jobArguments({ file, plan }: ScheduledRun, options: RunCliOptions): readonly string[] {
+  const { set = [], time, host, bin, out, known, cpus, holds, holdsIn, trace, verbose } = options;
+  const valued = { out, seed: plan.seed, time, host, bin, known, cpus, 'holds-in': holdsIn?.join(',') };
+  return [
+    file,
+    ...set.flatMap((one) => ['--set', one]),
+    ...Object.entries(valued).flatMap(([name, value]) =>
+      value === undefined ? [] : [`--${name}`, String(value)],
+    ),
+    ...(holds === undefined ? [] : [holds ? '--holds' : '--no-holds']),
+    ...(trace ? ['--trace'] : []),
+    ...(verbose ? ['--verbose'] : []),
+  ];
 }
 
 /** Opens the inspector on a finished run. An inspector error is printed but does not affect the result. */

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { pidsWithArgument } from '../../../../platform/os/testing/proc.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
-import { watchedFiles } from './watched-files.ts';
+import { watchedFiles } from '../../../campaign/runs/watched-files.ts';
 
 const cliPath = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 

@@ -7,7 +7,7 @@ import { stdout } from '../../output.ts';
 import { overridesOf } from '../../options/overrides.ts';
 import { filesOfPlans } from '../../options/plan-files.ts';
 import type { RunCliOptions } from './run.ts';
-import { watchedFiles } from './watched-files.ts';
+import { watchedFiles } from '../../../campaign/runs/watched-files.ts';
 
 /** Debounce interval in ms, since editors write a file in several steps. */
 const DEBOUNCE_MS = 100;

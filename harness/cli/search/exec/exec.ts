@@ -1,14 +1,8 @@
 /** Implements `faultline exec`. */
 import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
-import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import { listedFindings } from '../../../campaign/tests/test-findings.ts';
-import {
-  openCommand,
-  whyCannotRun,
-  type CommandDetails,
-  type CommandSubject,
-} from '../../../run/command/subject.ts';
+import { openCommand, whyCannotRun, type CommandSubject } from '../../../run/command/subject.ts';
 import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
 import { testNotes } from '../../../run/command/command-findings.ts';
 import { HoldSettingsError } from '../../../run/command/hold-settings.ts';
@@ -22,7 +16,7 @@ import { campaignErrorExitCode } from '../campaign-exit.ts';
 import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
 import { applyChanges, type FileOptions } from './apply-changes.ts';
 import { formatExecCommand } from './rerun-command.ts';
-import { isReproduced } from '../../../diagnose/replay/confirm.ts';
+import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
 import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
 import { examineFailures } from '../examine-failures.ts';
 import {
@@ -99,10 +93,12 @@ async function runAndReport(
   const output = humanOutput(options.json);
   const progress = createTestProgress(stderr, output.line, { unit: 'seed', duration: settings.for });
   const results: SeedResult[] = [];
+  const rerunCommand = ({ seed }: { readonly seed: number }): string =>
+    formatExecCommand(argv, seed, options);
   const campaign = await runTestCampaign(subject, settings, {
     signal,
     listener: progress,
-    rerunCommand: ({ seed }) => formatExecCommand(argv, seed, options),
+    rerunCommand,
     notes: () => [...crashNotes(results), ...skipNotes(results), ...testNotes(argv, results)],
     onRun({ outcome: { details: run }, status }, { tally }) {
       results.push({ ...run, result: status });
@@ -115,8 +111,7 @@ async function runAndReport(
   results.sort((a, b) => a.seed - b.seed);
   output.lines((settings.isSingleSeed ? perSeedLines : campaignLines)(results, report));
   const [first] = decisiveSeeds(results, report);
-  const findings = listedFindings(report);
-  const examples = findings.flatMap(({ known, output }) =>
+  const examples = listedFindings(report).flatMap(({ known, output }) =>
     known ? [] : results.filter((run) => run.output === output),
   );
   const failedSeeds = [...new Set([...(first ? [first] : []), ...examples])].map((run) => ({
@@ -125,62 +120,11 @@ async function runAndReport(
     shrinks: run === first && !settings.isSingleSeed && options.shrink === true,
   }));
   const examined = await examineFailures(failedSeeds, options.out, signal);
-  const examinedOf = (outputFile: string | undefined) => examined.get(dirname(outputFile ?? ''));
-  const { shrunk, dumps = [] } = examinedOf(first?.output) ?? {};
-  const stacks = dumps.length === 0 ? undefined : dumps;
   if (first !== undefined)
-    output.lines(
-      failedSeedLines(
-        first,
-        examinedOf(first.output)!,
-        formatExecCommand(argv, first.seed, options),
-        options,
-      ),
-    );
+    output.lines(failedSeedLines(first, examined.get(failedSeeds[0]!.folder)!, rerunCommand(first), options));
   for (const { folder, name } of failedSeeds.slice(1))
     output.lines(repetitionLines(examined.get(folder)!, name));
-  const notes = report.tests!.holdNotes;
-  output.lines(notes);
-  if (options.json === true)
-    stdout.json({
-      command: argv,
-      verdict: verdictOf(report),
-      runs: results.length,
-      interrupted: report.interrupted,
-      elapsedMs: report.elapsed,
-      findings: findings.map((finding) => ({
-        ...finding,
-        reproduced: isReproduced(examinedOf(finding.output)),
-      })),
-      failures: results
-        .filter(({ status }) => status !== 'passed')
-        .map((run) => ({
-          ...failureJson(run, argv, options),
-          reproduced: isReproduced(examinedOf(run.output)),
-          ...(run === first && { shrunk, stacks }),
-        })),
-      hashes: Object.fromEntries(results.map(({ seed, hash }) => [seed, hash])),
-      notes,
-      campaign: campaign.folder,
-      earlierFindings: report.earlier?.findings,
-    });
+  output.lines(report.tests!.holdNotes);
+  if (options.json === true) stdout.json(execJson(argv, campaign, results, examined, rerunCommand));
   return finishTestCampaign(campaign, subject, settings, options);
-}
-
-function failureJson(run: CommandDetails, argv: readonly string[], options: ExecOptions): object {
-  const { seed, status, reason, virtualMs, steps, hash, output, comparisonWithEarlier, holds, holdsDropped } =
-    run;
-  return {
-    seed,
-    status,
-    reason,
-    virtualMs,
-    steps,
-    hash,
-    output,
-    earlier: comparisonWithEarlier,
-    holds,
-    holdsDropped,
-    repeat: formatExecCommand(argv, seed, options),
-  };
 }

@@ -15,7 +15,7 @@ import { explorationLines } from '../../../views/terminal/campaign/explore-lines
 import { mergeHeadline, missingShardLines } from '../../../views/terminal/campaign/merge-lines.ts';
 import { mergedTestLines } from '../../../views/terminal/campaign/test-lines.ts';
 import { recordTrend, whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
-import { outcomeLines, summaryLines } from '../../../views/terminal/run-summary.ts';
+import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summary.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stdout } from '../../output.ts';

@@ -6,6 +6,7 @@ import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import type { CampaignReport, EarlierFinding } from '../../../campaign/report/report.ts';
 
 const MAX_FINDINGS = 20;
+const STATUS_NAMES = { remains: 'remaining', 'not seen': 'not seen', unknown: 'not tested' };
 
 export const RESUME_LINE = 'to continue, run the same command with --resume';
 
@@ -22,14 +23,13 @@ export function rerunLines(findings: readonly EarlierFinding[]): readonly string
 export function earlierLines({ earlier }: CampaignReport): readonly string[] {
   if (earlier === undefined) return [];
   const { findings, parents } = earlier;
-  const remaining = findings.filter(({ status }) => status === 'remains').length;
+  const counts = Object.entries(STATUS_NAMES).flatMap(([status, name]) => {
+    const count = findings.filter((finding) => finding.status === status).length;
+    return count === 0 ? [] : `${formatWithCommas(count)} ${name}`;
+  });
   return [
-    ...(findings.length === 0
-      ? []
-      : [
-          `${formatWithCommas(remaining)} of ${plural(findings.length, 'earlier finding')} ${remaining === 1 ? 'remains' : 'remain'}:`,
-          ...findingLines(findings),
-        ]),
+    ...(findings.length === 0 ? [] : [`earlier findings: ${counts.join(', ')}`]),
+    ...findingLines(findings.filter(({ status }) => status !== 'not seen')),
     ...(findings.some(({ status }) => status === 'not seen')
       ? [
           chalk.dim(

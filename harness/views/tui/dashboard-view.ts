@@ -1,10 +1,10 @@
 /** Shows a run in the live dashboard, and prints the important events as plain text after it closes. */
-import type { RunEvent } from '../../../run/plan/events.ts';
-import { openDashboard, type OpenDashboard } from '../../../views/tui/dashboard/open.ts';
-import { printableLine } from '../../../../platform/text/printable.ts';
-import { plainPrinter } from '../../../views/terminal/plain.ts';
-import type { RunView, WriteLine } from './run-view.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import type { RunEvent } from '../../run/plan/events.ts';
+import { openDashboard, type OpenDashboard } from './dashboard/open.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { plainPrinter } from '../terminal/plain.ts';
+import type { RunView, WriteLine } from '../terminal/run/run-view.ts';
+import type { VerboseOptions } from '../terminal/verbose.ts';
 
 /** `runNumber` is the 1-based number of this run out of `runCount`. */
 export function dashboardView(
@@ -26,7 +26,7 @@ export function dashboardView(
       printableLine(`the dashboard failed, so output continues as plain text; please report this: ${reason}`),
     );
   };
-  // In raw mode the terminal does not runNumber Ctrl-C into SIGINT, so send the signal here.
+  // In raw mode the terminal does not turn Ctrl-C into SIGINT, so send the signal here.
   const onInterrupt = (): void => void process.kill(process.pid, 'SIGINT');
   const { dashboard } = (open = openDashboard({ runNumber, runCount, onInterrupt }, broken));
   return {

@@ -1,11 +1,11 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
-import { headlineOf, runStatusOf, type ReportedRun } from '../ci/outcome.ts';
-import { isFailingStatus, type RunStatus } from '../ci/test-case.ts';
-import { printableLine } from '../../../platform/text/printable.ts';
-import { verdictLines } from './verdict.ts';
-import { plural } from '../../../platform/text/text.ts';
-import type { VerboseOptions } from './verbose.ts';
+import { headlineOf, runStatusOf, type ReportedRun } from '../../ci/outcome.ts';
+import { isFailingStatus, type RunStatus } from '../../ci/test-case.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { verdictLines } from '../verdict.ts';
+import { plural } from '../../../../platform/text/text.ts';
+import type { VerboseOptions } from '../verbose.ts';
 
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: chalk.green('✓'),

@@ -6,11 +6,10 @@ import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import type { RunEvent } from '../../../run/plan/events.ts';
 import type { LiveControl } from '../../../run/plan/live.ts';
 import type { Plan } from '../../../plan/index.ts';
-import { statusLine } from '../../../../platform/text/status-line.ts';
-import { stderr } from '../../output.ts';
+import { statusLine, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { runProgress } from './run-progress.ts';
-import { plainPrinter } from '../../../views/terminal/plain.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import { plainPrinter } from '../plain.ts';
+import type { VerboseOptions } from '../verbose.ts';
 
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;
@@ -45,8 +44,8 @@ export function quietView(write: WriteLine): RunView {
   return { onEvent: () => undefined, liveControl: undefined, showMessage: write, close: () => false };
 }
 
-export function plainView(write: WriteLine, format: VerboseOptions): RunView {
-  const progress = runProgress(statusLine(stderr));
+export function plainView(terminal: StatusOutput, write: WriteLine, format: VerboseOptions): RunView {
+  const progress = runProgress(statusLine(terminal));
   const writeLine: WriteLine = (line) => {
     progress.clear();
     write(line);

@@ -1,7 +1,7 @@
 /** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
-import { basePlanFiles, readRawSections, type Overrides } from '../../../plan/index.ts';
+import { basePlanFiles, readRawSections, type Overrides } from '../../plan/index.ts';
 
 /** Directories of dependencies and generated files. */
 const IGNORED_FOLDERS = ['node_modules', 'results', '__pycache__'];

@@ -9,28 +9,19 @@ import { execa } from 'execa';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { builtModule } from '../../../../platform/node/built.ts';
-import { runVerdictSchema, type RunVerdict } from '../../../store/verdict.ts';
-import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import type { OverrideOptions } from '../../options/overrides.ts';
-import type { ScheduledRun } from '../../../campaign/runs/turns.ts';
-import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import { builtModule } from '../../../platform/node/built.ts';
+import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 
-const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../../main'));
+const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../../cli/main'));
 /** The number of stderr lines to show if a job exits without a verdict. */
 const SHOWN_STDERR_LINES = 10;
-
-export interface JobOptions extends OverrideOptions, VerboseOptions {
-  readonly out: string;
-  readonly trace?: boolean;
-  readonly known?: string;
-}
 
 export interface JobOutcome {
   readonly folder: string | undefined;
   readonly verdict: RunVerdict | undefined;
   readonly failure: string | undefined;
-  readonly exit: ExitCode;
+  /** Undefined if the process was killed, or reported success without a verdict. */
+  readonly exitCode: number | undefined;
 }
 
 const jobOutputSchema = z.object({
@@ -41,29 +32,10 @@ const jobOutputSchema = z.object({
 
 /** Never rejects. Aborting `signal` stops the run cleanly, and the partial history is still checked. */
 export async function runJob(
-  { file, plan }: ScheduledRun,
-  options: JobOptions,
+  runArguments: readonly string[],
   { signal, onLine }: { readonly signal: AbortSignal; readonly onLine: (line: string) => void },
 ): Promise<JobOutcome> {
-  const { set = [], time, host, bin, out, trace, known, verbose } = options;
-  const args = [
-    'run',
-    file,
-    '--json',
-    '--job',
-    '--out',
-    out,
-    '--seed',
-    String(plan.seed),
-    ...set.flatMap((one) => ['--set', one]),
-    ...(time === undefined ? [] : ['--time', time]),
-    ...(host === undefined ? [] : ['--host', host]),
-    ...(bin === undefined ? [] : ['--bin', bin]),
-    ...(known === undefined ? [] : ['--known', known]),
-    ...(trace ? ['--trace'] : []),
-    ...(verbose ? ['--verbose'] : []),
-  ];
-  const child = execa(process.execPath, [CLI_PATH, ...args], {
+  const child = execa(process.execPath, [CLI_PATH, 'run', '--json', '--job', ...runArguments], {
     ipc: true,
     detached: true,
     reject: false,
@@ -81,16 +53,15 @@ export async function runJob(
   });
   const { exitCode, stdout, signal: killed } = await child;
   signal.removeEventListener('abort', end);
-  const exit = Object.values(EXIT).find((code) => code === exitCode) ?? EXIT.harness;
   const answer = parseJobOutput(stdout);
   if (answer !== undefined) {
     const { folder, verdict, failure } = answer;
-    return { folder, verdict, failure, exit };
+    return { folder, verdict, failure, exitCode };
   }
   const exitDescription =
     killed === undefined ? `ended with exit code ${exitCode ?? 'unknown'}` : `was ended by ${killed}`;
   const failure = [`faultline: the run's process ${exitDescription} without a verdict`, ...last].join('\n');
-  return { folder: undefined, verdict: undefined, failure, exit: exit === EXIT.met ? EXIT.harness : exit };
+  return { folder: undefined, verdict: undefined, failure, exitCode: exitCode === 0 ? undefined : exitCode };
 }
 
 /** Called in the child: sends it SIGTERM when the parent process exits. */
