@@ -6,6 +6,7 @@ const MAX_RUNS_PER_TRACER = 500;
 
 const idleLeases = new Set<Lease>();
 let activeCampaigns = 0;
+const cleanUps: (() => void)[] = [];
 
 /** Keeps tracers until the returned function is called. Outside such a span, each run has a tracer of its own. */
 export function enableTracerReuse(): () => Promise<void> {
@@ -18,7 +19,14 @@ export function enableTracerReuse(): () => Promise<void> {
     const leases = [...idleLeases];
     idleLeases.clear();
     await Promise.all(leases.map(({ tracer }) => tracer.close()));
+    for (const cleanUp of cleanUps.splice(0)) afterTracerReuse(cleanUp);
   };
+}
+
+/** Calls `cleanUp` as soon as no tracers are kept. */
+export function afterTracerReuse(cleanUp: () => void): void {
+  if (activeCampaigns > 0) cleanUps.push(cleanUp);
+  else cleanUp();
 }
 
 /** The use of a tracer by one run. */

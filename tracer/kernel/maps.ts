@@ -1,6 +1,7 @@
 /** The address space of a traced process, and its files as the process sees them. */
 import { constants, closeSync, openSync, readFileSync, readlinkSync } from 'node:fs';
 import { syscallNumber } from '../client/syscall-names.ts';
+import { realName, shownName, withShownNames } from './file-names.ts';
 import { libcFunction } from './libc.ts';
 import { encodeLongs, readLong } from './memory.ts';
 
@@ -20,7 +21,7 @@ export interface Mapping {
 }
 
 export function mappingsOf(tid: number): Mapping[] {
-  return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(MAPPING_LINE)].map(
+  return [...withShownNames(readFileSync(`/proc/${tid}/maps`, 'utf8')).matchAll(MAPPING_LINE)].map(
     ([, start, end, permissions, offset, path]) => ({
       start: parseInt(start!, 16),
       end: parseInt(end!, 16),
@@ -34,7 +35,7 @@ export function mappingsOf(tid: number): Mapping[] {
 export const isCode = ({ permissions, path }: Mapping): boolean => permissions === 'r-xp' && path[0] === '/';
 
 export function executableOf(tid: number): string {
-  return readlinkSync(`/proc/${tid}/exe`).replace(/ \(deleted\)$/, '');
+  return shownName(readlinkSync(`/proc/${tid}/exe`)).replace(/ \(deleted\)$/, '');
 }
 
 /** Opens a file for reading, within the root folder of a thread. Returns a negative number on failure. */
@@ -43,7 +44,7 @@ export function openInRoot(tid: number, path: string): number {
   if (path === executableOf(tid)) return openSync(`/proc/${tid}/exe`, 'r');
   const root = openSync(`/proc/${tid}/root`, 'r');
   const openHow = encodeLongs(O_CLOEXEC | constants.O_NONBLOCK, 0, RESOLVE_IN_ROOT);
-  const fd = openat2(OPENAT2, root, path, openHow, openHow.length);
+  const fd = openat2(OPENAT2, root, realName(path), openHow, openHow.length);
   closeSync(root);
   return fd;
 }

@@ -53,7 +53,7 @@ export function isolateRun(
   { isolation, scratch, alias }: TracerStart,
   visiblePaths: readonly string[],
   firstPid: number,
-  isDriver: boolean,
+  hasView: boolean,
 ): Pick<WorldOptions, 'isolation' | 'folder' | 'mounts' | 'numbering'> {
   if (isolation.network) {
     throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
@@ -63,7 +63,7 @@ export function isolateRun(
   const mounts = new Mounts(isolation.mounts, folder);
   if (!isolation.mounts) {
     // A command's view of files covers `/tmp` too.
-    if (isDriver) mounts.redirectNewEntries(TMP, 0o1777, new Set(readdirSync(TMP).filter(isSharedEntry)));
+    if (!hasView) mounts.redirectNewEntries(TMP, 0o1777, new Set(readdirSync(TMP).filter(isSharedEntry)));
     mounts.redirect(TRACER_FOLDER, folder);
     if (!needsSharedMemory(visiblePaths)) mounts.mountEmpty(SHARED_MEMORY, 0o1777);
     if (alias !== undefined) mounts.redirect(alias.shownAs, alias.path);

@@ -24,6 +24,7 @@ import { Coverage } from '../probes/coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
+import { useFileNames } from '../kernel/file-names.ts';
 import { POLLIN } from '../kernel/libc.ts';
 import { statFields, ThreadStopWaiter } from '../kernel/stops.ts';
 import { startRoot } from './root.ts';
@@ -33,7 +34,7 @@ import { RunQueue } from '../schedule/run-queue.ts';
 import { Scheduler } from '../schedule/scheduler.ts';
 import { saveSdkOutput, saveTestReport, SDK_VARIABLES } from './sdk-output.ts';
 import { attachTools } from './tools.ts';
-import { createView, locateCommand } from './view.ts';
+import { createView, fileNamesOf, locateCommand } from './view.ts';
 import { writeReport } from '../view/report.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { Descriptor } from '../world/descriptors.ts';
@@ -83,7 +84,7 @@ export class Run {
         start,
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
         driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
-        isDriver,
+        options.view !== undefined,
       ),
       externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
@@ -92,7 +93,8 @@ export class Run {
     });
     this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);
     this.#argv = options.view ? locateCommand(argv, start) : argv;
-    this.#world.view = options.view && createView(options.view, folder, start, this.#world);
+    this.#world.view = options.view && createView(options.view, options, start, this.#world);
+    useFileNames(this.#world.view && fileNamesOf(this.#world.view));
     this.#inputs = new InputLog(startedAt, this.#world.view);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;

@@ -13,7 +13,7 @@ import {
   type AppliedChanges,
   type FileChange,
 } from '../client/files/protocol.ts';
-import { readChanges } from '../client/files/scratch.ts';
+import { readLastingChanges } from '../client/files/scratch.ts';
 import { Application, CHANGED_MEANWHILE } from './apply.ts';
 import { duplicate } from './duplicate.ts';
 import { selectChanges } from './pending.ts';
@@ -23,7 +23,7 @@ process.stdout.on('error', () => undefined);
 process.stdout.write(JSON.stringify(apply(process.argv[2]!, Number(process.argv[3]))));
 
 function apply(store: string, since: number): AppliedChanges {
-  const { pending, conflicts } = selectChanges(readChanges(store), since);
+  const { pending, conflicts } = selectChanges(readLastingChanges(store), since);
   const application = new Application(pending);
   try {
     application.run();

@@ -10,8 +10,6 @@ import {
 } from '../client/files/protocol.ts';
 import { extendedAttributesOf, statusOf } from './native.ts';
 
-/** What a command creates directly in these folders ends with the run. */
-const TEMPORARY_FOLDERS = ['/tmp', '/dev/shm'];
 const CHUNK_BYTES = 1 << 20;
 
 export interface PendingChange extends FileChange {
@@ -25,14 +23,10 @@ export function selectChanges(
   since: number,
 ): { pending: PendingChange[]; conflicts: FileChange[] } {
   const [pending, conflicts]: [PendingChange[], FileChange[]] = [[], []];
-  const folders = new Map<BytePath, 'temporary' | 'blocked' | 'new'>();
+  const folders = new Map<BytePath, 'blocked' | 'new'>();
   for (const change of changes) {
     const { path, before, after } = change;
     const parent = folders.get(dirname(path));
-    if (parent === 'temporary' || (before === undefined && TEMPORARY_FOLDERS.includes(dirname(path)))) {
-      folders.set(path, 'temporary');
-      continue;
-    }
     const origin = change.origin && isIntact(change.origin, since) ? change.origin : undefined;
     const hasOldContents = origin !== undefined && hasSameContents(origin, after!);
     const isSameFile =

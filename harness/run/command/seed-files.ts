@@ -8,7 +8,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import {
   removeStore,
   Scratch,
@@ -52,11 +52,8 @@ export class SeedFiles {
 
   constructor(options: SeedFileOptions) {
     this.#options = options;
-    const parent = realPathOf(options.parent);
-    // The results of this command and of others grow from seed to seed.
-    this.#ownFolders = [basename(dirname(parent)) === 'exec' ? dirname(parent) : parent].map((path) =>
-      this.#shown(path),
-    );
+    const folders = [options.parent, options.recording ?? options.parent].map((path) => resultsAround(realPathOf(path), options.cwd));
+    this.#ownFolders = folders.map((path) => this.#shown(path));
     this.#startState = this.#prepare(
       options.recording === undefined ? [] : differencesFromRecording(options.recording),
     );
@@ -142,6 +139,12 @@ export class SeedFiles {
     }
     return { substitutes: [...substitutes], times: [...times], unlisted };
   }
+}
+
+/** Returns the folder with the results of all commands of one kind. It grows from seed to seed, so it is not listed. */
+function resultsAround(folder: string, cwd: string): string {
+  const results = /^.*\/(exec|go-test)(?=(\/[^/]+){1,3}$)/.exec(folder)?.[0];
+  return results === undefined || isWithin(cwd, results) ? folder : results;
 }
 
 function recreate({ file, blob }: Difference & { kind: 'restore' }, path: string): string {

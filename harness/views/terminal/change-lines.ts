@@ -11,12 +11,24 @@ import { isWithin } from '../../store/project.ts';
 
 const MAX_SHOWN_CHANGES = 8;
 
+const displayPathOf = (path: string): string =>
+  isWithin(path, process.cwd()) ? relative(process.cwd(), path) : path;
+
+/** `paths` are the data files that differ from the recording, and that a replay gets as they were. */
+export function restoredFileLines(paths: readonly string[]): readonly string[] {
+  if (paths.length === 0) return [];
+  const more = paths.length > MAX_SHOWN_CHANGES ? ` and ${formatWithCommas(paths.length - MAX_SHOWN_CHANGES)} more` : '';
+  return [
+    printableLine(`Using the recorded contents of ${paths.slice(0, MAX_SHOWN_CHANGES).map(displayPathOf).join(', ')}${more}.`),
+    'To run the seed on the present files, use exec --seed.',
+  ];
+}
+
 export function changedInputLines(changedInputs: readonly ChangedInput[]): readonly string[] {
   if (changedInputs.length === 0) return [];
   const lines = changedInputs.slice(0, MAX_SHOWN_CHANGES).map(({ path, kind, recorded, now }) => {
-    const displayPath = isWithin(path, process.cwd()) ? relative(process.cwd(), path) : path;
     return printableLine(
-      `  ${kind} ${displayPath}: sha256 ${recorded.slice(0, 12)}, now ${now.slice(0, 12)}`,
+      `  ${kind} ${displayPathOf(path)}: sha256 ${recorded.slice(0, 12)}, now ${now.slice(0, 12)}`,
     );
   });
   const omissionLines =

@@ -13,12 +13,13 @@ import {
 } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../../platform/node/built.ts';
 import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
+import { afterTracerReuse } from '../pool.ts';
 import {
   CHANGES_FILE,
   OBSERVATIONS_FILE,
@@ -28,24 +29,50 @@ import {
   type Observation,
 } from './protocol.ts';
 
+const TEMPORARY_FOLDERS = ['/tmp', '/dev/shm'];
 const REMOVE_SCRIPT = 'chmod -R u+rwx "$0"; rm -rf "$0"';
 /** Waits until no process has its input open. A killed command may go on writing for a moment. */
 const JANITOR_SCRIPT = `read -r _; rm -rf "$0" || { sleep 1; ${REMOVE_SCRIPT}; }`;
 
+interface Root {
+  readonly folder: string;
+  readonly janitor: ChildProcessByStdio<Writable, null, null>;
+  users: number;
+}
+
+/** Holds every `Scratch`. It lasts as long as the tracers, whose sandboxes may not show a folder that is made later. */
+let currentRoot: Root | undefined;
+
+function createRoot(): Root {
+  const folder = createFolder();
+  const janitor = spawn('/bin/sh', ['-c', JANITOR_SCRIPT, folder], {
+    cwd: '/',
+    env: sandboxEnvironment(),
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  janitor.on('error', () => undefined).unref();
+  (janitor.stdin as Socket).unref();
+  return { folder, janitor, users: 0 };
+}
+
+function leaveRoot(root: Root): void {
+  if (--root.users > 0) return;
+  currentRoot = undefined;
+  removeStore(root.folder);
+  root.janitor.kill('SIGKILL');
+  root.janitor.stdin.destroy();
+}
+
 export class Scratch {
-  readonly #folder = createFolder();
-  readonly #janitor: ChildProcessByStdio<Writable, null, null>;
+  readonly #root = (currentRoot ??= createRoot());
+  readonly #folder = mkdtempSync(`${this.#root.folder}/`);
   #count = 0;
+  #isClosed = false;
 
   constructor() {
-    this.#janitor = spawn('/bin/sh', ['-c', JANITOR_SCRIPT, this.#folder], {
-      cwd: '/',
-      env: sandboxEnvironment(),
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    });
-    this.#janitor.on('error', () => undefined).unref();
-    (this.#janitor.stdin as Socket).unref();
+    this.#root.users++;
+    chmodSync(this.#folder, 0o711);
   }
 
   /** Returns a new, empty folder. */
@@ -61,13 +88,13 @@ export class Scratch {
    * process of its own does this, so that the end of the harness cannot leave the work half done.
    */
   async apply(store: string, since: number): Promise<AppliedChanges> {
-    if (readChanges(store).length === 0) return { count: 0, skipped: [] };
+    if (readLastingChanges(store).length === 0) return { count: 0, skipped: [] };
     const main = fileURLToPath(builtModule(import.meta.url, '../../view/apply-main'));
     const child = spawn(process.execPath, [main, store, String(since)], {
       cwd: '/',
       env: sandboxEnvironment(),
       detached: true,
-      stdio: ['ignore', 'pipe', 'ignore', this.#janitor.stdin],
+      stdio: ['ignore', 'pipe', 'ignore', this.#root.janitor.stdin],
     });
     child.on('error', () => undefined);
     const failure = { count: 0, skipped: [], error: 'the process that applies them has ended early' };
@@ -75,9 +102,10 @@ export class Scratch {
   }
 
   close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     removeStore(this.#folder);
-    this.#janitor.kill('SIGKILL');
-    this.#janitor.stdin.destroy();
+    afterTracerReuse(() => leaveRoot(this.#root));
   }
 }
 
@@ -93,6 +121,16 @@ export function removeStore(store: string): void {
 export const readChanges = (store: string): readonly FileChange[] => readList(join(store, CHANGES_FILE));
 export const readObservations = (store: string): readonly Observation[] =>
   readList(join(store, OBSERVATIONS_FILE));
+
+/** Leaves out what the command has created directly in a temporary folder, because that ends with the run. */
+export function readLastingChanges(store: string): readonly FileChange[] {
+  const temporary = new Set<string>();
+  return readChanges(store).filter(({ path, before }) => {
+    const folder = dirname(path);
+    if (temporary.has(folder) || (before === undefined && TEMPORARY_FOLDERS.includes(folder))) temporary.add(path);
+    return !temporary.has(path);
+  });
+}
 
 function readList<Item>(file: string): Item[] {
   return JSON.parse(readFileSync(file, 'utf8')) as Item[];

@@ -1,6 +1,7 @@
-/** Saves the binaries of a process that cannot be opened after the run: those of an image, or in the run's own `/tmp`. */
+/** Saves the binaries of a process that cannot be opened after the run: those of an image, a view or the run's `/tmp`. */
 import { closeSync, copyFileSync, existsSync, fstatSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { hasFileNames } from '../../kernel/file-names.ts';
 import { openInRoot } from '../../kernel/maps.ts';
 
 /** Copies all of `paths` into `folder` if one of them needs it. Returns whether it did. */
@@ -21,7 +22,7 @@ function isTransient(path: string, fd: number): boolean {
   return (
     outside?.dev !== openedStat.dev ||
     outside.ino !== openedStat.ino ||
-    openedStat.dev === statSync('/tmp').dev
+    (!hasFileNames() && openedStat.dev === statSync('/tmp').dev)
   );
 }
 

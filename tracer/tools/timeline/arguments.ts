@@ -1,5 +1,6 @@
 /** Formats the arguments of a system call, much as strace does. It only reads, and opens none of the program's descriptors. */
 import { readlinkSync } from 'node:fs';
+import { shownName } from '../../kernel/file-names.ts';
 import { readLong } from '../../kernel/memory.ts';
 import { signalName } from '../../world/signals.ts';
 import { encodeEndpoint } from '../../world/network/endpoints.ts';
@@ -126,7 +127,7 @@ function descriptorText({ tid, process }: Thread, { network, mounts }: World, fd
   if (route !== undefined) return `${fd}<${addressText(encodeEndpoint(route.peer, AF_INET6))}>`;
   try {
     // Inode numbers and the place of the run's folder differ between two replays.
-    const target = mounts.shownPath(readlinkSync(`/proc/${tid}/fd/${fd}`), process.group.name);
+    const target = mounts.shownPath(shownName(readlinkSync(`/proc/${tid}/fd/${fd}`)), process.group.name);
     return `${fd}<${target.replace(/:\[\d+\]$|^anon_inode:\[?|\]$|^.*\/faultline-debug-\w+\/runs\/(?:\.running-\w+|[^/]+\/[^/]+)\//g, '')}>`;
   } catch {
     return String(fd);

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../client/protocol.ts';
 import { bootTimeOf, firstUptimeOf } from '../clock.ts';
+import { withShownNames } from '../../kernel/file-names.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
 import { LOOPBACK_IPV6 } from '../network/endpoints.ts';
@@ -43,6 +44,7 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   [`${PROCESS_FOLDER}/stat`, processStat],
   [`${PROCESS_FOLDER}/status`, processStatus],
   [`${PROCESS_FOLDER}/children`, (request) => showIds(request, readRealFile(request.path))],
+  [`${PROCESS_FOLDER}/maps`, processMaps],
   [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
   [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
@@ -120,6 +122,13 @@ function stateLetterOf({ path, world }: SystemFileRequest, realState: string): s
   if (thread.process.isStopped) return 'T';
   // A thread that is held or waits for its turn stands for one that was preempted, and that is not asleep.
   return thread.wait === undefined || thread.wait.ignoresSignals === true ? 'R' : 'S';
+}
+
+/** Sanitizers print these paths. */
+function processMaps({ path, world }: SystemFileRequest): FileContents {
+  const real = world.view && readFileSync(path, 'utf8');
+  const shown = real && withShownNames(real);
+  return shown === undefined || shown === real ? USE_REAL_FILE : Buffer.from(shown).toString('latin1');
 }
 
 /** Replaces the counts of faults, the times, the memory sizes and the processor. */

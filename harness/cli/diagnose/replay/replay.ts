@@ -7,7 +7,8 @@ import type { AnyRecording } from '../../../diagnose/recording/open.ts';
 import { isUnexplained, replayRecording, type Replay } from '../../../diagnose/replay/replay.ts';
 import { followOutput } from '../../../run/command/output-file.ts';
 import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
-import { changedInputLines } from '../../../views/terminal/change-lines.ts';
+import { restoredFiles } from '../../../store/files/differences.ts';
+import { changedInputLines, restoredFileLines } from '../../../views/terminal/change-lines.ts';
 import { plainPrinter } from '../../../views/terminal/plain.ts';
 import { repetitionLine, replayLines } from '../../../views/terminal/replay-lines.ts';
 import { seedDetailLines } from '../../../views/terminal/seed-lines.ts';
@@ -35,7 +36,7 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
   return withRecording(path, options, (recording) =>
     interruptibly(async (signal) => {
       if (recording.kind === 'seed')
-        output.line(printableLine(`replaying seed ${recording.seed.seed} of: ${recording.seed.title}`));
+        output.lines([printableLine(`replaying seed ${recording.seed.seed} of: ${recording.seed.title}`), ...restoredFileLines(restoredFiles(recording.folder))]);
       const result = await replayRecording(recording, {
         ...options,
         path,

@@ -83,7 +83,7 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
       'find . ../home -path ./results -prune -o -type f -printf "%p %s %C@\\n" -o -print | sort';
     const before = shell(`rm data/b; echo 44 >../home/c; echo 5 >data/new; ${listing}`);
     expect(before).toMatch(/^(?![^]*data\/a)[^]*lock/);
-    expect((await faultline('replay', recording)).stdout).toContain('identical, byte for byte');
+    expect((await faultline('replay', recording)).stdout).toMatch(/recorded contents of .*data\/a, data\/b[^]*identical, byte for byte/);
     expect(await faultline('trace', recording)).toMatchObject({ exitCode: 0 });
     expect(shell(listing)).toBe(before);
 
