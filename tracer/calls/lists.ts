@@ -7,7 +7,7 @@ pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_madvi
 
 rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
 
-clone3 fork vfork set_robust_list arch_prctl personality modify_ldt seccomp pidfd_getfd getrlimit setrlimit umask
+clone3 fork vfork set_robust_list arch_prctl personality modify_ldt seccomp pidfd_getfd getrlimit umask
 sched_get_priority_max sched_get_priority_min clock_getres
 
 getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid
@@ -29,7 +29,7 @@ export const MOUNT_CALLS = 'chroot pivot_root mount umount2 open_tree move_mount
  * where there is nothing to translate, so that a run is the same on all.
  */
 export const NAMING_CALLS = `
-getpid gettid getpgid getpgrp getsid setpgid setsid set_tid_address get_robust_list pidfd_open kcmp prlimit64 capget
+getpid gettid getpgid getpgrp getsid setpgid setsid set_tid_address get_robust_list pidfd_open kcmp setrlimit prlimit64 capget
 capset process_vm_readv process_vm_writev
 
 execve execveat readlink readlinkat getdents64 getcwd chdir getxattr lgetxattr listxattr llistxattr inotify_add_watch

@@ -31,7 +31,7 @@ import {
 import { TRACER_FOLDER } from '../client/protocol.ts';
 import { duplicate } from './duplicate.ts';
 import { joinPath } from './folder.ts';
-import { checkAccess, copyAttributes, linkTargetOf, statusOf } from './native.ts';
+import { checkAccess, copyAttributes, extendedAttributesOf, isAccessList, linkTargetOf, statusOf } from './native.ts';
 import { hasSameAttributes, readChunks, type PendingChange } from './pending.ts';
 
 export const CHANGED_MEANWHILE = 'it has changed since the command started';
@@ -88,9 +88,7 @@ export class Application {
     const isSameFile = origin !== undefined && origin.key === before?.key;
     let folder = dirname(path);
     while (this.#newFolders.has(folder)) folder = dirname(folder);
-    // A new file would lose the original's other names or its owner, or could not be put there.
-    const isBound =
-      origin !== undefined && (origin.links > 1 || ![0, origin.user].includes(process.getuid!()));
+    const isBound = origin !== undefined && isIrreplaceable(origin);
     const isFixed =
       checkAccess(folder, constants.W_OK) < 0 || statusOf(folder)?.device !== statusOf(path)?.device;
     if (isSameFile && (hasOldContents || isBound || isFixed)) return void this.#inPlace.add(change);
@@ -161,6 +159,11 @@ function leadToRealHome(link: BytePath): void {
   if (!`${target}/`.startsWith(`${shownHome}/`)) return;
   unlinkSync(bytesOf(link));
   symlinkSync(bytesOf(toBytePath(homedir()) + target.slice(shownHome.length)), bytesOf(link));
+}
+
+/** Returns whether a new file in its place would lack its other names, its owner or its access control list. */
+function isIrreplaceable({ links, user, source }: LocatedFile): boolean {
+  return links > 1 || ![0, user].includes(process.getuid!()) || [...extendedAttributesOf(source).keys()].some(isAccessList);
 }
 
 function tryLink(file: BytePath, name: BytePath): boolean {

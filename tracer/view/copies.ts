@@ -1,6 +1,6 @@
 /** Copies the user's files into the store before they change, and makes each copy look like its original. */
 import { chmodSync, linkSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
-import { bytesOf, type BytePath } from '../client/files/protocol.ts';
+import { bytesOf, TEMPORARY_FOLDERS, type BytePath } from '../client/files/protocol.ts';
 import { CallError, errno } from '../kernel/libc.ts';
 import type { FileStatus, Identity } from '../world/files/file-status.ts';
 import { duplicate } from './duplicate.ts';
@@ -46,8 +46,11 @@ export class Copies {
     this.#store = store;
     this.#tree = tree;
     this.#fileStatus = fileStatus;
-    // The inode of a removed copy may have been used again.
-    tree.onOriginal = (status) => this.#show(status, undefined);
+    tree.onOriginal = (status) => {
+      // The inode of a removed copy may have been used again.
+      this.#show(status, undefined);
+      if (!TEMPORARY_FOLDERS.includes(status.source)) fileStatus.onUnchanged(status);
+    };
   }
 
   /** Returns the copy of a folder, which starts empty. */

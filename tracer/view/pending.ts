@@ -36,15 +36,25 @@ export function selectChanges(
     if (mayBeUnchanged && hasSameAttributes(before, after)) continue;
     const now = parent === 'new' ? undefined : statusOf(path);
     if (now === undefined && after === undefined) continue;
+    // Another command may have put the same file into a cache.
+    const isThere = before === undefined && now?.kind === 'file' && after?.kind === 'file';
+    if (isThere && hasSameContents(now, after)) continue;
     if (parent === 'blocked' || !isAsSeen(change, now, since)) {
       folders.set(path, 'blocked');
       conflicts.push(change);
       continue;
     }
     if (after?.kind === 'folder' && now?.kind !== 'folder') folders.set(path, 'new');
-    pending.push({ path, before: now, after, origin, hasOldContents });
+    const model = origin === undefined ? (isSameFile ? now : undefined) : statusOf(origin.source);
+    pending.push({ path, before: now, after: after && withRealOwner(after, model), origin, hasOldContents });
   }
   return { pending, conflicts };
+}
+
+/** An ordinary user's sandbox knows only one group, so a file keeps that of `model`, or gets that of its folder. */
+function withRealOwner(file: LocatedFile, model: LocatedFile | undefined): LocatedFile {
+  if (process.getuid!() === 0 || file.group !== process.getgid!()) return file;
+  return { ...file, group: model?.group ?? -1 };
 }
 
 function isAsSeen({ before, after }: FileChange, now: LocatedFile | undefined, since: number): boolean {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -89,6 +89,12 @@ one.bind('one'); other.bind('other'); one.sendmsg([b'x'], [], 0, 'other'); print
       expect(changeTimes()).toEqual(before);
     },
   );
+
+  test('a crash leaves no core file, although the command has asked for one', async () => {
+    const cwd = createProject('echo mine >core');
+    await trace(['sh', '-c', 'ulimit -c unlimited; kill -SEGV $$'], { cwd });
+    expect(readdirSync(cwd).map((name) => readFileSync(join(cwd, name), 'utf8'))).toEqual(['mine\n']);
+  });
 
   test('a file that the user changes meanwhile is not overwritten or removed', async () => {
     const cwd = createProject('echo old | tee edited removed other; mkdir folder');

@@ -23,6 +23,7 @@ import {
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_NOFOLLOW, O_DIRECTORY } = constants;
 const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
 const AT_EMPTY_PATH = 0x1000;
+const RLIMIT_CORE = 4;
 const IN_DONT_FOLLOW = 0x2000000;
 const [PATH, AT_PATH] = [{ path: 0 }, { folder: 0, path: 1 }] as const;
 
@@ -144,6 +145,9 @@ export const writingCalls: InterceptorTable = {
   'utime utimes': changing(PATH, withTimesAt(1)),
   futimesat: changing(AT_PATH, withTimesAt(2)),
   utimensat: changing(AT_PATH, { ...withTimesAt(2), flagsAt: 3 }),
+  // The kernel would write a core file to the real working directory.
+  prlimit64: (thread) => (thread.intArg(1) === RLIMIT_CORE ? { place: () => ({ 2: 0 }) } : undefined),
+  setrlimit: (thread) => (thread.intArg(0) === RLIMIT_CORE ? 0 : undefined),
   // The changes that the command waits for will happen to the copy.
   inotify_add_watch(thread, view, world) {
     const request = readPath(thread, { path: 1 });

@@ -7,6 +7,8 @@ export const toBytePath = (text: string): BytePath => Buffer.from(text).toString
 export const fromBytePath = (path: BytePath): string => bytesOf(path).toString();
 export const bytesOf = (path: BytePath): Buffer => Buffer.from(path, 'latin1');
 
+/** Each run has its own entries in these folders. */
+export const TEMPORARY_FOLDERS = ['/tmp', '/dev/shm'];
 /** Starts the name of each temporary folder that holds stores. */
 export const SCRATCH_PREFIX = 'faultline-files-';
 /** Files in a store: the run's `FileChange`s and its `Observation`s, as JSON. */

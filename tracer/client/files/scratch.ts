@@ -24,12 +24,12 @@ import {
   CHANGES_FILE,
   OBSERVATIONS_FILE,
   SCRATCH_PREFIX,
+  TEMPORARY_FOLDERS,
   type AppliedChanges,
   type FileChange,
   type Observation,
 } from './protocol.ts';
 
-const TEMPORARY_FOLDERS = ['/tmp', '/dev/shm'];
 const REMOVE_SCRIPT = 'chmod -R u+rwx "$0"; rm -rf "$0"';
 /** Waits until no process has its input open. A killed command may go on writing for a moment. */
 const JANITOR_SCRIPT = `read -r _; rm -rf "$0" || { sleep 1; ${REMOVE_SCRIPT}; }`;

@@ -125,6 +125,11 @@ export class FileStatus {
       this.#timesOf(file.inode).modified = { shown: this.#ages.toShown(time), real: file.modified };
   }
 
+  /** Declares that the run has not changed a file, although its time may be that of the run's start. */
+  onUnchanged(file: { readonly inode: string; readonly modified: Timespec }): void {
+    if (file.modified[0] + 1 >= this.#realStartTime / 1000) this.backdate(file, file.modified);
+  }
+
   /** Translates a real time that was stored in a file's contents before the run. */
   shownSecondsOf(seconds: number): number {
     return seconds >= EPOCH - 1 ? seconds : this.#ages.toShown([seconds, 0])[0];
