@@ -31,7 +31,14 @@ import {
 import { TRACER_FOLDER } from '../client/protocol.ts';
 import { duplicate } from './duplicate.ts';
 import { joinPath } from './folder.ts';
-import { checkAccess, copyAttributes, extendedAttributesOf, isAccessList, linkTargetOf, statusOf } from './native.ts';
+import {
+  checkAccess,
+  copyAttributes,
+  extendedAttributesOf,
+  isAccessList,
+  linkTargetOf,
+  statusOf,
+} from './native.ts';
 import { hasSameAttributes, readChunks, type PendingChange } from './pending.ts';
 
 export const CHANGED_MEANWHILE = 'it has changed since the command started';
@@ -163,7 +170,11 @@ function leadToRealHome(link: BytePath): void {
 
 /** Returns whether a new file in its place would lack its other names, its owner or its access control list. */
 function isIrreplaceable({ links, user, source }: LocatedFile): boolean {
-  return links > 1 || ![0, user].includes(process.getuid!()) || [...extendedAttributesOf(source).keys()].some(isAccessList);
+  return (
+    links > 1 ||
+    ![0, user].includes(process.getuid!()) ||
+    [...extendedAttributesOf(source).keys()].some(isAccessList)
+  );
 }
 
 function tryLink(file: BytePath, name: BytePath): boolean {

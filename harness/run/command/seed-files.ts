@@ -52,7 +52,9 @@ export class SeedFiles {
 
   constructor(options: SeedFileOptions) {
     this.#options = options;
-    const folders = [options.parent, options.recording ?? options.parent].map((path) => resultsAround(realPathOf(path), options.cwd));
+    const folders = [options.parent, options.recording ?? options.parent].map((path) =>
+      resultsAround(realPathOf(path), options.cwd),
+    );
     this.#ownFolders = folders.map((path) => this.#shown(path));
     this.#startState = this.#prepare(
       options.recording === undefined ? [] : differencesFromRecording(options.recording),

@@ -17,9 +17,12 @@ const displayPathOf = (path: string): string =>
 /** `paths` are the data files that differ from the recording, and that a replay gets as they were. */
 export function restoredFileLines(paths: readonly string[]): readonly string[] {
   if (paths.length === 0) return [];
-  const more = paths.length > MAX_SHOWN_CHANGES ? ` and ${formatWithCommas(paths.length - MAX_SHOWN_CHANGES)} more` : '';
+  const more =
+    paths.length > MAX_SHOWN_CHANGES ? ` and ${formatWithCommas(paths.length - MAX_SHOWN_CHANGES)} more` : '';
   return [
-    printableLine(`Using the recorded contents of ${paths.slice(0, MAX_SHOWN_CHANGES).map(displayPathOf).join(', ')}${more}.`),
+    printableLine(
+      `Using the recorded contents of ${paths.slice(0, MAX_SHOWN_CHANGES).map(displayPathOf).join(', ')}${more}.`,
+    ),
     'To run the seed on the present files, use exec --seed.',
   ];
 }

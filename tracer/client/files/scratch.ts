@@ -127,7 +127,8 @@ export function readLastingChanges(store: string): readonly FileChange[] {
   const temporary = new Set<string>();
   return readChanges(store).filter(({ path, before }) => {
     const folder = dirname(path);
-    if (temporary.has(folder) || (before === undefined && TEMPORARY_FOLDERS.includes(folder))) temporary.add(path);
+    if (temporary.has(folder) || (before === undefined && TEMPORARY_FOLDERS.includes(folder)))
+      temporary.add(path);
     return !temporary.has(path);
   });
 }

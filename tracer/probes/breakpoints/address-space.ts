@@ -39,7 +39,8 @@ export class AddressSpace {
     this.#processes = [process];
     this.#memoryId = process.memoryId;
     this.#binaries = binaries;
-    this.executable = parent?.executable ?? shownName(readOrEmpty(() => readlinkSync(`/proc/${process.pid}/exe`)));
+    this.executable =
+      parent?.executable ?? shownName(readOrEmpty(() => readlinkSync(`/proc/${process.pid}/exe`)));
     this.program = parent?.program ?? {};
     if (parent === undefined) return;
     this.#sharesMemory = parent.#sharesMemory;
@@ -83,7 +84,9 @@ export class AddressSpace {
   scan(isWanted: (path: string) => boolean): LoadedFile[] {
     const mappings = new Map<string, Mapping>();
     const files: LoadedFile[] = [];
-    for (const [, from, to, position, inode, path] of withShownNames(this.#readMaps()).matchAll(CODE_MAPPING)) {
+    for (const [, from, to, position, inode, path] of withShownNames(this.#readMaps()).matchAll(
+      CODE_MAPPING,
+    )) {
       const [start, end, offset] = [parseInt(from!, 16), parseInt(to!, 16), parseInt(position!, 16)];
       const key = `${inode} ${start - offset}`;
       // A change of protection splits a mapping.
@@ -120,7 +123,9 @@ export class AddressSpace {
   #load(path: string, start: number, offset: number): LoadedFile | undefined {
     const procFolder = `/proc/${this.#process.pid}`;
     const isExecutable = path === this.executable || path === this.executable + DELETED_SUFFIX;
-    for (const source of isExecutable ? [`${procFolder}/exe`] : [`${procFolder}/root${realName(path)}`, path]) {
+    for (const source of isExecutable
+      ? [`${procFolder}/exe`]
+      : [`${procFolder}/root${realName(path)}`, path]) {
       const binary = this.#binaries.load(source);
       const segment = binary?.segments.find(
         (candidate) =>

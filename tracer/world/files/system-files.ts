@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../client/protocol.ts';
 import { bootTimeOf, firstUptimeOf } from '../clock.ts';
-import { withShownNames } from '../../kernel/file-names.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
 import { LOOPBACK_IPV6 } from '../network/endpoints.ts';
@@ -124,11 +123,14 @@ function stateLetterOf({ path, world }: SystemFileRequest, realState: string): s
   return thread.wait === undefined || thread.wait.ignoresSignals === true ? 'R' : 'S';
 }
 
-/** Sanitizers print these paths. */
-function processMaps({ path, world }: SystemFileRequest): FileContents {
-  const real = world.view && readFileSync(path, 'utf8');
-  const shown = real && withShownNames(real);
-  return shown === undefined || shown === real ? USE_REAL_FILE : Buffer.from(shown).toString('latin1');
+/** The path and the inode of a file in a view's store differ in every run, and sanitizers print the path. */
+function processMaps({ path, world: { view } }: SystemFileRequest): FileContents {
+  const maps = view === undefined ? '' : readRealFile(path);
+  if (view === undefined || !maps.includes(view.store)) return USE_REAL_FILE;
+  return maps.replace(/\w+:\w+ \d+ +(\/.*)$/gm, (text, real: string) => {
+    const shown = view.shownPathOf(real);
+    return shown === undefined ? text : `00:01 1 ${shown}`;
+  });
 }
 
 /** Replaces the counts of faults, the times, the memory sizes and the processor. */

@@ -36,7 +36,10 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
   return withRecording(path, options, (recording) =>
     interruptibly(async (signal) => {
       if (recording.kind === 'seed')
-        output.lines([printableLine(`replaying seed ${recording.seed.seed} of: ${recording.seed.title}`), ...restoredFileLines(restoredFiles(recording.folder))]);
+        output.lines([
+          printableLine(`replaying seed ${recording.seed.seed} of: ${recording.seed.title}`),
+          ...restoredFileLines(restoredFiles(recording.folder)),
+        ]);
       const result = await replayRecording(recording, {
         ...options,
         path,

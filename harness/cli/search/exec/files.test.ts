@@ -84,7 +84,9 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
       'find . ../home -path ./results -prune -o -type f -printf "%p %s %C@\\n" -o -print | sort';
     const before = shell(`rm data/b; echo 44 >../home/c; echo 5 >data/new; ${listing}`);
     expect(before).toMatch(/^(?![^]*data\/a)[^]*lock/);
-    expect((await faultline('replay', recording)).stdout).toMatch(/recorded contents of .*data\/a, data\/b[^]*identical, byte for byte/);
+    expect((await faultline('replay', recording)).stdout).toMatch(
+      /recorded contents of .*data\/a, data\/b[^]*identical, byte for byte/,
+    );
     expect(await faultline('trace', recording)).toMatchObject({ exitCode: 0 });
     expect(shell(listing)).toBe(before);
 
@@ -112,23 +114,36 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
 
   test('the timeline names a program that the seed has made by its own path', async () => {
     const { faultline, record, cwd } = createProject();
-    const recording = await record('--', 'sh', '-c', 'cp /bin/cat made; ./made /proc/self/maps | grep -o "/.*made" >list; cat list; false');
+    const recording = await record(
+      '--',
+      'sh',
+      '-c',
+      'cp /bin/cat made; ./made /proc/self/maps | grep -o "/.*made" >list; cat list; false',
+    );
     expect(readFileSync(join(recording, 'output.log'), 'utf8')).toContain(`${cwd}/made\n`);
     const { stdout } = await faultline('trace', recording, '--syscalls');
     expect(stdout).toContain(`<${cwd}/list>`);
   });
 
   test("a plan's node sees the real age of the user's files, and leaves none with a virtual date", async () => {
-    const { cwd, shell, faultline } = createProject('mkdir backups; touch backups/today; touch -d "40 days ago" backups/old');
-    writeFileSync(join(cwd, 'node.sh'), `find backups -type f -mtime +30 -delete; touch new; cp -p new copy
-      exec perl -MIO::Socket::INET -e '$l = IO::Socket::INET->new(LocalPort => 8080, Listen => 9); sleep'`);
-    writeFileSync(join(cwd, 'plan.yaml'), `system:
+    const { cwd, shell, faultline } = createProject(
+      'mkdir backups; touch backups/today; touch -d "40 days ago" backups/old',
+    );
+    writeFileSync(
+      join(cwd, 'node.sh'),
+      `cd ${cwd}; find backups -type f -mtime +30 -delete; touch new; cp -p new copy
+      exec perl -MIO::Socket::INET -e '$l = IO::Socket::INET->new(LocalPort => 8080, Listen => 9); sleep'`,
+    );
+    writeFileSync(
+      join(cwd, 'plan.yaml'),
+      `system:
   nodes: 1
   command: sh node.sh
   client: { http: 8080, get: { do: 'GET /{key}', ok: { 200: text } }, put: { do: 'PUT /{key}', body: '{value}', ok: 204 } }
 host: lockstep
 workload: { name: kv, clients: 1, rate: 1/s }
-time: 1s`);
+time: 1s`,
+    );
     await faultline('run', 'plan.yaml', '--seed', '1');
     expect(shell('ls backups; find copy -mmin -10 ! -newermt "1 minute"')).toBe('today\ncopy\n');
   });
