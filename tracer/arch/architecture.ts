@@ -59,6 +59,8 @@ export interface Architecture {
   /** The sizes of `user_regs_struct` and `user_fpregs_struct`. */
   readonly registerBytes: Offsets<'general' | 'float'>;
   readonly syscallInstruction: Buffer;
+  /** Without randomization: the ends of the stack and of other mappings, and the start of a position-independent program. */
+  readonly layout: Offsets<'stackTop' | 'mappingsTop' | 'programBase'>;
   /** The byte that traps, and how far after it the thread then stands. */
   readonly breakpoint: Offsets<'byte' | 'length'>;
 

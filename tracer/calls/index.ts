@@ -32,6 +32,7 @@ import { ipcTranslators } from './translation/ipc.ts';
 import { pathTranslators } from './translation/paths.ts';
 import { processIdTranslators } from './translation/process-ids.ts';
 import { withTranslation } from './translation/translation.ts';
+import { userCalls, userTranslators } from './users.ts';
 import { INTERCEPTORS, withView } from './view/index.ts';
 import { writeCalls } from './files/write.ts';
 
@@ -61,6 +62,7 @@ const HANDLER_TABLES = [
   spliceCalls,
   timeCalls,
   timerCalls,
+  userCalls,
   writeCalls,
   { [POLLING_CALLS]: quietHandler(() => PASS_THROUGH) },
 ];
@@ -71,7 +73,7 @@ const HANDLERS = new Map(
   ),
 );
 
-for (const table of [addressTranslators, ipcTranslators, pathTranslators, processIdTranslators])
+for (const table of [addressTranslators, ipcTranslators, pathTranslators, processIdTranslators, userTranslators])
   for (const [names, translate] of Object.entries(table))
     for (const syscall of splitWords(names).map(syscallNumber))
       HANDLERS.set(syscall, withTranslation(HANDLERS.get(syscall)!, translate));

@@ -2,7 +2,7 @@
 
 /** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
 export const PASS_THROUGH_CALLS = `
-munmap mprotect mremap madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
+munmap mprotect madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
 pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_madvise
 
 rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
@@ -10,7 +10,7 @@ rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
 clone3 fork vfork set_robust_list arch_prctl personality modify_ldt seccomp pidfd_getfd getrlimit umask
 sched_get_priority_max sched_get_priority_min clock_getres
 
-getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid
+getgroups setgroups setfsuid setfsgid
 
 pread64 preadv lseek pipe pipe2 fchdir fadvise64 readahead fgetxattr flistxattr
 inotify_init inotify_init1 inotify_rm_watch

@@ -84,7 +84,8 @@ export const priorityCalls: HandlerTable = {
 };
 
 /** A thread's folder in `/proc` belongs to its effective user. */
-const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync(`/proc/${tid}`).uid === 0;
+const isRoot = ({ tid, process: { emulatedUser } }: Thread): boolean =>
+  process.getuid!() === 0 && (emulatedUser?.uid[1] ?? statSync(`/proc/${tid}`).uid) === 0;
 const niceOf = (requestedNice: number): number =>
   Math.min(Math.max(requestedNice, NICE_RANGE.least), NICE_RANGE.most);
 

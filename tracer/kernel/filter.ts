@@ -8,7 +8,7 @@ const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
 const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
 /** Offsets in `seccomp_data`. */
 const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
-const [MAP_SHARED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x20, 4];
+const [MAP_SHARED, MAP_FIXED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x10, 0x20, 4];
 
 type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
 
@@ -35,16 +35,26 @@ const ifAnyBitSet = (argument: number, mask: number): BpfInstruction[] => [
   returnAction(ALLOW),
 ];
 
-/** Stops `mmap` for shared memory, and for the code of a library. */
-const MMAP_FILTER: readonly BpfInstruction[] = [
+/** Marks a stop that is needed only to choose the address of a mapping (`layout/placement.ts`). */
+export const PLACEMENT_STOP = 1;
+
+/** Stops `mmap` for shared memory, and for the code of a library. Other calls get the action `otherwise`. */
+const mmapFilter = (otherwise: number): BpfInstruction[] => [
   loadWord(ARGUMENTS + 3 * 8),
   [JUMP_IF_SET, 3, 0, MAP_SHARED],
   [JUMP_IF_SET, 3, 0, MAP_ANONYMOUS],
-  ...ifAnyBitSet(2, PROT_EXEC),
+  loadWord(ARGUMENTS + 2 * 8),
+  [JUMP_IF_SET, 0, 1, PROT_EXEC],
+  returnAction(TRACE),
+  loadWord(ARGUMENTS + 3 * 8),
+  [JUMP_IF_SET, 0, 1, MAP_FIXED],
+  returnAction(ALLOW),
+  returnAction(otherwise),
 ];
 
 /** Returns the filter as an array of `sock_filter`. */
-export function seccompFilter(): Buffer {
+export function seccompFilter(placesMappings: boolean): Buffer {
+  const placement = placesMappings ? TRACE | PLACEMENT_STOP : ALLOW;
   return encode([
     loadWord(ARCHITECTURE),
     [JUMP_IF_EQUAL, 1, 0, arch.seccompId],
@@ -53,7 +63,8 @@ export function seccompFilter(): Buffer {
     ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
       branchOnSyscall(name, returnAction(TRACE)),
     ),
-    ...branchOnSyscall('mmap', ...MMAP_FILTER),
+    ...branchOnSyscall('mmap', ...mmapFilter(placement)),
+    ...branchOnSyscall('mremap', returnAction(placement)),
     ...branchOnSyscall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
     ...branchOnSyscall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
     ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) =>

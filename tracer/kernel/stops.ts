@@ -41,6 +41,8 @@ export function installWatchdog(): void {
 export class ThreadStopWaiter {
   /** Statuses of threads other than the awaited one: new threads and those that were killed. */
   readonly earlyStatuses = new Map<number, number>();
+  /** Multiplies the time for which a thread may keep its turn. */
+  patience = 1;
   readonly #status = new Int32Array(1);
   readonly #stallLimitSeconds: number;
   #earlyChecksLeft = 0;
@@ -105,14 +107,15 @@ export class ThreadStopWaiter {
    */
   #createWatchdog(tid: number): () => ThreadActivity {
     const start = readThreadActivity(tid).cpu;
+    const limit = this.#stallLimitSeconds * this.patience;
     let [asleep, busy] = [0, BUSY_THRESHOLD_NS];
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
-      if (cpu - start > this.#stallLimitSeconds * SECOND) throw new StalledThreadError(true);
+      if (cpu - start > limit * SECOND) throw new StalledThreadError(true);
       if (
         isAsleep &&
         this.#earlyChecksLeft === 0 &&
-        ++asleep * WATCHDOG_INTERVAL_US > this.#stallLimitSeconds * 1e6
+        ++asleep * WATCHDOG_INTERVAL_US > limit * 1e6
       )
         throw new StalledThreadError(false);
       if (cpu - start < busy) return isAsleep ? 'asleep' : 'running';

@@ -171,8 +171,8 @@ export class Tracee {
     sys.ptrace(PTRACE.cont, this.tid, 0, 0);
   }
 
-  /** Returns the id of the thread that this one has just created. */
-  readNewThreadId(): number {
+  /** Returns the id of the thread that this one has just created, or the data of the filter that has stopped it. */
+  readEventMessage(): number {
     const message = new Int32Array(2);
     sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
     return message[0]!;

@@ -8,11 +8,13 @@ import { arch } from '../arch/index.ts';
 import { processor } from '../arch/processor.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import { vdsoSymbols } from '../../platform/os/vdso-image.ts';
+import { setFileIds } from '../calls/users.ts';
 import { NODE_VARIABLE } from '../client/protocol.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { CODE_OFFSET, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
 import { auxiliaryVector } from '../kernel/maps.ts';
 import { encodeInts } from '../kernel/memory.ts';
+import { relocate } from '../layout/relocation.ts';
 import { trapInExecutable } from '../probes/unrepeatable.ts';
 import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
@@ -58,10 +60,13 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
     process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
     if (!process.awaitsCpuidTrap) processor.trapIdentification(inject);
     setUp?.(inject);
+    if (process.emulatedUser !== undefined) setFileIds(inject, process.emulatedUser);
     if (!thread.isDriver && (wasDriver || setUp !== undefined)) dropCapabilities(inject, world);
   });
   for (const [offset, jump] of vdsoPatches) memory.write(vdso + offset, jump);
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
+  if (!world.isolation.fixedAddresses && !thread.isDriver)
+    thread.runWithSignalsBlocked(() => relocate(thread, world.clock, auxiliary));
   trapInExecutable(thread);
 }
 

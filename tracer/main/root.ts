@@ -48,7 +48,7 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
     if (!isStop(status)) return world.threads.processEnded(thread, status);
   }
   afterExec(thread, world, (inject) => {
-    const filter = seccompFilter();
+    const filter = seccompFilter(!world.isolation.fixedAddresses);
     const address = thread.register(REGISTER.sp) - filter.length - 1024;
     thread.memory.write(address, Buffer.concat([encodeLongs(filter.length / 8, address + 16), filter]));
     throwIfError(

@@ -2,13 +2,14 @@
 import { syscallName, syscallNumber } from '../client/syscall-names.ts';
 import { handlerOf } from '../calls/index.ts';
 import { MILLISECOND } from '../world/clock.ts';
+import { placeMapping } from '../layout/placement.ts';
 import { afterExec } from '../main/exec.ts';
 import { emulateInstruction, trapInLibrary } from '../probes/unrepeatable.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
 import { prepareRobustLocks } from '../world/robust-locks.ts';
 import { isFatal, isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
-import { PTRACE_EVENT, isStop, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, StalledThreadError, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -26,6 +27,9 @@ const COUNTER_READ_BUDGET = 1000;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_CALL_THROTTLE = { from: 10_000, interval: 100 } as const;
 
+/** The watchdog cannot see a spin in a thread that keeps stopping for the address of a mapping. */
+const MAX_PLACEMENTS = 500_000;
+
 /** What a turn needs from the scheduler. */
 export interface TurnContext {
   readonly world: World;
@@ -36,6 +40,7 @@ export interface TurnContext {
 export function takeTurn(thread: Thread, context: TurnContext): void {
   const { world, policy, observers } = context;
   thread.turnCount++;
+  world.threads.beginTurn(thread);
   try {
     if (!world.breakpoints.beforeTurn(thread)) return;
     for (let calls = 0; ; calls++) {
@@ -185,8 +190,10 @@ function resumeUntilStop(
   thread: Thread,
   signal: number,
   isExiting: boolean,
-  { clock, breakpoints, tool }: World,
+  { clock, breakpoints, tool, isolation }: World,
 ): number | undefined {
+  const { syscall } = thread;
+  let placements = 0;
   for (let pending = signal; ; pending = 0) {
     const mayEnd = pending !== 0 || isExiting;
     tool?.beforeResume?.(thread);
@@ -196,8 +203,13 @@ function resumeUntilStop(
       tool?.resume(thread, pending, mayEnd, onBusy) ??
       thread.resume(pending, mayEnd, onBusy);
     if (clock.syncFromSharedPage()) thread.heldSinceClockRead ??= 0;
-    if (!breakpoints.onStop(thread, status)) return status;
-    if (thread.wait !== undefined) return undefined;
+    if (breakpoints.onStop(thread, status)) {
+      if (thread.wait !== undefined) return undefined;
+      continue;
+    }
+    if (isolation.fixedAddresses || stopEvent(status) !== PTRACE_EVENT.seccomp || !placeMapping(thread)) return status;
+    [thread.syscall, thread.position] = [syscall, 'elsewhere'];
+    if (++placements > MAX_PLACEMENTS) throw new StalledThreadError(true);
   }
 }
 

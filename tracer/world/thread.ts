@@ -88,6 +88,9 @@ export function inheritedPriority(parent: Priority): Priority {
 /** The kernel's id of a thread or process, and the one that programs see. */
 export type IdPair = readonly [real: number, shown: number];
 
+/** The real, effective and saved id of a user or group. */
+export type IdTriple = readonly [number, number, number];
+
 export class Process {
   readonly pid: number;
   /** The id that programs and users see. `pid` is the kernel's. */
@@ -117,6 +120,8 @@ export class Process {
   readonly tracedReads: Set<number>;
   /** Whether `cpuid` is yet to be intercepted in this program. */
   awaitsCpuidTrap = false;
+  /** The ids that the process has set, where the kernel is not told (`calls/users.ts`). */
+  emulatedUser: Readonly<Record<'uid' | 'gid', IdTriple>> | undefined;
   #group: Group;
   #isStopped = false;
 
@@ -127,6 +132,7 @@ export class Process {
     this.#group = group;
     this.random = random;
     this.dumpable = parent?.dumpable ?? 1;
+    this.emulatedUser = parent?.emulatedUser;
     this.tracedReads = new Set(parent?.tracedReads);
     this.memory = new Memory(pid);
     this.descriptors = new Descriptors(pid, (fd) => this.#receiveDescriptor(fd), parent?.descriptors);

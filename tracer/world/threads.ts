@@ -10,6 +10,8 @@ import { inheritedPriority, Process, Thread, type Group, type IdPair, type Threa
 /** The channel that is notified whenever a process ends, stops or continues. */
 export const PROCESS_CHANGED = 'process changed';
 
+const LONE_DRIVER_PATIENCE = 60;
+
 export interface ThreadsListener {
   onThreadEnd(thread: Thread): void;
   /** Called while the tracer still holds its copies of the process's descriptors. */
@@ -86,7 +88,7 @@ export class Threads {
 
   /** Registers the thread or process that `parent` has just created. */
   addChild(parent: Thread): Thread {
-    const tid = parent.readNewThreadId();
+    const tid = parent.readEventMessage();
     this.#stopWaiter.nextStatus(tid);
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
@@ -102,6 +104,11 @@ export class Threads {
     child.affinity = parent.affinity;
     child.priority = inheritedPriority(parent.priority);
     return child;
+  }
+
+  /** Call before each turn. Faultline's own start and end can compute for long on a slow machine, which is no spin. */
+  beginTurn({ isDriver }: Thread): void {
+    this.#stopWaiter.patience = isDriver && this.processes.size === 1 ? LONE_DRIVER_PATIENCE : 1;
   }
 
   /** Wakes the threads that wait on `channel`. */

@@ -102,9 +102,6 @@ export const attributeCalls: HandlerTable = {
   fchownat: denyOtherUsers(
     attributeChangeHandler(createPathInodeResolver(DIRFD_PATH_ARGUMENTS, (thread) => thread.intArg(4))),
   ),
-  'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
-    quietHandler((thread) => (process.getuid!() === 0 ? PASS_THROUGH : thread.execute())),
-  ),
   utime: setTimesHandler(PATH_ARGUMENT, 'utimbuf'),
   utimes: setTimesHandler(PATH_ARGUMENT, 'timeval'),
   futimesat: setTimesHandler(DIRFD_PATH_ARGUMENTS, 'timeval'),

@@ -130,7 +130,7 @@ export class Stepper {
       restore(memory);
     }
     if (CLONE_EVENTS.includes(stopEvent(status))) {
-      const child = new Memory(thread.readNewThreadId());
+      const child = new Memory(thread.readEventMessage());
       restore(child);
       child.close();
     }

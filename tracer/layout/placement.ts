@@ -1,0 +1,69 @@
+/**
+ * Chooses the addresses of new mappings as the kernel does without randomization: the highest gap that fits. Used only
+ * where randomization cannot be turned off, in which case the seccomp filter also stops the calls that need an address.
+ */
+import { arch } from '../arch/index.ts';
+import { syscallNumber } from '../client/syscall-names.ts';
+import { PLACEMENT_STOP } from '../kernel/filter.ts';
+import { mappingsOf, type Mapping } from '../kernel/maps.ts';
+import type { Thread } from '../world/thread.ts';
+
+export const PAGE_BYTES = 4096;
+const HUGE_PAGE_BYTES = 2 * 1024 * 1024;
+export const MREMAP = { mayMove: 1, fixed: 2 } as const;
+const MAP = { shared: 1, fixed: 0x10, anonymous: 0x20, low: 0x40, hugePages: 0x40000, fixedIfFree: 0x100000 } as const;
+const [MMAP_CALL, MREMAP_CALL] = [syscallNumber('mmap'), syscallNumber('mremap')];
+
+export const alignDown = (address: number, unit: number): number => address - (address % unit);
+const alignUp = (address: number, unit: number): number => alignDown(address + unit - 1, unit);
+
+/**
+ * Call when a thread has stopped before a system call. Returns true if it has stopped only for this, so that it must
+ * continue as if it had not.
+ */
+export function placeMapping(thread: Thread): boolean {
+  if (thread.syscall !== MMAP_CALL && thread.syscall !== MREMAP_CALL) return false;
+  if (!thread.isDriver) (thread.syscall === MMAP_CALL ? placeNew : placeGrown)(thread);
+  return thread.readEventMessage() === PLACEMENT_STOP;
+}
+
+function placeNew(thread: Thread): void {
+  const [hint, length, flags] = [alignDown(thread.arg(0), PAGE_BYTES), alignUp(thread.arg(1), PAGE_BYTES), thread.intArg(3)];
+  if ((flags & (MAP.fixed | MAP.fixedIfFree | MAP.low | MAP.hugePages)) !== 0 || length <= 0) return;
+  const mappings = mappingsOf(thread.tid);
+  if (hint !== 0 && isFree(mappings, hint, length)) return;
+  // Since Linux 6.7, a mapping that can hold a huge page is aligned for it.
+  const offset = (flags & MAP.anonymous) === 0 ? thread.arg(5) : 0;
+  const isAligned =
+    (flags & MAP.anonymous) === 0
+      ? offset + length - alignUp(offset, HUGE_PAGE_BYTES) >= HUGE_PAGE_BYTES
+      : (flags & MAP.shared) === 0 && hint === 0 && length % HUGE_PAGE_BYTES === 0;
+  const gap = highestGap(mappings, length + (isAligned ? HUGE_PAGE_BYTES : 0));
+  if (gap === undefined) return;
+  const phase = offset % HUGE_PAGE_BYTES;
+  thread.setArgument(0, isAligned ? alignDown(gap + HUGE_PAGE_BYTES - phase, HUGE_PAGE_BYTES) + phase : gap);
+  thread.setArgument(3, flags | MAP.fixedIfFree);
+}
+
+function placeGrown(thread: Thread): void {
+  const [address, old, length] = [thread.arg(0), alignUp(thread.arg(1), PAGE_BYTES), alignUp(thread.arg(2), PAGE_BYTES)];
+  if (thread.intArg(3) !== MREMAP.mayMove || length <= old) return;
+  const mappings = mappingsOf(thread.tid);
+  const gap = isFree(mappings, address + old, length - old) ? undefined : highestGap(mappings, length);
+  if (gap === undefined) return;
+  thread.setArgument(3, MREMAP.mayMove | MREMAP.fixed);
+  thread.setArgument(4, gap);
+}
+
+function isFree(mappings: readonly Mapping[], address: number, length: number): boolean {
+  return !mappings.some(({ start, end }) => start < address + length && address < end);
+}
+
+function highestGap(mappings: readonly Mapping[], length: number): number | undefined {
+  let top = arch.layout.mappingsTop;
+  for (const { start, end } of mappings.toReversed()) {
+    if (end <= top - length) return top - length;
+    top = Math.min(top, start);
+  }
+  return undefined;
+}
