@@ -35,6 +35,7 @@ done) >/dev/null 2>&1 &
 exec unshare --user sh -c 'until read -r _ </proc/self/gid_map; do :; done; exec "$@"' faultline "$@"`;
 
 let probed: Isolation | undefined;
+let isReported = false;
 
 /** Probes the machine at the first call. Requires Linux. */
 export function machineIsolation(): Isolation {
@@ -42,6 +43,25 @@ export function machineIsolation(): Isolation {
     ...probeNamespaces(),
     fixedAddresses: outputOf(['setarch', '-R', 'true']) !== undefined,
   });
+}
+
+/** Returns one line about the isolation that is missing and its consequences, or undefined if none is missing. */
+export function missingIsolationNote(): string | undefined {
+  const { mounts, pids, network } = machineIsolation();
+  const missing = Object.entries({ mount: mounts, PID: pids, network }).flatMap(([name, isAllowed]) =>
+    isAllowed ? [] : name,
+  );
+  if (missing.length === 0) return undefined;
+  const kinds = missing.join(', ').replace(/, (?=\w+$)/, ' or ');
+  const effect = network ? 'which is slightly slower' : 'which is slower and refuses raw sockets';
+  return `this machine allows no ${kinds} namespaces, so the tracer isolates each run itself, ${effect}`;
+}
+
+/** Calls `report` with that line, unless there is none or this process has reported it before. */
+export function reportMissingIsolation(report: (note: string) => void): void {
+  const note = isReported ? undefined : missingIsolationNote();
+  isReported = true;
+  if (note !== undefined) report(note);
 }
 
 /** Returns the command that runs `argv` with `isolation`. Like `sandboxCommand`, it ends when its parent does. */

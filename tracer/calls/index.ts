@@ -73,7 +73,13 @@ const HANDLERS = new Map(
   ),
 );
 
-for (const table of [addressTranslators, ipcTranslators, pathTranslators, processIdTranslators, userTranslators])
+for (const table of [
+  addressTranslators,
+  ipcTranslators,
+  pathTranslators,
+  processIdTranslators,
+  userTranslators,
+])
   for (const [names, translate] of Object.entries(table))
     for (const syscall of splitWords(names).map(syscallNumber))
       HANDLERS.set(syscall, withTranslation(HANDLERS.get(syscall)!, translate));

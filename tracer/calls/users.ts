@@ -17,7 +17,9 @@ const ROOT = { uid: [0, 0, 0], gid: [0, 0, 0] } as const;
 const [REAL, EFFECTIVE, SAVED] = [0, 1, 2] as const;
 
 const isRoot = process.getuid!() === 0;
-const capabilities = BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] ?? 0}`);
+const capabilities = BigInt(
+  `0x${/^CapEff:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] ?? 0}`,
+);
 const emulatesUsers = isRoot && (capabilities & CAP_SYS_PTRACE) === 0n;
 
 type Call = (name: string, ...args: number[]) => number;
@@ -63,19 +65,27 @@ function idReader(kind: 'uid' | 'gid', index: 0 | 1): Handler {
 }
 
 function changeIds(thread: Thread): Outcome {
-  const [name, kind, user] = [syscallName(thread.syscall), kindOf(thread), thread.process.emulatedUser ?? ROOT];
+  const [name, kind, user] = [
+    syscallName(thread.syscall),
+    kindOf(thread),
+    thread.process.emulatedUser ?? ROOT,
+  ];
   const [old, first, second] = [user[kind], thread.intArg(0), thread.intArg(1)];
   // Programs such as `setpriv` keep their capabilities, and change their group after their user.
   const isPrivileged = user.uid[EFFECTIVE] === 0 || kind === 'gid';
   const savesEffective = first !== UNCHANGED || (second !== UNCHANGED && second !== old[REAL]);
   let given = isPrivileged ? [first, first, first] : [UNCHANGED, first, UNCHANGED];
   if (name.startsWith('setres')) given = [first, second, thread.intArg(2)];
-  else if (name.startsWith('setre')) given = [first, second, savesEffective ? (second === UNCHANGED ? old[EFFECTIVE] : second) : UNCHANGED];
+  else if (name.startsWith('setre'))
+    given = [first, second, savesEffective ? (second === UNCHANGED ? old[EFFECTIVE] : second) : UNCHANGED];
   const pick = (index: 0 | 1 | 2): number => (given[index] === UNCHANGED ? old[index] : given[index]! >>> 0);
   const ids = [pick(REAL), pick(EFFECTIVE), pick(SAVED)] as const;
   if (!isPrivileged && !ids.every((id) => old.includes(id))) return -errno.EPERM;
   const changed = { ...user, [kind]: ids };
   thread.process.emulatedUser = changed;
-  setFileIds((call, ...args) => thread.execute(Object.fromEntries(args.entries()), syscallNumber(call)), changed);
+  setFileIds(
+    (call, ...args) => thread.execute(Object.fromEntries(args.entries()), syscallNumber(call)),
+    changed,
+  );
   return 0;
 }

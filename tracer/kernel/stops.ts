@@ -1,5 +1,6 @@
 /** Waits for traced threads to stop, and detects a thread that never does. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { processTable } from '../../platform/os/process-table.ts';
 import { throwIfError, errno, interruptCallsWith, signals, sys } from './libc.ts';
 import { encodeLongs, SECOND } from './memory.ts';
 
@@ -112,11 +113,7 @@ export class ThreadStopWaiter {
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
       if (cpu - start > limit * SECOND) throw new StalledThreadError(true);
-      if (
-        isAsleep &&
-        this.#earlyChecksLeft === 0 &&
-        ++asleep * WATCHDOG_INTERVAL_US > limit * 1e6
-      )
+      if (isAsleep && this.#earlyChecksLeft === 0 && ++asleep * WATCHDOG_INTERVAL_US > limit * 1e6)
         throw new StalledThreadError(false);
       if (cpu - start < busy) return isAsleep ? 'asleep' : 'running';
       busy *= 2;
@@ -143,4 +140,11 @@ export function statFields(path: string): string[] {
   } catch {
     return [];
   }
+}
+
+/** Returns the children of a process's main thread. */
+export function childrenOf(pid: number): readonly number[] {
+  const list = `/proc/${pid}/task/${pid}/children`;
+  if (existsSync(list)) return readFileSync(list, 'latin1').split(' ').filter(Boolean).map(Number);
+  return [...processTable()].filter(([, { parent }]) => parent === pid).map(([child]) => child);
 }

@@ -11,7 +11,14 @@ import type { Thread } from '../world/thread.ts';
 export const PAGE_BYTES = 4096;
 const HUGE_PAGE_BYTES = 2 * 1024 * 1024;
 export const MREMAP = { mayMove: 1, fixed: 2 } as const;
-const MAP = { shared: 1, fixed: 0x10, anonymous: 0x20, low: 0x40, hugePages: 0x40000, fixedIfFree: 0x100000 } as const;
+const MAP = {
+  shared: 1,
+  fixed: 0x10,
+  anonymous: 0x20,
+  low: 0x40,
+  hugePages: 0x40000,
+  fixedIfFree: 0x100000,
+} as const;
 const [MMAP_CALL, MREMAP_CALL] = [syscallNumber('mmap'), syscallNumber('mremap')];
 
 export const alignDown = (address: number, unit: number): number => address - (address % unit);
@@ -28,7 +35,11 @@ export function placeMapping(thread: Thread): boolean {
 }
 
 function placeNew(thread: Thread): void {
-  const [hint, length, flags] = [alignDown(thread.arg(0), PAGE_BYTES), alignUp(thread.arg(1), PAGE_BYTES), thread.intArg(3)];
+  const [hint, length, flags] = [
+    alignDown(thread.arg(0), PAGE_BYTES),
+    alignUp(thread.arg(1), PAGE_BYTES),
+    thread.intArg(3),
+  ];
   if ((flags & (MAP.fixed | MAP.fixedIfFree | MAP.low | MAP.hugePages)) !== 0 || length <= 0) return;
   const mappings = mappingsOf(thread.tid);
   if (hint !== 0 && isFree(mappings, hint, length)) return;
@@ -46,7 +57,11 @@ function placeNew(thread: Thread): void {
 }
 
 function placeGrown(thread: Thread): void {
-  const [address, old, length] = [thread.arg(0), alignUp(thread.arg(1), PAGE_BYTES), alignUp(thread.arg(2), PAGE_BYTES)];
+  const [address, old, length] = [
+    thread.arg(0),
+    alignUp(thread.arg(1), PAGE_BYTES),
+    alignUp(thread.arg(2), PAGE_BYTES),
+  ];
   if (thread.intArg(3) !== MREMAP.mayMove || length <= old) return;
   const mappings = mappingsOf(thread.tid);
   const gap = isFree(mappings, address + old, length - old) ? undefined : highestGap(mappings, length);

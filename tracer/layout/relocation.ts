@@ -15,8 +15,25 @@ import type { Clock } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
 import { alignDown, MREMAP, PAGE_BYTES } from './placement.ts';
 
-const AT = { headers: 3, headerCount: 5, base: 7, entry: 9, platform: 15, random: 25, name: 31, vdso: 33 } as const;
-const POINTER_KEYS: readonly number[] = [AT.headers, AT.base, AT.entry, AT.platform, AT.random, AT.name, AT.vdso];
+const AT = {
+  headers: 3,
+  headerCount: 5,
+  base: 7,
+  entry: 9,
+  platform: 15,
+  random: 25,
+  name: 31,
+  vdso: 33,
+} as const;
+const POINTER_KEYS: readonly number[] = [
+  AT.headers,
+  AT.base,
+  AT.entry,
+  AT.platform,
+  AT.random,
+  AT.name,
+  AT.vdso,
+];
 const [PR_SET_MM, PR_SET_MM_MAP, MM_MAP_SIZE] = [35, 14, 104];
 const PROGRAM_HEADER = { size: 56, alignment: 48, load: 1 } as const;
 /** Indices in the result of `statFields`: the bounds of code and data, and of the arguments and the environment. */
@@ -41,10 +58,15 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
   const { memory, tid } = thread;
   const instruction = SHARED_ADDRESS + DATA_OFFSETS.passedDescriptor;
   memory.write(instruction, arch.syscallInstruction);
-  const call = (name: string, ...args: number[]): number => thread.inject(instruction, syscallNumber(name), args);
+  const call = (name: string, ...args: number[]): number =>
+    thread.inject(instruction, syscallNumber(name), args);
   const { blocks, stack, heap } = planLayout(thread, auxiliary);
   const fields = statFields(`/proc/${tid}/stat`).map(Number);
-  const [sp, strings, platform] = [thread.register(REGISTER.sp), fields[STAT.strings[0]]!, auxiliary.get(AT.platform)!];
+  const [sp, strings, platform] = [
+    thread.register(REGISTER.sp),
+    fields[STAT.strings[0]]!,
+    auxiliary.get(AT.platform)!,
+  ];
   // The kernel also leaves a random gap between the strings and the tables below them.
   const tablesEnd = platform + memory.readString(platform).length + 1;
   const gap = alignDown(strings, 16) - tablesEnd;
@@ -56,10 +78,18 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
 
   const vector = readFileSync(`/proc/${tid}/auxv`);
   for (let at = 0; at < vector.length; at += 16)
-    if (POINTER_KEYS.includes(readLong(vector, at))) encodeLongs(moved(readLong(vector, at + 8))).copy(vector, at + 8);
+    if (POINTER_KEYS.includes(readLong(vector, at)))
+      encodeLongs(moved(readLong(vector, at + 8))).copy(vector, at + 8);
   const bounds = (indices: readonly number[]): number[] => indices.map((index) => moved(fields[index]!));
   const description = Buffer.concat([
-    encodeLongs(...bounds(STAT.program), heap, heap, moved(sp), ...bounds(STAT.strings), clock.placeInSharedPage(vector, MM_MAP_SIZE)),
+    encodeLongs(
+      ...bounds(STAT.program),
+      heap,
+      heap,
+      moved(sp),
+      ...bounds(STAT.strings),
+      clock.placeInSharedPage(vector, MM_MAP_SIZE),
+    ),
     encodeInts(vector.length, -1),
   ]);
   if (call('prctl', PR_SET_MM, PR_SET_MM_MAP, clock.placeInSharedPage(description), MM_MAP_SIZE) < 0) return;
@@ -73,23 +103,33 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
   }
   vector.copy(tables, at);
   memory.write(sp - PAGE_BYTES, Buffer.concat([Buffer.alloc(PAGE_BYTES + gap), tables]));
-  moveBlocks(blocks, (from, length, to) => call('mremap', from, length, length, MREMAP.mayMove | MREMAP.fixed, to));
+  moveBlocks(blocks, (from, length, to) =>
+    call('mremap', from, length, length, MREMAP.mayMove | MREMAP.fixed, to),
+  );
   thread.setRegister(REGISTER.sp, moved(sp));
   thread.setRegister(REGISTER.pc, moved(thread.register(REGISTER.pc)));
   thread.storeRegisters();
 }
 
-function planLayout(thread: Thread, auxiliary: ReadonlyMap<number, number>): { blocks: Block[]; stack: Block; heap: number } {
+function planLayout(
+  thread: Thread,
+  auxiliary: ReadonlyMap<number, number>,
+): { blocks: Block[]; stack: Block; heap: number } {
   const { stackTop, mappingsTop, programBase } = arch.layout;
   const all = mappingsOf(thread.tid).filter(({ start }) => start !== SHARED_ADDRESS);
-  const block = (mappings: readonly Mapping[], targetOf: (length: number, start: number) => number): Block => {
+  const block = (
+    mappings: readonly Mapping[],
+    targetOf: (length: number, start: number) => number,
+  ): Block => {
     const [start, end] = [mappings[0]!.start, mappings.at(-1)!.end];
     return { mappings, start, end, target: targetOf(end - start, start) };
   };
   // The part of a file's data that starts as zeros follows it without a name.
   const fileAt = (address: number): Mapping[] => {
     const { path } = all.find(({ start, end }) => address >= start && address < end)!;
-    return all.filter((one, index) => one.path === path || (one.path === '' && all[index - 1]?.path === path));
+    return all.filter(
+      (one, index) => one.path === path || (one.path === '' && all[index - 1]?.path === path),
+    );
   };
   const loaderAddress = auxiliary.get(AT.base)!;
   const programMappings = fileAt(auxiliary.get(AT.entry)!);
@@ -100,29 +140,50 @@ function planLayout(thread: Thread, auxiliary: ReadonlyMap<number, number>): { b
   );
   const loader = loaderAddress === 0 ? [] : [block(fileAt(loaderAddress), (length) => mappingsTop - length)];
   const top = loader[0]?.target ?? (isFixed ? mappingsTop : program.target);
-  const vdso = block(all.filter(({ path }) => /^\[(vvar|vdso)/.test(path)), (length) => top - length);
-  const stack = block(all.filter(({ path }) => path === '[stack]'), (length) => stackTop - length);
-  const heap = isFixed || loaderAddress !== 0 ? program.target + program.end - program.start : programBase + PAGE_BYTES;
+  const vdso = block(
+    all.filter(({ path }) => /^\[(vvar|vdso)/.test(path)),
+    (length) => top - length,
+  );
+  const stack = block(
+    all.filter(({ path }) => path === '[stack]'),
+    (length) => stackTop - length,
+  );
+  const heap =
+    isFixed || loaderAddress !== 0 ? program.target + program.end - program.start : programBase + PAGE_BYTES;
   // Some kernels seal the vDSO, which then stays where it is.
-  isVdsoSealed ??= /\[vdso\]\n(?:(?!VmFlags).*\n)*VmFlags:.* sl\b/.test(readFileSync(`/proc/${thread.tid}/smaps`, 'latin1'));
+  isVdsoSealed ??= /\[vdso\]\n(?:(?!VmFlags).*\n)*VmFlags:.* sl\b/.test(
+    readFileSync(`/proc/${thread.tid}/smaps`, 'latin1'),
+  );
   return { blocks: [program, ...loader, ...(isVdsoSealed ? [] : [vdso]), stack], stack, heap };
 }
 
 function alignmentOf({ memory }: Thread, auxiliary: ReadonlyMap<number, number>): number {
-  const headers = memory.read(auxiliary.get(AT.headers)!, auxiliary.get(AT.headerCount)! * PROGRAM_HEADER.size);
+  const headers = memory.read(
+    auxiliary.get(AT.headers)!,
+    auxiliary.get(AT.headerCount)! * PROGRAM_HEADER.size,
+  );
   let alignment = PAGE_BYTES;
   for (let at = 0; at + PROGRAM_HEADER.size <= headers.length; at += PROGRAM_HEADER.size)
-    if (headers.readInt32LE(at) === PROGRAM_HEADER.load) alignment = Math.max(alignment, readLong(headers, at + PROGRAM_HEADER.alignment));
+    if (headers.readInt32LE(at) === PROGRAM_HEADER.load)
+      alignment = Math.max(alignment, readLong(headers, at + PROGRAM_HEADER.alignment));
   return alignment;
 }
 
-function moveBlocks(all: readonly Block[], remap: (from: number, length: number, to: number) => number): void {
+function moveBlocks(
+  all: readonly Block[],
+  remap: (from: number, length: number, to: number) => number,
+): void {
   const blocks = all.filter(({ start, target }) => start !== target);
   const move = ({ mappings, start }: Block, from: number, to: number): void => {
     for (const one of mappings)
-      throwIfError('moving a mapping', remap(from + one.start - start, one.end - one.start, to + one.start - start));
+      throwIfError(
+        'moving a mapping',
+        remap(from + one.start - start, one.end - one.start, to + one.start - start),
+      );
   };
-  const overlaps = blocks.some((one) => blocks.some(({ start, end }) => one.target < end && start < one.target + one.end - one.start));
+  const overlaps = blocks.some((one) =>
+    blocks.some(({ start, end }) => one.target < end && start < one.target + one.end - one.start),
+  );
   const places = blocks.map(({ start }, index) => (overlaps ? DETOUR + index * FIXED_PROGRAMS_END : start));
   for (const [index, block] of overlaps ? blocks.entries() : []) move(block, block.start, places[index]!);
   for (const [index, block] of blocks.entries()) move(block, places[index]!, block.target);

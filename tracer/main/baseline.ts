@@ -1,7 +1,7 @@
 /** The state of the sandbox before its first run. Restoring it keeps a run from depending on the runs before it. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { processTable } from '../../platform/os/process-table.ts';
+import { readdirSync, readFileSync } from 'node:fs';
 import { sys } from '../kernel/libc.ts';
+import { childrenOf } from '../kernel/stops.ts';
 
 const F_GETFD = 1;
 const MNT_DETACH = 2;
@@ -23,7 +23,7 @@ export class Baseline {
     while (sys.wait4(-1, null, WAIT_ANY_NOHANG, null) > 0);
     for (const fd of openDescriptors()) if (!this.#descriptors.has(fd)) sys.close(fd);
     // The tracer adopts orphans, so every remaining process is its child or descends from one.
-    return childIds().every((pid) => pid === keptPid) && this.#unmountNewMounts();
+    return childrenOf(process.pid).every((pid) => pid === keptPid) && this.#unmountNewMounts();
   }
 
   #unmountNewMounts(): boolean {
@@ -55,10 +55,4 @@ function openDescriptors(): readonly number[] {
   return readdirSync('/proc/self/fd')
     .map(Number)
     .filter((fd) => sys.fcntl(fd, F_GETFD, 0) >= 0);
-}
-
-function childIds(): readonly number[] {
-  const list = `/proc/self/task/${process.pid}/children`;
-  if (existsSync(list)) return readFileSync(list, 'latin1').split(' ').filter(Boolean).map(Number);
-  return [...processTable()].filter(([, { parent }]) => parent === process.pid).map(([pid]) => pid);
 }

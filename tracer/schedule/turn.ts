@@ -9,7 +9,14 @@ import { CallError, signals, sys } from '../kernel/libc.ts';
 import { prepareRobustLocks } from '../world/robust-locks.ts';
 import { isFatal, isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
-import { PTRACE_EVENT, isStop, StalledThreadError, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import {
+  PTRACE_EVENT,
+  isStop,
+  StalledThreadError,
+  statFields,
+  stopEvent,
+  stopSignal,
+} from '../kernel/stops.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -207,7 +214,8 @@ function resumeUntilStop(
       if (thread.wait !== undefined) return undefined;
       continue;
     }
-    if (isolation.fixedAddresses || stopEvent(status) !== PTRACE_EVENT.seccomp || !placeMapping(thread)) return status;
+    if (isolation.fixedAddresses || stopEvent(status) !== PTRACE_EVENT.seccomp || !placeMapping(thread))
+      return status;
     [thread.syscall, thread.position] = [syscall, 'elsewhere'];
     if (++placements > MAX_PLACEMENTS) throw new StalledThreadError(true);
   }

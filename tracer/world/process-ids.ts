@@ -3,11 +3,12 @@
  * numbers threads as the kernel would there, and programs cannot name a process outside the run.
  */
 import { sys } from '../kernel/libc.ts';
-import { statFields } from '../kernel/stops.ts';
+import { childrenOf, statFields } from '../kernel/stops.ts';
 
 /** Above the kernel's limit, so that a call that is given this id finds no process. */
 const NO_PROCESS = 0x3fffffff;
-const [INIT_ID, TRACER_ID] = [1, 2];
+/** The sandbox's init process, the tracer, and the process that watches the harness. */
+const [INIT_ID, TRACER_ID, WATCHER_ID] = [1, 2, 3];
 
 export interface IdNumbering {
   /** Whether the kernel's ids are the same in every run. */
@@ -34,6 +35,8 @@ export class ProcessIds {
     this.#livingProcesses = livingProcesses;
     this.add(process.ppid, INIT_ID);
     this.add(process.pid, TRACER_ID);
+    for (const pid of areReal ? [] : childrenOf(process.ppid))
+      if (pid !== process.pid) this.add(pid, WATCHER_ID);
   }
 
   /** Returns the id of a new thread. */
@@ -54,7 +57,7 @@ export class ProcessIds {
   real(shown: number): number {
     if (this.areReal || shown === 0 || shown === -1) return shown;
     const real = this.#realByShown.get(Math.abs(shown));
-    const isKnown = real !== undefined && (Math.abs(shown) <= TRACER_ID || this.#isInUse(real));
+    const isKnown = real !== undefined && (Math.abs(shown) <= WATCHER_ID || this.#isInUse(real));
     return Math.sign(shown) * (isKnown ? real : NO_PROCESS);
   }
 

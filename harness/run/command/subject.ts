@@ -1,4 +1,5 @@
 /** The subject of `faultline exec`: one command. */
+import { reportMissingIsolation } from '../../../platform/sandbox/isolation.ts';
 import { basename, dirname } from 'node:path';
 import { findExecutable } from '../../../platform/os/executables.ts';
 import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
@@ -31,6 +32,7 @@ export async function openCommand(
 ): Promise<CommandSubject> {
   const { argv, settings } = spec;
   const parent = commandFolder(argv, out);
+  reportMissingIsolation(onNote);
   if (needsBuildStep(argv)) onNote('building once, outside the seeds');
   const command = await prepareCommand(argv, parent, signal);
   const engine = commandEngine(command, settings, { parent, onOutput });

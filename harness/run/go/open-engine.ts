@@ -1,4 +1,5 @@
 /** Compiles a package's tests for the engine that can run them. */
+import { reportMissingIsolation } from '../../../platform/sandbox/isolation.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { shouldHoldThreads } from '../command/hold-settings.ts';
 import type { EngineOptions, GoEngine } from './engine.ts';
@@ -31,6 +32,7 @@ export async function openEngine(
     const availability = await hosts.lockstep.available?.();
     if (availability?.available !== false) {
       onNote(`${reason}, so they run as in "faultline exec"`);
+      reportMissingIsolation(onNote);
       const { execEngine } = await import('./exec/engine.ts');
       return {
         ...(native.isAnyBuilt ? await execEngine(goPackage, options) : ENGINE_WITHOUT_TESTS),

@@ -1,10 +1,12 @@
 /** Imitates the limits of the platforms on which developers work, for one command and its descendants. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { packagePath } from '../../node/built.ts';
 import { UNSHARE_FLAGS, worksInSandbox } from './sandbox.ts';
 
 export const PLATFORMS = {
+  'Linux as root': ['linux', 'root'],
   'Docker as root': ['docker', 'root'],
   'Docker as a user': ['docker', 'user'],
   'a dev container as root': ['dev-container', 'root'],
@@ -14,11 +16,11 @@ export const PLATFORMS = {
 
 export type Platform = keyof typeof PLATFORMS;
 
-/** Requires root, a C compiler, namespaces, and a checkout that other users can read. */
+/** Requires root, a C compiler, `pgrep`, namespaces, and a checkout that other users can read. */
 export function canImitatePlatforms(): boolean {
   return (
     process.getuid?.() === 0 &&
-    worksInSandbox('command -v cc') &&
+    worksInSandbox('command -v cc && command -v pgrep') &&
     spawnSync('test', ['-r', packagePath('package.json'), '-a', '-x', process.execPath], {
       uid: 65_534,
       gid: 65_534,
@@ -32,6 +34,7 @@ export function canImitatePlatforms(): boolean {
  */
 export function platformPrefix(platform: Platform, folder: string): readonly string[] {
   const helper = join(folder, 'restrict');
-  execFileSync('cc', ['-o', helper, packagePath('platform/sandbox/testing/restrict.c')]);
+  if (!existsSync(helper))
+    execFileSync('cc', ['-o', helper, packagePath('platform/sandbox/testing/restrict.c')]);
   return ['unshare', ...UNSHARE_FLAGS, '--ipc', helper, ...PLATFORMS[platform]];
 }

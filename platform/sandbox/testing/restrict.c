@@ -1,4 +1,4 @@
-// Runs a command with the limits of a platform: restrict docker|dev-container|ubuntu root|user COMMAND...
+// Runs a command with the limits of a platform: restrict linux|docker|dev-container|ubuntu root|user COMMAND...
 // It must start with all capabilities, in namespaces of its own (see `platforms.ts`).
 #define _GNU_SOURCE
 #include <err.h>
@@ -64,7 +64,7 @@ int main(int count, char **arguments) {
 
   struct ifreq loopback = { .ifr_name = "lo", .ifr_flags = IFF_UP };
   CHECK(ioctl(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), SIOCSIFFLAGS, &loopback));
-  if (!is_ubuntu) {
+  if (is_docker || strcmp(platform, "dev-container") == 0) {
     // While a part of /proc is covered, as in every container, a user namespace cannot mount another.
     CHECK(mount("/proc/sys", "/proc/sys", NULL, MS_BIND, NULL));
     CHECK(mount(NULL, "/proc/sys", NULL, MS_BIND | MS_REMOUNT | MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL));

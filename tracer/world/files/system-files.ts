@@ -44,6 +44,14 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   [`${PROCESS_FOLDER}/status`, processStatus],
   [`${PROCESS_FOLDER}/children`, (request) => showIds(request, readRealFile(request.path))],
   [`${PROCESS_FOLDER}/maps`, processMaps],
+  // The arguments of the sandbox's own processes differ in every run.
+  [
+    `${PROCESS_FOLDER}/cmdline`,
+    ({ path, world }) =>
+      world.threads.find(parseInt(path.slice('/proc/'.length))) === undefined
+        ? readRealFile(path).replace(/.+/s, 'faultline\0')
+        : USE_REAL_FILE,
+  ],
   [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
   [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,

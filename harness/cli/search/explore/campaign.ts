@@ -1,5 +1,6 @@
 /** Loads and checks everything that `faultline explore` needs before the first seed runs. */
 import { join } from 'node:path';
+import { reportMissingIsolation } from '../../../../platform/sandbox/isolation.ts';
 import { findStart } from '../../../campaign/folder/start.ts';
 import type { Exploration } from '../../../campaign/plans/exploration.ts';
 import { explorationIdentity } from '../../../campaign/plans/identity.ts';
@@ -11,7 +12,7 @@ import { overridesOf } from '../../options/overrides.ts';
 import { readKnownOption, withContinueOnViolation } from '../../options/known-option.ts';
 import { whyUnwritable } from '../../../views/ci/reporters.ts';
 import { checkSharedSeed } from '../../options/shard-option.ts';
-import { printError } from '../../output.ts';
+import { printError, stderr } from '../../output.ts';
 import { loadOnBestHost, withLockstepPreferred, type HostedPlan } from '../../options/load-on-host.ts';
 import { fileOfPlan } from '../../options/plan-files.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
@@ -56,6 +57,7 @@ export async function loadCampaign(
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
   const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
+  if (plan.host === 'lockstep') reportMissingIsolation((note) => stderr.line(note));
   const trial = selectTrialRunner(plan);
   const defaults = DEFAULTS[trial.cost];
   return {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
 import { sandboxRuntimeAvailability } from '../containers/place.ts';
-import { machineIsolation } from '../../../../platform/sandbox/isolation.ts';
-import { PLUG_AND_PLAY_PROBLEM, sandboxAvailability } from '../../../../platform/sandbox/support.ts';
+import { missingIsolationNote } from '../../../../platform/sandbox/isolation.ts';
+import { PLUG_AND_PLAY_PROBLEM } from '../../../../platform/sandbox/support.ts';
 import { arch, OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
 
 interface SupportProblem {
@@ -25,14 +25,18 @@ const TRIAL_TIMEOUT_MS = 60_000;
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
-  if (needs !== undefined) return sandboxRuntimeAvailability(needs, true);
-  return machineIsolation().pids ? { available: true } : sandboxAvailability();
+  return needs === undefined ? { available: true } : sandboxRuntimeAvailability(needs, true);
 }
 
 export async function diagnose(): Promise<Diagnosis> {
   const problem = missingRequirement() ?? (await tryTracer());
   return problem === undefined
-    ? { state: 'ok', found: 'programs can run deterministically, in virtual time' }
+    ? {
+        state: 'ok',
+        found: ['programs can run deterministically, in virtual time', missingIsolationNote() ?? []]
+          .flat()
+          .join('; '),
+      }
     : { state: 'poor', found: problem.reason, hint: problem.hint };
 }
 
@@ -68,7 +72,7 @@ async function tryTracer(): Promise<SupportProblem | undefined> {
       end?.kind === 'unsupported' ? end.reason : (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]);
     return {
       reason: `the tracer does not work here: ${reason || 'it did not finish'}`,
-      hint: 'it needs Linux 5.9 or later, iproute2, namespaces and ptrace; in a container, use --privileged',
+      hint: 'it needs Linux 5.9 or later, ptrace, and a /tmp from which programs may run',
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -1,4 +1,5 @@
 /** Prepares what a sandbox needs from a container engine: the images of the nodes, and its own container if it has one. */
+import { reportMissingIsolation } from '../../../../platform/sandbox/isolation.ts';
 import type { LaunchSpecs } from '../../../plan/system/compose/launches.ts';
 import { resolvedLogin } from '../../../plan/system/compose/login.ts';
 import { prepareImageLaunchSpecs, prepareProjectLaunchSpecs } from '../../../plan/system/compose/prepare.ts';
@@ -37,7 +38,7 @@ export async function setUpSandbox(plan: Plan, options: SandboxSetupOptions): Pr
   if (place.kind === 'container') {
     notice(`the sandbox runs in a ${place.container.engine.client} container: ${place.reason}`);
     await ensureImage(place.container, () => notice("building the sandbox's image"), options.signal);
-  }
+  } else if (hosts[plan.host].isDeterministic) reportMissingIsolation(notice);
   if (!needs.hasImages) return { plan, container };
   const launches = await resolveContainerLaunchSpecs(plan, container, options);
   const containers = [...Object.values(launches.nodes), ...Object.values(launches.jobs)].map(
