@@ -6,6 +6,7 @@ import type { Exploration } from '../../../campaign/plans/exploration.ts';
 import { explorationIdentity } from '../../../campaign/plans/identity.ts';
 import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
+import { hosts } from '../../../hosts/registry.ts';
 import { findBuiltInSwarmPlan } from '../../../plan/catalogue/find-plans.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
 import { overridesOf } from '../../options/overrides.ts';
@@ -57,7 +58,7 @@ export async function loadCampaign(
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
   const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
-  if (plan.host === 'lockstep') reportMissingIsolation((note) => stderr.line(note));
+  if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic) reportMissingIsolation((note) => stderr.line(note));
   const trial = selectTrialRunner(plan);
   const defaults = DEFAULTS[trial.cost];
   return {
