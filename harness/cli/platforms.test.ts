@@ -111,8 +111,9 @@ describe.runIf(canRun)('the tracer on a restricted platform', { tags: ['deep'] }
     const plan = {
       system: { nodes: 2, command: [join(folder, 'program')], ready: { http: 'GET :8080/' }, client },
       workload: { name: 'set', clients: 1, keys: 1, rate: '5/s' },
-      nemesis: [{ fault: 'partition', after: '200ms', for: '400ms', every: '1h' }],
+      nemesis: [{ fault: 'partition', shape: 'one', after: '200ms', for: '400ms', every: '1h' }],
       time: '1s',
+      settle: '100ms',
     };
     writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
     const output = await on(

@@ -7,7 +7,8 @@ import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { IPC_FILE } from '../client/protocol.ts';
 import { sys } from '../kernel/libc.ts';
-import type { Group } from './thread.ts';
+import { readLinkTarget } from './descriptors.ts';
+import type { Group, Thread } from './thread.ts';
 
 /** The letter by which `ipcrm` knows shared memory, semaphores and message queues. */
 export type IpcKind = 'm' | 's' | 'q';
@@ -24,6 +25,7 @@ interface IpcObject {
   readonly realId: number;
   readonly key: number;
   readonly scope: string;
+  readonly isForeign: boolean;
 }
 
 const scopeOf = ({ index, restarts }: Group): string => `${index}-${restarts}`;
@@ -48,11 +50,16 @@ export class IpcNames {
   }
 
   /** Call when a program has created or looked up an object. Returns the id that it gets. */
-  add(group: Group, kind: IpcKind, realId: number, key: number): number {
-    const known = this.#objects.findIndex((one) => one.kind === kind && one.realId === realId);
+  add({ tid, process: { group } }: Thread, kind: IpcKind, realId: number, key: number): number {
+    // In a namespace that a program has made, the id means another object than it does to the tracer.
+    const isForeign = readLinkTarget(`/proc/${tid}/ns/ipc`) !== readLinkTarget('/proc/thread-self/ns/ipc');
+    const scope = scopeOf(group);
+    const known = this.#objects.findIndex(
+      (one) => one.kind === kind && one.realId === realId && one.scope === scope,
+    );
     if (known >= 0) return known;
-    appendFileSync(this.#file, `-${kind} ${realId}\n`);
-    return this.#objects.push({ kind, realId, key, scope: scopeOf(group) }) - 1;
+    if (!isForeign) appendFileSync(this.#file, `-${kind} ${realId}\n`);
+    return this.#objects.push({ kind, realId, key, scope, isForeign }) - 1;
   }
 
   find(group: Group, kind: IpcKind, id: number): IpcObject | undefined {
@@ -68,7 +75,7 @@ export class IpcNames {
 
   /** Call at the end of the run. Without an IPC namespace, the objects would outlast it. */
   removeAll(): void {
-    for (const { kind, realId } of this.#objects) REMOVERS[kind](realId);
+    for (const { kind, realId, isForeign } of this.#objects) if (!isForeign) REMOVERS[kind](realId);
     for (const name of this.#queueNames) sys.mqUnlink(name);
     if (this.#objects.length > 0) rmSync(this.#file, { force: true });
   }

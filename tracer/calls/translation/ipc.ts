@@ -41,7 +41,7 @@ function keyOf(kind: IpcKind): Translator {
     const [key, { group }] = [thread.intArg(0), thread.process];
     return {
       args: { 0: key === IPC_PRIVATE ? key : ipc.realKey(group, key) },
-      finish: (result) => (result < 0 ? result : ipc.add(group, kind, result, key)),
+      finish: (result) => (result < 0 ? result : ipc.add(thread, kind, result, key)),
     };
   };
 }

@@ -58,7 +58,8 @@ export async function loadCampaign(
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
   const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
-  if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic) reportMissingIsolation((note) => stderr.line(note));
+  if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic)
+    reportMissingIsolation((note) => stderr.line(note));
   const trial = selectTrialRunner(plan);
   const defaults = DEFAULTS[trial.cost];
   return {
