@@ -72,8 +72,10 @@ function descend(at: Json | undefined, steps: readonly string[]): Json | undefin
   }
   const [, field, expected] = PATH_CONDITION.exec(step) ?? [];
   if (field === undefined) return undefined;
-  const isExpected = (value: Json | undefined): boolean =>
-    value !== undefined && (typeof value === 'string' ? value : JSON.stringify(value)) === expected;
+  const isExpected = (value: Json | undefined): boolean => {
+    const plain = unwrapTag(value, '#int') ?? value;
+    return (typeof plain === 'string' ? plain : JSON.stringify(plain)) === expected;
+  };
   return descend(
     members.find((member) => isExpected(valueAt(member, field))),
     rest,

@@ -76,9 +76,10 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
       diskCounters: (node) => withTimeout(`reading the disk counters of ${node}`, host.diskCounters!(node)),
     }),
     ...(host.act && { act: (node, action) => withTimeout(`${action} on ${node}`, host.act!(node, action)) }),
+    ...(host.beginMemberChange && { beginMemberChange: (node) => host.beginMemberChange!(node) }),
     ...(host.flip && {
-      flip: (node, relativePosition) =>
-        withTimeout(`flipping a bit of ${node}`, host.flip!(node, relativePosition)),
+      flip: (node, relativePosition, options) =>
+        withTimeout(`flipping a bit of ${node}`, host.flip!(node, relativePosition, options)),
     }),
   };
 }

@@ -68,6 +68,8 @@ export class Holds {
   readonly #restartingNodes = new Set<NodeId>();
   /** Nodes that are suspended at a fault's trigger point (a moment). */
   readonly atMoment = new Set<NodeId>();
+  /** The node that a `rejoin` has begun to remove, until it is a member again. */
+  changingMember: NodeId | undefined;
   /** The latest operation on each node, used to serialize operations. */
   readonly #lastOperation = new Map<NodeId, Promise<unknown>>();
 

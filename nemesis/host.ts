@@ -175,9 +175,30 @@ export interface NemesisHost {
   flip?(
     node: NodeId,
     relativePosition: number,
+    options?: DamageOptions,
   ): Promise<{ readonly file: string; readonly offset: number } | undefined>;
+  /** Until the change has ended, an orderly exit of the node leaves it `down`. */
+  beginMemberChange?(node: NodeId): MemberChange;
   /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string): Promise<Json>;
+}
+
+/** The steps that replace one member. Each can be repeated after it has rejected, unless with `NothingToDo`. */
+export interface MemberChange {
+  readonly remove: () => Promise<void>;
+  /** Empties the data folder of the node, which must be down. */
+  readonly wipe: () => Promise<void>;
+  readonly add: () => Promise<void>;
+  /** Starts the node if it is down, and resolves when it is a ready member. */
+  readonly join: () => Promise<void>;
+  /** Unless the node has rejoined, stops it for the rest of the run. */
+  readonly end: (hasRejoined: boolean) => Promise<void>;
+}
+
+/** Narrows a `flip` to the files that match a pattern, or cuts the file off at the position instead. */
+export interface DamageOptions {
+  readonly file?: string | undefined;
+  readonly truncate?: boolean | undefined;
 }
 
 /** A past point of the run. */

@@ -165,6 +165,8 @@ export interface NodeSample<Facts = Json> {
   readonly isPrinted?: boolean;
   /** True once a fault or an action may have changed the members of the cluster. */
   readonly isReconfigured?: boolean;
+  /** True once a `rejoin` has hit the node, so that a restart may lose even durable state. */
+  readonly mayBeWiped?: boolean;
   /** Undefined if the node did not respond. */
   readonly status: (Omit<ProgramStatus, 'facts'> & { readonly facts?: Facts }) | undefined;
 }

@@ -85,6 +85,8 @@ export interface ProgramNode {
   readonly options: OptionValues;
   /** Whether the node has been started before in this run. */
   readonly restarted: boolean;
+  /** Whether a `rejoin` fault has wiped the node, so that it must join a cluster that exists. */
+  readonly wasWiped?: boolean;
 }
 
 /**
@@ -143,6 +145,9 @@ export interface Action {
   /** Resolves with a result, which is recorded. Rejects if the action fails. */
   run(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json>;
 }
+
+/** Runs the steps of a phase that have not succeeded yet, for one node. By default they go to `receiver`. */
+export type MembershipSteps = (phase: 'remove' | 'add' | 'join', receiver: NodeId) => Promise<void>;
 
 /** A status in a line of output, which may have only some fields. */
 export type PrintedStatus = Partial<ReportedStatus>;
@@ -247,6 +252,8 @@ export interface Program extends NodeProgram {
    */
   readonly ports?: readonly number[];
   readonly actions?: { readonly [name: string]: Action };
+  /** Called once for each `rejoin` fault, with the node that it replaces. */
+  membership?(env: ProgramEnv, node: NodeId, runOn: RunOn): MembershipSteps;
   /** Returns the reason if release `to` is documented not to start on the data of release `from`. */
   cannotUpgrade?(from: string, to: string): string | undefined;
 }

@@ -7,7 +7,7 @@
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getOwnProperty } from '../../history/json.ts';
+import { getOwnProperty, listAt } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
 import { mayChangeMembers } from '../run/membership.ts';
@@ -35,6 +35,7 @@ export class InvariantViolationTracker {
   readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #statusCountByNode = new Map<string, number>();
   #isReconfigured = false;
+  readonly #rejoinedNodes = new Set<Json>();
 
   constructor(invariants: readonly MakeInvariant[]) {
     this.#invariantStates = invariants.map((make) => ({
@@ -61,9 +62,11 @@ export class InvariantViolationTracker {
         op.f.slice(0, -'.start'.length),
         getOwnProperty(op.value, 'run'),
       );
+    if (op.f === 'rejoin.start') for (const node of listAt(op.value, 'targets')) this.#rejoinedNodes.add(node);
     const sample = parseNodeSample(op);
     if (sample === undefined) return [];
-    return this.#observeSample(this.#isReconfigured ? { ...sample, isReconfigured: true } : sample);
+    if (!this.#isReconfigured) return this.#observeSample(sample);
+    return this.#observeSample({ ...sample, isReconfigured: true, mayBeWiped: this.#rejoinedNodes.has(sample.node) });
   }
 
   #observeSample(sample: NodeSample): readonly InvariantViolation[] {

@@ -41,6 +41,7 @@ const PERMANENT_FAULTS = ['flip'];
 const NODE_FAULT_PHRASES: { readonly [fault: string]: readonly [one: string, several: string] } = {
   partition: ['was cut off', 'were cut off'],
   pause: ['was paused', 'were paused'],
+  rejoin: ['was removed, wiped and added again', 'were removed, wiped and added again'],
   hold: ['had a thread held', 'had a thread held'],
   disk: ['had a disk fault', 'had a disk fault'],
   clock: ['had a wrong clock', 'had wrong clocks'],
@@ -137,6 +138,8 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     }[stopKindOf(fault)!];
     return `${subject} ${stopPhrase} by ${formatTime(started)}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
   }
+  if (name === 'flip' && about?.endsWith(', truncated') === true)
+    return `${subject} had a file truncated by ${formatTime(started)}.`;
   if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started)}.`;
   if (name === 'do') {
     const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;

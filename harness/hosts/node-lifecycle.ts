@@ -27,7 +27,7 @@ export interface LifecycleOptions {
   /** Called when the node ends by itself, unless the host was stopped. */
   readonly onEnd: (end: NodeEnd) => void;
   /** Returns the state of a process that is gone but whose end is not reported yet. Defaults to `exited`. */
-  readonly endState?: () => NodeEnd['state'];
+  readonly endState?: () => NodeEnd['state'] | 'down';
 }
 
 export class NodeLifecycle<P extends Incarnation> {

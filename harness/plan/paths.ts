@@ -9,7 +9,7 @@ import { hasProgramFields } from './catalogue/program.ts';
 import { readText } from './read-text.ts';
 
 const COMMAND_FIELD =
-  /^system(\.kinds\.[^.]+)?\.(command|setup|version|ssh|processes\.[^.]+|client\.program|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+(\.\*)?)\.command)$/;
+  /^system(\.kinds\.[^.]+)?\.(command|setup|version|ssh|processes\.[^.]+|client\.program|membership(\.\w+(\.\*)?)?\.command|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+(\.\*)?)\.command)$/;
 /** Deeper than any field. Aliases can make the data cyclic. */
 const MAX_DEPTH = 12;
 

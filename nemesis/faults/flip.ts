@@ -11,6 +11,7 @@ import { z } from 'zod';
 import type { Target, Timing } from '../entry.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import { effectFields, type Fault } from '../fault.ts';
+import type { DamageOptions } from '../host.ts';
 import { minorityOf } from '../grudge.ts';
 import { targetsInStates, getNodeStates, targetText } from './node-fault.ts';
 import { releaseAfterError } from '../shared-holds.ts';
@@ -19,7 +20,7 @@ import { releaseAfterError } from '../shared-holds.ts';
 const POSITION_RESOLUTION = 2 ** 30;
 
 /** Kills a node with SIGKILL, flips a bit on its disk and restarts the node after `for`. */
-export interface FlipEntry {
+export interface FlipEntry extends DamageOptions {
   readonly fault: 'flip';
   readonly target: Target;
   readonly timing: Timing;
@@ -33,21 +34,23 @@ const effectSchema = z
     nodes,
     /** Position of the bit in all of the node's stored data, as a fraction in [0, 1). */
     where: z.number().min(0).lt(1),
+    file: z.string().optional(),
+    truncate: z.boolean().optional(),
   })
   .readonly();
 
 export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
   name: 'flip',
   about: 'flip a bit in stored data, on at most a minority of nodes per run',
-  parameters: [{ name: 'target', about: 'which nodes' }],
+  parameters: [{ name: 'target', about: 'which nodes' }, { name: 'file', about: 'a pattern for the files to damage' }, { name: 'truncate', about: 'cut the file off instead' }],
   defaults: { target: 'one', every: 20_000, for: 1000 },
   needs: ['flip', 'crash', 'restart', 'state'],
   effect: effectSchema,
-  recordedParameters: ({ target }) => ({ target: targetText(target) }),
+  recordedParameters: (entry) => ({ target: targetText(entry.target), ...damageFields(entry) }),
 
-  async resolveEffect({ target }, options) {
+  async resolveEffect(entry, options) {
     const { host, holds, random } = options;
-    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const maxNodes = minorityOf(host.nodes.length);
     const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, maxNodes));
@@ -61,10 +64,10 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
       };
     }
     const relativePosition = random.int(POSITION_RESOLUTION) / POSITION_RESOLUTION;
-    return { effect: { fault: 'flip', about: nodes.join(' '), nodes, where: relativePosition } };
+    return { effect: flipEffect(nodes, relativePosition, entry) };
   },
 
-  async start({ nodes, where }, { host, holds }) {
+  async start({ nodes, where, file, truncate }, { host, holds }) {
     const { flip } = host;
     if (flip === undefined) throw new Error('this host cannot flip bits');
     for (const node of nodes) holds.markCorrupt(node, host.nodes.length);
@@ -72,7 +75,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
     const places: Record<NodeId, { readonly file: string; readonly offset: number } | null> = {};
     try {
       for (const node of nodes) {
-        places[node] = (await flip(node, where)) ?? null;
+        places[node] = (await flip(node, where, { file, truncate })) ?? null;
         if (places[node] !== null) holds.markDamaged(node);
       }
     } catch (error) {
@@ -91,3 +94,13 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
     };
   },
 };
+
+/** Omits the options that are not set, so that a plain flip is recorded without them. */
+export function damageFields({ file, truncate }: DamageOptions): { readonly file?: string; readonly truncate?: true } {
+  return { ...(file !== undefined && { file }), ...(truncate === true && { truncate }) };
+}
+
+export function flipEffect(nodes: readonly NodeId[], where: number, options: DamageOptions): z.infer<typeof effectSchema> {
+  const about = `${nodes.join(' ')}${options.truncate === true ? ', truncated' : ''}`;
+  return { fault: 'flip', about, nodes, where, ...damageFields(options) };
+}

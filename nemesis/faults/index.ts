@@ -24,6 +24,7 @@ import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { powerLoss } from './power-loss.ts';
 import { quiet } from './quiet.ts';
+import { rejoin } from './rejoin.ts';
 import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
 import { upgrade } from './upgrade.ts';
@@ -44,6 +45,7 @@ const faultDefinitions = {
   quiet,
   stall,
   hold,
+  rejoin,
 };
 
 export type FaultName = keyof typeof faultDefinitions;

@@ -12,8 +12,9 @@ export const PLAN_COMMAND_VARIABLE = 'FAULTLINE_PLAN_COMMAND';
  *  - `all`: everything.
  *  - `before-startup`: everything, and it begins to note which files the plan's commands write.
  *  - `commands`: those files, and all names and sizes.
+ *  - `wipe`: everything, in the middle of a run, so the trace of file operations continues.
  */
-export type SettleScope = 'all' | 'before-startup' | 'commands';
+export type SettleScope = 'all' | 'before-startup' | 'commands' | 'wipe';
 
 /** A writer that cannot be identified counts as a command, so that doubt never causes a loss. */
 export function isPlanCommand(pid: number): boolean {

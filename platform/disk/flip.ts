@@ -1,6 +1,8 @@
-/** Simulates bit rot by flipping one bit in the files of a program that is down. */
-import { closeSync, openSync, readSync, readdirSync } from 'node:fs';
+/** Simulates bit rot by flipping one bit in, or cutting off, one of the files of a program that is down. */
+import { closeSync, openSync, readSync, readdirSync, truncateSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { DamageOptions } from '../../nemesis/host.ts';
+import { filePattern } from '../../nemesis/moments/file-pattern.ts';
 import { flipBitInFile } from '../os/flip-bit.ts';
 
 export interface FlippedBit {
@@ -16,10 +18,11 @@ const BLOCK_SIZE = 4096;
  * Flips the bit at fraction `relativePosition`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
  * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
-export function flipStoredBit(directory: string, relativePosition: number): FlippedBit | undefined {
+export function flipStoredBit(directory: string, relativePosition: number, { file: pattern = '*', truncate = false }: DamageOptions = {}): FlippedBit | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
+    .filter(filePattern(pattern))
     .sort();
   const blocks = files.flatMap((file) =>
     nonZeroBlocks(`${directory}/${file}`).map((block) => ({ file, ...block })),
@@ -30,7 +33,8 @@ export function flipStoredBit(directory: string, relativePosition: number): Flip
   for (const { file, start, length } of blocks) {
     if (byte < length) {
       const offset = start + byte;
-      flipBitInFile(`${directory}/${file}`, offset, bit % 8);
+      if (truncate) truncateSync(`${directory}/${file}`, offset);
+      else flipBitInFile(`${directory}/${file}`, offset, bit % 8);
       return { file, offset };
     }
     byte -= length;

@@ -1,7 +1,7 @@
 /** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
 import type { Branch } from '../../nemesis/branching.ts';
 import type {
-  CutMode,
+  DamageOptions, CutMode,
   DataLoss,
   DiskCounters,
   DiskFault,
@@ -195,7 +195,7 @@ export interface TracerControl {
   restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
-  flip(node: string, relativePosition: number): FlippedBit | null;
+  flip(node: string, relativePosition: number, options: DamageOptions): FlippedBit | null;
   /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
   watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
   /** Like `watch`, for a moment that stops one thread. `takeMoments` reports it without an operation. */

@@ -150,7 +150,8 @@ export class NeverDecreases extends FieldRule {
       const last = this.#lastValues.get(key);
       this.#lastValues.set(key, { number, claim });
       if (last === undefined || last.number <= number) continue;
-      if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
+      const survivesRestart = this.#isDurable && observation.mayBeWiped !== true;
+      if (last.claim.incarnation !== claim.incarnation && !survivesRestart) continue;
       const description = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${scopeText}`;
       return createViolation(description, last.claim, claim);
     }

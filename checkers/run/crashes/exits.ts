@@ -43,6 +43,12 @@ export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: E
   return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node));
 }
 
+/** Returns whether a program chose to exit, whatever its exit code, instead of panicking or being killed. */
+export function isOrderlyExit(reason: string): boolean {
+  const [, code, , cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
+  return code !== undefined && !isCrashHeading(cause);
+}
+
 function allowsExit(fault: Fault, node: string): boolean {
   const { name, outcome, targets } = fault;
   if (name === 'do') return outcome !== 'skipped';

@@ -41,7 +41,7 @@ const MAX_TEMPLATES = 300;
 const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
-const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade'];
+const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'rejoin'];
 const RESTART_OPERATIONS = new Set(RESTART_FAULTS.map((fault) => `${fault}.start`));
 
 /** `time` is the planned length of the workload, in ms. */

@@ -52,11 +52,12 @@ function alternativeOptions(plan: Plan, { options }: SystemEntry): NonNullable<E
 export function programFaults(plan: Plan, system: SystemEntry): NonNullable<FaultSpace['program']> {
   const { explore = {}, nemesis, host } = plan;
   const namesNoFaults = explore.faults === undefined && nemesis.length === 0;
-  const { actions = {} } = plan.system.described ?? plan.system.extension ?? {};
+  const { actions = {}, membership } = plan.system.described ?? plan.system.extension ?? {};
   const dense = {
     // The actions of a built-in system include some that are documented to lose data.
     actions: explore.actions ?? (namesNoFaults && explore.nemesis === undefined ? Object.keys(actions) : []),
     hasOwnActions: explore.nemesis?.some((entry) => entry['fault'] === 'do') === true,
+    hasMembership: membership !== undefined,
     stopsThreads: canHoldThreads(host),
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
     hasBursts: explore.rate === undefined && (plan.workload.operations ?? plan.workload.burst) === undefined,

@@ -159,6 +159,7 @@ const INSTANT_FAULTS: readonly Effect['fault'][] = [
   'power-loss',
   'shutdown',
   'upgrade',
+  'rejoin',
   'do',
   'flip',
 ];

@@ -51,6 +51,10 @@ export interface ValidationContext {
   readonly shapes: Catalogue['shapes'];
   /** The actions that the program under test defines. */
   readonly actions: readonly string[];
+  /** Whether the plan has `system.membership`. */
+  readonly hasMembership: boolean;
+  /** Whether the host's nodes keep real files that faults can reach. */
+  readonly hasFiles: boolean;
 }
 
 interface FaultExploration {

@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { isObject, getOwnProperty } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
+import { damageFields, flipEffect } from '../../../nemesis/faults/flip.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
 import { minorityOf } from '../../../nemesis/grudge.ts';
-import { strictObjectSchema } from '../fields/fields.ts';
+import { inBackticks, ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
+import { nonEmptyStringSchema, strictObjectSchema } from '../fields/fields.ts';
 import { plural } from '../../../platform/text/text.ts';
-import type { FaultDefinition } from './definition.ts';
+import type { FaultDefinition, ValidationContext } from './definition.ts';
 import {
   faultField,
   scheduledNodesSchema,
@@ -20,11 +22,22 @@ const POSITION_ERROR_TEXT = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
 const MIN_NODES = 3;
 
+const damageSchemas = {
+  file: nonEmptyStringSchema('a file pattern such as *.wal')
+    .optional()
+    .describe("For a program: the files to damage, such as `*.wal`. Defaults to all files of the node's data folder."),
+  truncate: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('For a program: cuts the file off at the drawn position, instead of flipping a bit.'),
+};
+
 const planEntrySchema = strictObjectSchema({
   fault: faultField('flip'),
   target: targetSchema
     .prefault(faults.flip.defaults.target)
     .describe(`${TARGET_HELP} At most a minority of nodes is affected in one run.`),
+  ...damageSchemas,
   ...timingFields('flip', {}),
 });
 
@@ -36,6 +49,7 @@ const scheduleEntrySchema = strictObjectSchema({
     .min(0, { error: POSITION_ERROR_TEXT })
     .lt(1, { error: POSITION_ERROR_TEXT })
     .describe("Position of the bit, as a fraction of the node's stored data."),
+  ...damageSchemas,
 });
 
 export const flip: FaultDefinition<
@@ -44,20 +58,23 @@ export const flip: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
+  toEntry: (fields, timing) => ({ fault: 'flip', target: fields.target, ...damageFields(fields), timing }),
   toPlanFields: ({ timing: _, ...entry }) => entry,
-  validate(_, { path, nodes }) {
-    if (nodes === undefined || minorityOf(nodes) > 0) return [];
+  validate(entry, context) {
+    const { path, nodes } = context;
+    if (nodes === undefined || minorityOf(nodes) > 0) return checkDamage(entry, context);
     const message = `a flipped bit can disable a node permanently, and a cluster of ${plural(nodes, 'node')} cannot lose one`;
     const expected = `a system of at least ${MIN_NODES} nodes`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected }];
   },
 
   scheduleSchema: scheduleEntrySchema,
-  toEffect: ({ fault, nodes, where }) => ({ fault, about: nodes.join(' '), nodes, where }),
-  toScheduleFields: ({ fault, nodes, where }) => ({ fault, nodes: [...nodes], where }),
+  validateScheduled: checkDamage,
+  toEffect: (fields) => flipEffect(fields.nodes, fields.where, fields),
+  toScheduleFields: (effect) => ({ fault: 'flip', nodes: [...effect.nodes], where: effect.where, ...damageFields(effect) }),
 
-  describe: ({ target }) => `flip a bit on the disk of ${describeTarget(target)}`,
+  describe: ({ target, file, truncate }) =>
+    `${truncate === true ? `truncate ${file ?? 'a file'}` : `flip a bit${file === undefined ? '' : ` of ${file}`}`} on the disk of ${describeTarget(target)}`,
   evidence({ places, after }) {
     if (!isObject(places)) return '';
     const flipTexts = Object.entries(places).map(([node, place]) =>
@@ -72,6 +89,12 @@ export const flip: FaultDefinition<
   // Not offered as a manual fault, because a flip cannot be undone.
   manualFaults: () => [],
 };
+
+function checkDamage(entry: object, { path, hasFiles }: ValidationContext): Diagnostic[] {
+  return Object.keys(damageSchemas)
+    .filter((field) => !hasFiles && ownProperty(entry, field) !== undefined)
+    .map((field) => ({ path: [...path, field], at: 'name', message: `${inBackticks(field)} applies only to programs` }));
+}
 
 function stringOrEmpty(value: Json | undefined): string {
   return typeof value === 'string' ? value : '';

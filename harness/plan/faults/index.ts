@@ -14,6 +14,7 @@ import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { powerLoss } from './power-loss.ts';
 import { quiet } from './quiet.ts';
+import { rejoin } from './rejoin.ts';
 import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
 import { upgrade } from './upgrade.ts';
@@ -34,6 +35,7 @@ const definitionsByFaultName = {
   quiet,
   stall,
   hold,
+  rejoin,
 };
 
 type PlanFaultFields<N extends FaultName> = z.output<(typeof definitionsByFaultName)[N]['entrySchema']>;

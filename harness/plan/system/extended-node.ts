@@ -32,8 +32,13 @@ export function extendedNode<Base extends NodeProgram>(
   leaderRole: string,
 ): Base {
   const { args = [], files, setup, ready, status, stop, user } = fields;
+  const mainCommand = (node: ProgramNode, usual: readonly string[]): readonly string[] => {
+    const { command, args: joinArgs = [] } = (node.wasWiped === true && fields.membership) || {};
+    const argv = command === undefined ? usual : expandCommand(node, command, fields).argv;
+    return [...argv, ...expandWords(node, [...args, ...joinArgs], fields)];
+  };
   const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
-    argv: isFirst ? [...argv, ...expandWords(node, args, fields)] : argv,
+    argv: isFirst ? mainCommand(node, argv) : argv,
     env: { ...env, ...expandTexts(node, fields.env, fields) },
   });
   const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): ProbeTarget => ({

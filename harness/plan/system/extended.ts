@@ -79,6 +79,7 @@ function extendedProgram(
     ...(ports && { ports: [...new Set([...(program.ports ?? []), ...ports])] }),
     shows: { ...program.shows, ...fields.marks },
     actions: { ...program.actions, ...Object.fromEntries(actions) },
+    ...(fields.membership && { membership: (env, node, runOn) => nodeSteps.membership(env, node, runOn) }),
     ...(program.copied === undefined && usesPreparedValues(fields) && { copied: 'before-prepare' as const }),
     async prepare(env, runOn, options) {
       await program.prepare?.(env, runOn, options);
@@ -118,7 +119,7 @@ function executablesNeededByProbes(system: NodeFields): readonly Executable[] {
 }
 
 /** Returns whether clients or actions use a value that `prepare` takes, which a copy of the data folders lacks. */
-function usesPreparedValues({ prepare = [], client, actions }: NodeFields): boolean {
+function usesPreparedValues({ prepare = [], client, actions, membership }: NodeFields): boolean {
   const taken = [prepare].flat().flatMap(({ take = {} }) => Object.keys(take));
-  return findPlaceholders(JSON.stringify([client, actions])).some((name) => taken.includes(name));
+  return findPlaceholders(JSON.stringify([client, actions, membership])).some((name) => taken.includes(name));
 }

@@ -13,12 +13,13 @@ import {
   type ConventionalField,
 } from '../../../checkers/invariants/status/fields.ts';
 import { jsonText } from '../../../history/numbers.ts';
-import { valueAt } from '../../../history/json.ts';
+import { isList, valueAt } from '../../../history/json.ts';
 import type { Json, NodeId } from '../../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv, ReportedStatus } from '../../../systems/program.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
 import type { StatusFields } from './fields/probe-fields.ts';
 import { statusHasField } from './chosen-invariants.ts';
+import { expandTemplate } from './template-vars.ts';
 import { sendProbe, compileProbePattern, type ProbeTarget } from './probes.ts';
 
 type StatusField = 'role' | 'leads' | 'id' | ConventionalField;
@@ -84,8 +85,8 @@ export function parseStatus(answer: string, fields: StatusFields, context: Statu
     throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
   // With `log`, the paths may be meant for the lines alone.
   const isForLines = fields.log !== undefined && fields.match !== undefined;
-  if (fields.role !== undefined && valueAt(json, fields.role) === undefined && !isForLines)
-    throw unreadable(`has no field ${fields.role}`);
+  if (fields.role !== undefined && singleValueAt(json, fields.role, node) === undefined && !isForLines)
+    throw unreadable(`has no ${fields.role.includes('*') ? 'single value at' : 'field'} ${fields.role}`);
   // Many servers omit a flag that is false, and the leader's name while there is no leader.
   const hasLeads = fields.leads !== undefined || fields.match !== undefined;
   const status = statusFromJson(json, fields, context, fields.match !== undefined);
@@ -101,7 +102,9 @@ export function statusFromJson(
 ): PrintedStatus {
   const { node, leaderRole, factPaths = [] } = context;
   const read = (name: StatusField): Json | undefined => {
-    const value = fields[name] === undefined ? undefined : valueAt(json, fields[name]);
+    const path = fields[name];
+    const isOfPeers = (PEER_FIELDS as readonly string[]).includes(name);
+    const value = path === undefined ? undefined : isOfPeers ? valueAt(json, expandTemplate(path, { node })) : singleValueAt(json, path, node);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
   const [reported, leads] = [read('role'), read('leads')];
@@ -126,6 +129,13 @@ export function statusFromJson(
     ...(isBareNumber && { leaderNumber: { field: fields.leads ?? 'leads', value: leadsText! } }),
     ...(factPaths.length > 0 && { facts: factPaths === 'all' ? json : pickValuesByPath(json, factPaths) }),
   };
+}
+
+/** With a wildcard, returns the value on which all matches agree. The path may name the node as `{node}`. */
+function singleValueAt(json: Json, path: string, node: NodeId): Json | undefined {
+  const value = valueAt(json, expandTemplate(path, { node }));
+  if (!path.includes('*') || !isList(value)) return value;
+  return new Set(value.map(jsonText)).size === 1 ? value[0] : undefined;
 }
 
 function pickValuesByPath(json: Json, paths: readonly string[]): Json {

@@ -1,5 +1,5 @@
 /** Validates the kinds, processes and node names of a program, and the fields of `system` that refer to them. */
-import { listSteps } from './steps.ts';
+import { listMembershipSteps, listSteps } from './steps.ts';
 import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
@@ -190,6 +190,8 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       'node or kind',
       places,
     ),
+    ...listMembershipSteps(system).flatMap(([path, step]) =>
+ check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', ['self', ...places])),
     ...steps.flatMap(([path, step]) => [
       ...check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', places),
       ...check([...path, 'each'], ownProperty(step, 'each'), 'set of nodes', ['all', ...Object.keys(kinds)]),

@@ -24,6 +24,7 @@ export interface NemesisContext extends TargetContext {
   readonly host: string;
   /** The actions available to the `do` fault; undefined if unknown. */
   readonly actions: readonly string[] | undefined;
+  readonly hasMembership: boolean;
 }
 
 export function checkNemesis(
@@ -75,6 +76,7 @@ export function nemesisContextOf(
     host: String(planHostOrDefault(data, system, catalogue.hosts)),
     roles: system?.roles,
     actions: system?.actions,
+    hasMembership: ownProperty(ownProperty(data, 'system'), 'membership') !== undefined,
     isSilent: system?.isProgram === true && system.roles?.length === 0,
   };
 }
@@ -132,7 +134,7 @@ export function checkHostSupport(
 export function validationContextOf(
   path: Path,
   entry: object,
-  { topology, actions = [], catalogue: { shapes } }: NemesisContext,
+  { topology, actions = [], hasMembership, host, catalogue: { shapes } }: NemesisContext,
 ): ValidationContext {
-  return { path, nodes: topology && candidateTargets(entry, topology).length, shapes, actions };
+  return { path, nodes: topology && candidateTargets(entry, topology).length, shapes, actions, hasMembership, hasFiles: runsPrograms(host) };
 }

@@ -2,7 +2,7 @@
 import { missingField, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { checkContent, checkRequestLine } from './client.ts';
-import { checkAws, checkPattern, checkTake, listSteps, takenNames, type PlacedStep } from './steps.ts';
+import { checkAws, checkPattern, checkTake, listMembershipSteps, listSteps, takenNames, type PlacedStep } from './steps.ts';
 import { checkSqlAction } from './sql.ts';
 import { REQUEST_PLACEHOLDERS } from '../system/template-vars.ts';
 import { isMapping } from '../paths.ts';
@@ -32,7 +32,7 @@ export function preparedNames(system: unknown): readonly string[] {
     .flatMap((step) => (ownProperty(step, 'each') === undefined ? takenNames(step) : []));
 }
 
-/** Validates `prepare` and `actions`. `words` are the placeholders of a node. */
+/** Validates the steps of `prepare`, `actions` and `membership`. `words` are the placeholders of a node. */
 export function checkNodeSteps(
   system: unknown,
   words: readonly string[],
@@ -64,6 +64,10 @@ export function checkNodeSteps(
         ),
       ]),
     ),
+    ...listMembershipSteps(system).flatMap((step, index, steps) => [
+      ...checkProbe(...step),
+      ...checkValues(step, takenBy([...prepare, ...steps.slice(0, index)]), TEXT_FIELDS),
+    ]),
     ...prepare.flatMap((step, index) => {
       const visible = prepare.slice(0, index).filter((earlier) => hasEach(step) || !hasEach(earlier));
       return [...checkProbe(...step), ...checkValues(step, takenBy(visible), TEXT_FIELDS)];

@@ -6,6 +6,7 @@ import { checkClient } from './client.ts';
 import { checkEndpoints } from './endpoints.ts';
 import { checkInvariants } from './invariants.ts';
 import { checkKinds } from './kinds.ts';
+import { checkMembership } from './membership.ts';
 import { checkNodeSteps, checkReady, checkStatus, preparedNames } from './probes.ts';
 import { checkAws, checkPattern } from './steps.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
@@ -64,6 +65,7 @@ export function checkProgram(system: unknown, systemEntry: SystemEntry | undefin
     ...mappingEntries(ownProperty(system, 'marks')).flatMap(([mark, pattern]) =>
       checkPattern(['system', 'marks', mark], pattern),
     ),
+    ...checkMembership(system, words),
     ...checkNodeSteps(system, words, hasSql),
     ...checkAws([['system', 'client'], client], system),
     ...(isDescribed || definesClient(client) || ownProperty(client, 'sql') !== undefined

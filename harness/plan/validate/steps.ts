@@ -11,6 +11,13 @@ export function listSteps(path: Path, steps: unknown): readonly PlacedStep[] {
   return steps.map((step: unknown, index) => [[...path, index], step]);
 }
 
+/** Returns the steps of `system.membership`, in the order in which they run. */
+export function listMembershipSteps(system: unknown): readonly PlacedStep[] {
+  return ['remove', 'add', 'join'].flatMap((phase) =>
+    listSteps(['system', 'membership', phase], ownProperty(ownProperty(system, 'membership'), phase)),
+  );
+}
+
 export function takenNames(step: unknown): readonly string[] {
   return mappingEntries(ownProperty(step, 'take')).map(([name]) => name);
 }

@@ -60,7 +60,7 @@ export class TracedDisk {
   makeDurable(scope: SettleScope): void {
     this.files.makeDurable(scope);
     if (scope !== 'commands') this.mappedFiles.onSync();
-    this.gate.restartTrace();
+    if (scope !== 'wipe') this.gate.restartTrace();
   }
 
   powerOff(loses: Losses, seed: number): DataLoss {

@@ -71,6 +71,7 @@ export function drawDenseFaults(
     ...(pace === undefined ? [] : drawLongNodeOutage(families, dimensions, random('absence'))),
     ...drawSlowLinks(space, dimensions, random('links')),
     ...actions,
+    ...drawRejoin(space, dimensions, random('rejoin')),
     ...[50, 15].flatMap((percent, nth) => {
       const source = random('moment', nth);
       return chance(percent, source)
@@ -182,4 +183,13 @@ function drawAction({ program }: FaultSpace, { time }: RunDimensions, random: Ra
   return [
     nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: formatRoundedDuration(interval) }),
   ];
+}
+
+/** Sometimes replaces members one after another. A cluster of fewer than three cannot be expected to spare one. */
+function drawRejoin({ program }: FaultSpace, { nodes, time }: RunDimensions, random: Random): NemesisEntry[] {
+  if (program?.dense?.hasMembership !== true || nodes < 3 || !chance(50, random)) return [];
+  const share = (min: number, max: number): string =>
+    formatRoundedDuration(faultEndTime(time) * logUniform(min, max, random));
+  const target = program.hasRoles && chance(40, random) ? 'leader' : 'one';
+  return [nemesisEntry({ fault: 'rejoin', target, after: share(0.05, 0.4), for: share(0.01, 0.2), every: share(0.3, 1) })];
 }

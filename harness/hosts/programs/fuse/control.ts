@@ -1,5 +1,5 @@
 /** IPC requests from the harness to a disk process. Each is answered on completion. */
-import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
+import type { DamageOptions, DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
@@ -23,5 +23,5 @@ export interface DiskCalls {
   /** Ends one wait and resumes its suspended operation. With null, resumes all suspended operations. */
   release(id: number | null): void;
   trace(): FileTrace;
-  flip(relativePosition: number): FlippedBit | undefined;
+  flip(relativePosition: number, options: DamageOptions): FlippedBit | undefined;
 }

@@ -36,7 +36,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
   counters: () => diskHealth.counters,
   settle(scope) {
     files.makeDurable(scope);
-    operationGate.restartTrace();
+    if (scope !== 'wipe') operationGate.restartTrace();
   },
   powerOff(loses, seed) {
     diskHealth.setPower(false);
@@ -55,7 +55,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
   watch: (id, moment) => operationGate.watch(id, moment),
   release: (id) => (id === null ? operationGate.releaseAll(false) : operationGate.release(id)),
   trace: () => operationGate.trace,
-  flip: (relativePosition) => flipStoredBit('.', relativePosition),
+  flip: (relativePosition, options) => flipStoredBit('.', relativePosition, options),
 });
 
 const ownerOptions = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;

@@ -5,7 +5,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
-import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
+import type { DamageOptions, DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import { builtModule } from '../../../../platform/node/built.ts';
@@ -105,8 +105,8 @@ export class Disk {
   }
 
   /** Flips one bit of the stored data. The program must be down, and sees the flipped bit after `powerOn`. */
-  flip(relativePosition: number): Promise<FlippedBit | undefined> {
-    return this.#helper.call('flip', relativePosition);
+  flip(relativePosition: number, options: DamageOptions = {}): Promise<FlippedBit | undefined> {
+    return this.#helper.call('flip', relativePosition, options);
   }
 
   /**

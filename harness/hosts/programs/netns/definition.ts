@@ -17,6 +17,7 @@ export const netns: HostDefinition = {
     'disk',
     'flip',
     'do',
+    'rejoin',
     'quiet',
     'stall',
   ],

@@ -1,5 +1,5 @@
 /** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
-import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../../nemesis/host.ts';
+import type { DamageOptions, DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../../nemesis/host.ts';
 import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock/clock.ts';
 import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
@@ -74,8 +74,8 @@ export class ClockAndDisk {
     return this.#requireDisk().counters();
   }
 
-  async flipBit(relativePosition: number): Promise<FlippedBit | undefined> {
-    const place = await this.#requireDisk().flip(relativePosition);
+  async flipBit(relativePosition: number, options?: DamageOptions): Promise<FlippedBit | undefined> {
+    const place = await this.#requireDisk().flip(relativePosition, options);
     this.#isDamaged ||= place !== undefined;
     return place;
   }

@@ -12,6 +12,8 @@ import {
   type Link,
   type LinkCounters,
   type Losses,
+  type MemberChange,
+  type DamageOptions,
   type NodeState,
   type Shape,
   type Skew,
@@ -35,6 +37,7 @@ import { backdateFiles, startupSteps } from './cluster-copy.ts';
 import { createNodes } from './create-nodes.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
+import { beginMemberChange } from './member-change.ts';
 import { holdFirstNodeAtMoment } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
 import { LeaderNumbers } from './leader-numbers.ts';
@@ -247,6 +250,7 @@ class ProgramHost implements Host {
 
   async restart(id: NodeId): Promise<void> {
     const { node, process } = this.#resolveNodeAndProcess(id);
+    if (node.membership === 'abandoned') return;
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
     this.#restartingNodes.add(node.id);
@@ -282,8 +286,8 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.diskCounters();
   }
 
-  flip(node: NodeId, relativePosition: number): Promise<FlippedBit | undefined> {
-    return this.#node(node).clockAndDisk.flipBit(relativePosition);
+  flip(node: NodeId, relativePosition: number, options?: DamageOptions): Promise<FlippedBit | undefined> {
+    return this.#node(node).clockAndDisk.flipBit(relativePosition, options);
   }
 
   state(id: NodeId): NodeState {
@@ -355,6 +359,20 @@ class ProgramHost implements Host {
         throw new NothingToDo(`${node} is ${state}`, { cause: error });
       throw error;
     }
+  }
+
+  beginMemberChange(id: NodeId): MemberChange {
+    const node = this.#node(id);
+    const steps = this.#options.system.program.membership?.(this.#programEnv(0, 'harness'), id, this.#runOnNode);
+    if (steps === undefined) throw new Error('the plan has no `system.membership`');
+    return beginMemberChange({
+      node,
+      peers: [...this.#nodes.values()].filter((other) => other !== node && other.kind === node.kind),
+      steps,
+      readiness: this.#readiness,
+      signal: this.#signal,
+      redact: (text) => this.#redact(text),
+    });
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {

@@ -1,6 +1,7 @@
 /** One node of an external program, with its folder and user. */
 import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isOrderlyExit } from '../../../../checkers/run/crashes/exits.ts';
 import { errorText } from '../../../../nemesis/holds.ts';
 import type { DataLoss, DiskFault, ShutdownResult, Losses, NodeState } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
@@ -65,6 +66,10 @@ export class ProgramNode {
   release: Release;
   /** Set before the first command if the node runs from an image. */
   container: NodeContainer | undefined;
+  /** While its membership is `changing`, a node may exit. An `abandoned` one may be no member, and is not restarted. */
+  membership: 'member' | 'changing' | 'abandoned' = 'member';
+  /** How the node last exited while it was allowed to. */
+  expectedExit: string | undefined;
   readonly clockAndDisk: ClockAndDisk;
   readonly #processFaultStates: ProcessFaultStates = new Map();
   readonly #options: ProgramNodeOptions;
@@ -75,6 +80,7 @@ export class ProgramNode {
   #hasLoggedReadyLine = false;
   #spawnCount = 0;
   #isShuttingDown = false;
+  #wasWiped = false;
 
   constructor(options: ProgramNodeOptions) {
     this.id = options.description.id;
@@ -85,7 +91,7 @@ export class ProgramNode {
     this.#sdkOutput = options.sdkOutput;
     this.#lifecycle = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#onEnded(end),
-      endState: () => this.#stateAfterExit(),
+      endState: () => (this.membership === 'member' ? this.#stateAfterExit() : 'down'),
     });
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
@@ -126,7 +132,7 @@ export class ProgramNode {
     const { executables, version } = this.release;
     const pathOf = (name: string): string => executables.get(name) ?? name;
     const { description, isRestored = false } = this.#options;
-    return { ...description, pathOf, version, restarted: isRestored || this.hasStarted };
+    return { ...description, pathOf, version, restarted: isRestored || this.hasStarted, ...(this.#wasWiped && { wasWiped: true }) };
   }
 
   get hasStarted(): boolean {
@@ -148,6 +154,15 @@ export class ProgramNode {
     }
   }
 
+  /** Empties the data folder for good, and sets the node up again. The program must be down. */
+  async wipe(): Promise<void> {
+    await this.clockAndDisk.beforeStart();
+    await this.run({ argv: ['find', `${this.#options.description.data}/`, '-xdev', '-mindepth', '1', '-delete'] });
+    this.#wasWiped = true;
+    await this.program.setup?.(this.description, (command) => this.run(command));
+    await this.clockAndDisk.makeDurable('wipe');
+  }
+
   /** Starts the program without waiting for readiness. */
   start(): Promise<void> {
     return this.#lifecycle.enqueueChange(async () => {
@@ -163,12 +178,13 @@ export class ProgramNode {
       this.#hasLoggedReadyLine = false;
       this.#startedAt = performance.now();
       this.#lifecycle.start((incarnation, ended) => {
-        const onEnd = (reason: string | undefined): void =>
-          ended(
-            reason === undefined
-              ? undefined
-              : { state: this.#stateAfterExit(), reason: this.#appendJobsHint(redact?.(reason) ?? reason) },
-          );
+        const onEnd = (output: string | undefined): void => {
+          if (output === undefined) return ended(undefined);
+          const reason = this.#appendJobsHint(redact?.(output) ?? output);
+          if (this.membership === 'member' || !isOrderlyExit(reason)) return ended({ state: this.#stateAfterExit(), reason });
+          this.expectedExit = reason;
+          ended(undefined);
+        };
         const { sandbox } = this.#options;
         const { processes } = program;
         if (processes === undefined)

@@ -77,8 +77,8 @@ export class Readiness {
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
   }
 
-  /** Resolves when the node is ready, has ended, or has used up the timeout. */
-  async awaitAfterRestart(node: ProgramNode): Promise<void> {
+  /** Resolves when the node is ready, has ended, or has used up the timeout, and then with the last problem. */
+  async awaitAfterRestart(node: ProgramNode): Promise<string | undefined> {
     const { env, runOn, hasStatus } = this.#options;
     const { program, id } = node;
     const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT_MS), MAX_RESTART_TIMEOUT_MS);
@@ -86,7 +86,7 @@ export class Readiness {
     const isReady = (): Promise<boolean> | undefined =>
       program.readyAfterRestart?.(env, id, runOn) ??
       (asksReady ? program.ready?.(env, [id], runOn) : undefined);
-    await this.#poll([node], timeout, async () => {
+    return this.#poll([node], timeout, async () => {
       // Stop waiting if a fault has killed or paused the node or one of its processes, because it cannot become ready.
       if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
       if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';

@@ -6,7 +6,7 @@ export const proxies: HostDefinition = {
   runs: 'programs',
   needsPorts: true,
   maxNodes: MAX_PROXIED_NODES,
-  faults: ['partition', 'pause', 'crash', 'shutdown', 'upgrade', 'delay', 'clock', 'do', 'quiet', 'stall'],
+  faults: ['partition', 'pause', 'crash', 'shutdown', 'upgrade', 'delay', 'clock', 'do', 'rejoin', 'quiet', 'stall'],
   cutModes: ['stall', 'reset'],
   isVirtual: false,
   isDeterministic: false,

@@ -17,7 +17,7 @@ import { commandLineSchema } from '../command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
-import { actionSchema, portSchema, prepareSchema, readySchema, statusSchema } from './probe-fields.ts';
+import { actionSchema, membershipSchema, portSchema, prepareSchema, readySchema, statusSchema } from './probe-fields.ts';
 import {
   HTTP_METHODS,
   awsSchema,
@@ -344,6 +344,9 @@ export const programFields = {
     .describe(
       'Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL, or a list of steps.',
     ),
+  membership: membershipSchema
+    .optional()
+    .describe('How to [remove and add a member](../guides/clusters.md#changes-of-membership), for the fault `rejoin`.'),
   client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
 

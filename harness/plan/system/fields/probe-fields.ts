@@ -78,6 +78,26 @@ export type NodeStep = Omit<z.output<typeof actionStepSchema>, 'sql'>;
 
 export const actionSchema = stepsSchema(actionStepSchema);
 
+const membershipStepsSchema = stepsSchema(
+  strictObjectSchema({
+    on: nonEmptyStringSchema('self, a node or a kind')
+      .optional()
+      .describe(
+        'Where to send the request: `self` for the node that leaves or joins, a node, or a kind for its first node. Defaults to each running node of the same kind in turn.',
+      ),
+    ...probeFields,
+    take: takeSchema,
+  }),
+);
+
+export const membershipSchema = strictObjectSchema({
+  remove: membershipStepsSchema.describe('Steps that remove the node, after which its data may be deleted.'),
+  add: membershipStepsSchema.optional().describe('Steps that add the wiped node, before it starts.'),
+  join: membershipStepsSchema.optional().describe('Steps that add the wiped node, after it has started.'),
+  command: commandLineSchema.optional().describe("Replaces the node's command once it has been wiped."),
+  args: commandLineSchema.optional().describe('Extra arguments once the node has been wiped.'),
+});
+
 export const readySchema = strictObjectSchema({
   ...probeFields,
   port: portSchema.optional().describe('A port that must accept connections, or the port for `send`.'),

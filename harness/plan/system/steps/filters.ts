@@ -1,5 +1,6 @@
 /** Filters convert the value of a placeholder or selector, as in `{key|base64}` and `json.version | plus:1`. */
 import { isList } from '../../../../history/json.ts';
+import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../systems/contract.ts';
 import { tryParseJson } from '../json-path.ts';
 
@@ -47,7 +48,7 @@ export function findInvalidFilter(chain: string): string | undefined {
 
 /** Returns the text that stands for a value in a request. */
 export function textOf(value: Json): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? value : jsonText(value);
 }
 
 type FilterCall = readonly [name: string] | readonly [name: string, argument: string];

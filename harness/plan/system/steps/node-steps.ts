@@ -1,10 +1,10 @@
-/** Runs the steps of `prepare` and of actions, and keeps the values that they take from answers. */
+/** Runs the steps of `prepare`, actions and changes of membership, and keeps the values that they take from answers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { CommandError } from '../../../../platform/text/failure-cause.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
-import type { ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import type { MembershipSteps, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { lookup } from '../../fields/diagnostic.ts';
 import { fieldsOfKind, type NodeFields } from '../extended-node.ts';
 import type { NodeStep, PrepareStep } from '../fields/probe-fields.ts';
@@ -15,6 +15,8 @@ import { takeValues } from './selector.ts';
 
 /** Timeout in ms of a step's request. Shorter than the time for which the nemesis waits for an action. */
 const REQUEST_TIMEOUT_MS = 20_000;
+/** A change of membership is tried on each node in turn, so one that is cut off must not take long. In ms. */
+const MEMBERSHIP_TIMEOUT_MS = { request: 3000, command: 10_000 } as const;
 const PREPARE_TIMEOUT_MS = 30_000;
 const PREPARE_INTERVAL_MS = 250;
 /** The number of different failures of one step that are shown while it is retried. */
@@ -25,7 +27,7 @@ const MAX_REASON_LENGTH = { prepare: 20_000, action: 1000 } as const;
 export class NodeSteps {
   readonly #fields: NodeFields;
   #shared: TemplateVars = {};
-  /** The values that steps with `each` took for one node. */
+  /** The values that steps with `each`, or of a change of membership, took for one node. */
   readonly #byNode = new Map<NodeId, TemplateVars>();
 
   constructor(fields: NodeFields) {
@@ -74,6 +76,25 @@ export class NodeSteps {
     return answer;
   }
 
+  /** A phase resumes at the step that failed, because an earlier one may no longer work once the change is made. */
+  membership(env: ProgramEnv, node: NodeId, runOn: RunOn): MembershipSteps {
+    const runBriefly: RunOn = (on, command) => runOn(on, { ...command, timeout: MEMBERSHIP_TIMEOUT_MS.command });
+    const doneCounts = { remove: 0, add: 0, join: 0 };
+    return async (phase, peer) => {
+      for (const step of [this.#fields.membership?.[phase] ?? []].flat().slice(doneCounts[phase])) {
+        const receiver = step.on === undefined ? peer : step.on === 'self' ? node : nodesNamed(step.on, env)[0]!;
+        try {
+          const values = this.#valuesOf(node);
+          const { taken } = await this.#send(step, node, receiver, values, env, runBriefly, MEMBERSHIP_TIMEOUT_MS.request);
+          this.#byNode.set(node, { ...this.#byNode.get(node), ...taken });
+        } catch (error) {
+          throw new Error(elideMiddle(fullReason(error), MAX_REASON_LENGTH.action), { cause: error });
+        }
+        doneCounts[phase]++;
+      }
+    };
+  }
+
   #valuesOf(node: NodeId): TemplateVars {
     return { ...this.#shared, ...this.#byNode.get(node) };
   }
@@ -118,9 +139,10 @@ export class NodeSteps {
     values: TemplateVars,
     env: ProgramEnv,
     runOn: RunOn,
+    timeout = REQUEST_TIMEOUT_MS,
   ): Promise<{ readonly body: string; readonly taken: TemplateVars }> {
     const templates = { ...fieldsOfKind(this.#fields, env.describe?.(node).kind), values };
-    const target = { node, subject, env, runOn, templates, timeout: REQUEST_TIMEOUT_MS };
+    const target = { node, subject, env, runOn, templates, timeout };
     const answer = await probeAndMatch(step, target);
     const vars = templateVarsFor(env.describe?.(subject), templates);
     return { body: answer.body, taken: takeValues(step.take, answer, vars) };

@@ -1,5 +1,6 @@
 /** Builds the HTTP request of a step, for clients and probes alike. */
 import aws4 from 'aws4';
+import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../systems/contract.ts';
 import type { Address } from '../../../../systems/program.ts';
 import type { HttpRequest } from '../../../../systems/programs/kit/http.ts';
@@ -20,7 +21,7 @@ export function buildRequest(
     body:
       json === undefined
         ? body && expandTemplate(body, vars)
-        : JSON.stringify(expandJson(json as Json, vars)),
+        : jsonText(expandJson(json as Json, vars)),
     headers: {
       ...(json !== undefined && !hasType && { 'content-type': 'application/json' }),
       ...Object.fromEntries(given),

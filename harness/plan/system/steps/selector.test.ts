@@ -18,6 +18,8 @@ test.each<[string, string, Json | undefined]>([
   ['json.members.0.id | plus:1', MEMBERS, '9372538179322589802'],
   ['json.members[name={node}].id | hex', MEMBERS, '8211f1d0f64f3269'],
   ['json.members[name=n2.local].id', MEMBERS, '7'],
+  ['json.id | hex', '{"id":9372538179322589801}', '8211f1d0f64f3269'],
+  ['json[id=9372538179322589801].name', '[{"id":9372538179322589801,"name":"a"}]', 'a'],
   ['json.members[name=n3].id', MEMBERS, undefined],
   ['json.members.*.name', MEMBERS, ['n1', 'n2.local']],
   ['json.members[*].urls.*', MEMBERS, ['a', 'b', 'c']],

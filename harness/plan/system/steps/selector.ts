@@ -2,7 +2,7 @@
 import { valueAt } from '../../../../history/json.ts';
 import type { Json } from '../../../../systems/contract.ts';
 import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
-import { tryParseJson } from '../json-path.ts';
+import { parseExactJson } from '../../../../checkers/invariants/status/exact-numbers.ts';
 import { expandTemplate, type TemplateVars } from '../template-vars.ts';
 import { applyFilters, findInvalidFilter } from './filters.ts';
 
@@ -67,7 +67,7 @@ function selectSource(source: Selector['source'], answer: Answer, vars: Template
     case 'header':
       return headers?.[source.name]?.toString();
     case 'json': {
-      const json = tryParseJson(body);
+      const json = parseExactJson(body);
       if (json === undefined) throw new Error(`the response is not JSON: ${body}`);
       return source.path === '' ? json : valueAt(json, expandTemplate(source.path, vars).replace(/^\./, ''));
     }

@@ -29,6 +29,8 @@ export function remainingMembers(
 ): readonly Member[] {
   const changes = faults
     .map(({ effect }) => effect)
+    // After a `rejoin`, its node is a member again or down.
+    .filter((effect) => effect.fault !== 'rejoin')
     .filter((effect) => mayChangeMembers(effect.fault, 'run' in effect ? effect.run : undefined));
   if (changes.length > 0) return [];
   return [...replicasOf(plan)]
