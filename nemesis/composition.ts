@@ -10,7 +10,7 @@ export function combineShapes(shapes: readonly Shape[]): Shape {
     delay: shapes.reduce((sum, { delay }) => sum + delay, 0),
     jitter: shapes.reduce((sum, { jitter }) => sum + jitter, 0),
   };
-  for (const name of ['loss', 'duplicate', 'reorder'] as const) {
+  for (const name of ['loss', 'duplicate', 'reorder', 'late'] as const) {
     const chances = shapes.map((shape) => shape[name] ?? 0).filter((chance) => chance > 0);
     // Keep a single probability unchanged, because the general formula would add rounding errors.
     if (chances.length === 1) combined[name] = chances[0]!;

@@ -39,7 +39,12 @@ export interface Shape {
   readonly loss?: number;
   readonly duplicate?: number;
   readonly reorder?: number;
+  /** Probability that a program's UDP datagram arrives after a further `LATE_DELAY_MS`, even if the shaping has ended. */
+  readonly late?: number;
 }
+
+/** The range of a late datagram's delay, in ms: longer than an election, so that it meets a later term. */
+export const LATE_DELAY_MS = { min: 1000, max: 10_000 } as const;
 
 /** Clock skew: the clock shows the true time plus `offset`, then advances `rate` ms per true ms. */
 export interface Skew {

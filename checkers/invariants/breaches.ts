@@ -62,11 +62,16 @@ export class InvariantViolationTracker {
         op.f.slice(0, -'.start'.length),
         getOwnProperty(op.value, 'run'),
       );
-    if (op.f === 'rejoin.start') for (const node of listAt(op.value, 'targets')) this.#rejoinedNodes.add(node);
+    if (op.f === 'rejoin.start')
+      for (const node of listAt(op.value, 'targets')) this.#rejoinedNodes.add(node);
     const sample = parseNodeSample(op);
     if (sample === undefined) return [];
     if (!this.#isReconfigured) return this.#observeSample(sample);
-    return this.#observeSample({ ...sample, isReconfigured: true, mayBeWiped: this.#rejoinedNodes.has(sample.node) });
+    return this.#observeSample({
+      ...sample,
+      isReconfigured: true,
+      mayBeWiped: this.#rejoinedNodes.has(sample.node),
+    });
   }
 
   #observeSample(sample: NodeSample): readonly InvariantViolation[] {

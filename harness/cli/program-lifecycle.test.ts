@@ -12,6 +12,20 @@ const { isSupported } = await checkSandboxSupport();
 
 /** A server that stores nothing and answers every read with 404. */
 const SERVER_COMMAND = 'exec python3 -m http.server --bind "$1" 8080';
+/** Sends the time to n1 a hundred times a second. n1 prints how far a datagram is behind the newest one. */
+const DATAGRAM_SCRIPT = `
+import socket, sys, time
+udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+udp.bind((sys.argv[1], 9000))
+first, newest = socket.gethostbyname('n1'), 0
+while first != sys.argv[1]:
+    udp.sendto(str(time.time()).encode(), (first, 9000))
+    time.sleep(0.01)
+while True:
+    sent = float(udp.recv(100))
+    newest = max(newest, sent)
+    if newest > sent: print('overtaken by', newest - sent)
+`;
 const CRASH_FAULT = { fault: 'crash', target: 'n1', for: '100ms', every: '1h' };
 
 let folder: string;
@@ -87,6 +101,55 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
       );
       const output = readFileSync(join(folder, 'results/latest/nodes/n1/output.log'), 'utf8');
       expect(/kept: (.*)/.exec(output)?.[1], all).toBe(expected);
+    },
+  );
+
+  test.each(['netns', 'lockstep'])(
+    'on %s, a late datagram arrives after a second or more, and after the fault has ended',
+    async (host) => {
+      writeFileSync(join(folder, 'datagrams.py'), DATAGRAM_SCRIPT);
+      const { all } = await runScript(
+        `python3 -u "$3/datagrams.py" "$1" & ${SERVER_COMMAND}`,
+        { nodes: 2 },
+        {
+          host,
+          time: '4s',
+          nemesis: [{ fault: 'packet', late: '100%', after: '0s', for: '1s', every: '1h' }],
+        },
+      );
+      const output = readFileSync(join(folder, 'results/latest/nodes/n1/output.log'), 'utf8');
+      expect(output, all).toMatch(/overtaken by [1-9]/);
+    },
+  );
+
+  test.skipIf(!existsSync('/usr/bin/etcd'))(
+    'a leader of etcd that is removed, wiped and added again joins as a new member',
+    async () => {
+      const plan = fileURLToPath(
+        new URL('../../bench/track-record/plain/etcd-members.yaml', import.meta.url),
+      );
+      const nemesis = [{ fault: 'rejoin', target: 'leader', after: '500ms', for: '100ms', every: '1h' }];
+      writeFileSync(
+        join(folder, 'plan.yaml'),
+        JSON.stringify({
+          extends: plan,
+          nemesis,
+          time: '3s',
+          workload: { name: 'register', ops: { read: 1, write: 1 } },
+        }),
+      );
+      const { all, exitCode } = await execa(process.execPath, [CLI, 'run', 'plan.yaml'], {
+        cwd: folder,
+        reject: false,
+        all: true,
+      });
+      expect(exitCode, all).toBe(0);
+      const history = readFileSync(join(folder, 'results/latest/history.jsonl'), 'utf8');
+      const node = /"rejoin.start","value":\{"about":"(n\d)"/.exec(history)![1]!;
+      const output = readFileSync(join(folder, 'results/latest/nodes', node, 'output.log'), 'utf8');
+      expect(
+        new Set(output.match(/(?<=starting member |"starting local member","local-member-id":")\w+/g)).size,
+      ).toBe(2);
     },
   );
 

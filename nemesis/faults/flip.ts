@@ -42,7 +42,11 @@ const effectSchema = z
 export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
   name: 'flip',
   about: 'flip a bit in stored data, on at most a minority of nodes per run',
-  parameters: [{ name: 'target', about: 'which nodes' }, { name: 'file', about: 'a pattern for the files to damage' }, { name: 'truncate', about: 'cut the file off instead' }],
+  parameters: [
+    { name: 'target', about: 'which nodes' },
+    { name: 'file', about: 'a pattern for the files to damage' },
+    { name: 'truncate', about: 'cut the file off instead' },
+  ],
   defaults: { target: 'one', every: 20_000, for: 1000 },
   needs: ['flip', 'crash', 'restart', 'state'],
   effect: effectSchema,
@@ -96,11 +100,18 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
 };
 
 /** Omits the options that are not set, so that a plain flip is recorded without them. */
-export function damageFields({ file, truncate }: DamageOptions): { readonly file?: string; readonly truncate?: true } {
+export function damageFields({ file, truncate }: DamageOptions): {
+  readonly file?: string;
+  readonly truncate?: true;
+} {
   return { ...(file !== undefined && { file }), ...(truncate === true && { truncate }) };
 }
 
-export function flipEffect(nodes: readonly NodeId[], where: number, options: DamageOptions): z.infer<typeof effectSchema> {
+export function flipEffect(
+  nodes: readonly NodeId[],
+  where: number,
+  options: DamageOptions,
+): z.infer<typeof effectSchema> {
   const about = `${nodes.join(' ')}${options.truncate === true ? ', truncated' : ''}`;
   return { fault: 'flip', about, nodes, where, ...damageFields(options) };
 }

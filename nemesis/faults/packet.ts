@@ -18,6 +18,8 @@ export interface PacketEntry {
   readonly loss: number;
   readonly duplicate: number;
   readonly reorder: number;
+  /** Applies only to the UDP datagrams of programs. */
+  readonly late?: number;
   readonly timing: Timing;
 }
 
@@ -31,6 +33,7 @@ const effectSchema = z
     loss: probabilitySchema,
     duplicate: probabilitySchema,
     reorder: probabilitySchema,
+    late: probabilitySchema.optional(),
   })
   .readonly();
 
@@ -45,21 +48,24 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
       about: 'probability that a message is duplicated; client requests are never duplicated',
     },
     { name: 'reorder', about: 'probability that a message is overtaken by later ones' },
+    { name: 'late', about: 'probability that a UDP datagram arrives seconds late' },
   ],
   defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
   effect: effectSchema,
-  recordedParameters: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
+  recordedParameters: (entry) => ({ links: entry.links, ...probabilitiesOf(entry) }),
 
-  async resolveEffect({ links, loss, duplicate, reorder }, { host }) {
+  async resolveEffect(entry, { host }) {
+    const { links } = entry;
     const hit = expandLinkSet(links, host.nodes);
     if (hit.length === 0) return { skipped: `no links between ${host.nodes.length} nodes` };
-    const description = `${linkSetText(links)}: ${probabilitiesText({ loss, duplicate, reorder })}`;
-    return { effect: { fault: 'packet', about: description, links: hit, loss, duplicate, reorder } };
+    const description = `${linkSetText(links)}: ${probabilitiesText(probabilitiesOf(entry))}`;
+    return { effect: { fault: 'packet', about: description, links: hit, ...probabilitiesOf(entry) } };
   },
 
-  async start({ links, loss, duplicate, reorder }, { host, holds }) {
-    const release = await holds.shape(links, { delay: 0, jitter: 0, loss, duplicate, reorder });
+  async start(effect, { host, holds }) {
+    const { links } = effect;
+    const release = await holds.shape(links, { delay: 0, jitter: 0, ...probabilitiesOf(effect) });
     const counts = new LinkCounts(host, links);
     const before = await counts.read();
     let after: readonly LinkCounters[] | undefined;
@@ -81,6 +87,18 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
     };
   },
 };
+
+type Probabilities = { readonly [name in 'loss' | 'duplicate' | 'reorder']: number };
+
+/** Omits `late` unless it is above 0, because most hosts and earlier releases do not know it. */
+export function probabilitiesOf({
+  loss,
+  duplicate,
+  reorder,
+  late = 0,
+}: Probabilities & { readonly late?: number | undefined }): Probabilities & { readonly late?: number } {
+  return { loss, duplicate, reorder, ...(late > 0 && { late }) };
+}
 
 /** Formats the non-zero probabilities: `loss 5 %, reorder 10 %`. */
 export function probabilitiesText(probabilities: { readonly [label: string]: number }): string {

@@ -35,15 +35,22 @@ test('a node is stopped and wiped only after its removal succeeded, however long
 });
 
 test('a removal that never succeeds is reported, wipes nothing, and keeps other members from being removed', async () => {
-  const { fixture, log } = await runWithFailures([rejoinEntry('n2', 100), rejoinEntry('n3', 5000)], { remove: Infinity });
+  const { fixture, log } = await runWithFailures([rejoinEntry('n2', 100), rejoinEntry('n3', 5000)], {
+    remove: Infinity,
+  });
   expect(log).toBe('abandon n2');
-  expect(fixture.recordsOf('info', 'rejoin.stop')).toMatchObject([{ error: 'n2 could not be removed: no quorum' }]);
+  expect(fixture.recordsOf('info', 'rejoin.stop')).toMatchObject([
+    { error: 'n2 could not be removed: no quorum' },
+  ]);
   expect(fixture.recordsOf('ok', 'rejoin.start')).toContainEqual(
     expect.objectContaining({ value: { skipped: 'n2 has not rejoined yet' } }),
   );
 });
 
 test('another fault does not restart a removed node', async () => {
-  const { log } = await runWithFailures([rejoinEntry('n2', 100), crashEntry('n2', clockTiming(999_999, 100, 300))], {});
+  const { log } = await runWithFailures(
+    [rejoinEntry('n2', 100), crashEntry('n2', clockTiming(999_999, 100, 300))],
+    {},
+  );
   expect(log).toBe('remove n2, crash n2, wipe n2, add n2, join n2, restart n2, keep n2');
 });

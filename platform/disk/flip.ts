@@ -18,7 +18,11 @@ const BLOCK_SIZE = 4096;
  * Flips the bit at fraction `relativePosition`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
  * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
-export function flipStoredBit(directory: string, relativePosition: number, { file: pattern = '*', truncate = false }: DamageOptions = {}): FlippedBit | undefined {
+export function flipStoredBit(
+  directory: string,
+  relativePosition: number,
+  { file: pattern = '*', truncate = false }: DamageOptions = {},
+): FlippedBit | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))

@@ -1,7 +1,8 @@
 /** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
 import type { Branch } from '../../nemesis/branching.ts';
 import type {
-  DamageOptions, CutMode,
+  DamageOptions,
+  CutMode,
   DataLoss,
   DiskCounters,
   DiskFault,

@@ -97,7 +97,8 @@ function createControlMethods(
     powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
     powerOn: (node) => disks.get(node).diskHealth.setPower(true),
     failWaitingSyncs: (node) => disks.get(node).abortRequests(),
-    flip: (node, relativePosition, options) => flipStoredBit(disks.get(node).folder, relativePosition, options) ?? null,
+    flip: (node, relativePosition, options) =>
+      flipStoredBit(disks.get(node).folder, relativePosition, options) ?? null,
     watch: (node, id, moment, isUrgent) =>
       disks.get(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
     watchThreads(node, id, moment, isUrgent) {

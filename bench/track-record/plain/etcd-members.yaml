@@ -17,7 +17,12 @@ system:
     commit: raftIndex
   membership:
     remove:
-      - { on: self, http: 'POST :2379/v3/maintenance/status', body: '{}', take: { id: json.header.member_id } }
+      - {
+          on: self,
+          http: 'POST :2379/v3/maintenance/status',
+          body: '{}',
+          take: { id: json.header.member_id },
+        }
       - { http: 'POST :2379/v3/cluster/member/remove', json: { ID: '{id}' }, ok: [200, 404] }
     add:
       http: POST :2379/v3/cluster/member/add

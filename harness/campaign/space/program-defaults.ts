@@ -58,6 +58,7 @@ export function programFaults(plan: Plan, system: SystemEntry): NonNullable<Faul
     actions: explore.actions ?? (namesNoFaults && explore.nemesis === undefined ? Object.keys(actions) : []),
     hasOwnActions: explore.nemesis?.some((entry) => entry['fault'] === 'do') === true,
     hasMembership: membership !== undefined,
+    hasDatagrams: runsPrograms(host),
     stopsThreads: canHoldThreads(host),
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
     hasBursts: explore.rate === undefined && (plan.workload.operations ?? plan.workload.burst) === undefined,

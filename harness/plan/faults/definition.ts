@@ -53,8 +53,8 @@ export interface ValidationContext {
   readonly actions: readonly string[];
   /** Whether the plan has `system.membership`. */
   readonly hasMembership: boolean;
-  /** Whether the host's nodes keep real files that faults can reach. */
-  readonly hasFiles: boolean;
+  /** Whether the nodes are external programs, with real files and sockets. */
+  readonly runsPrograms: boolean;
 }
 
 interface FaultExploration {

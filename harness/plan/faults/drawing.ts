@@ -45,6 +45,8 @@ interface DenseSpace {
   /** Whether the host has the network moments. */
   readonly stopsThreads: boolean;
   readonly hasStartup: boolean;
+  /** Whether the nodes have real sockets. */
+  readonly hasDatagrams?: boolean;
   /** Whether the plan says how to remove and add a member. */
   readonly hasMembership?: boolean;
   readonly hasBursts: boolean;

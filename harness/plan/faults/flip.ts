@@ -25,7 +25,9 @@ const MIN_NODES = 3;
 const damageSchemas = {
   file: nonEmptyStringSchema('a file pattern such as *.wal')
     .optional()
-    .describe("For a program: the files to damage, such as `*.wal`. Defaults to all files of the node's data folder."),
+    .describe(
+      "For a program: the files to damage, such as `*.wal`. Defaults to all files of the node's data folder.",
+    ),
   truncate: z
     .boolean({ error: 'true or false' })
     .optional()
@@ -71,7 +73,12 @@ export const flip: FaultDefinition<
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkDamage,
   toEffect: (fields) => flipEffect(fields.nodes, fields.where, fields),
-  toScheduleFields: (effect) => ({ fault: 'flip', nodes: [...effect.nodes], where: effect.where, ...damageFields(effect) }),
+  toScheduleFields: (effect) => ({
+    fault: 'flip',
+    nodes: [...effect.nodes],
+    where: effect.where,
+    ...damageFields(effect),
+  }),
 
   describe: ({ target, file, truncate }) =>
     `${truncate === true ? `truncate ${file ?? 'a file'}` : `flip a bit${file === undefined ? '' : ` of ${file}`}`} on the disk of ${describeTarget(target)}`,
@@ -90,10 +97,14 @@ export const flip: FaultDefinition<
   manualFaults: () => [],
 };
 
-function checkDamage(entry: object, { path, hasFiles }: ValidationContext): Diagnostic[] {
+function checkDamage(entry: object, { path, runsPrograms }: ValidationContext): Diagnostic[] {
   return Object.keys(damageSchemas)
-    .filter((field) => !hasFiles && ownProperty(entry, field) !== undefined)
-    .map((field) => ({ path: [...path, field], at: 'name', message: `${inBackticks(field)} applies only to programs` }));
+    .filter((field) => !runsPrograms && ownProperty(entry, field) !== undefined)
+    .map((field) => ({
+      path: [...path, field],
+      at: 'name',
+      message: `${inBackticks(field)} applies only to programs`,
+    }));
 }
 
 function stringOrEmpty(value: Json | undefined): string {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LINK_SETS } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
 import { linkSetText } from '../../../nemesis/link-sets.ts';
-import { probabilitiesText } from '../../../nemesis/faults/packet.ts';
+import { probabilitiesOf, probabilitiesText } from '../../../nemesis/faults/packet.ts';
 import { chance, logUniform, roundToThreeDigits } from './draw.ts';
 import { strictObjectSchema, fractionSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
@@ -12,13 +12,16 @@ import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { parseShareAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';
-import type { FaultDefinition } from './definition.ts';
+import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.packet;
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
 const probabilitySchema = fractionSchema({ min: 0, max: 1, expected: 'a probability such as 5% or 0.05' });
+const lateSchema = probabilitySchema
+  .optional()
+  .describe('For a program: probability that a UDP datagram arrives 1 to 10 s late. Defaults to 0.');
 const planEntrySchema = strictObjectSchema({
   fault: faultField('packet'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
@@ -35,6 +38,7 @@ const planEntrySchema = strictObjectSchema({
   reorder: probabilitySchema
     .optional()
     .describe('Probability that a message is overtaken by later ones. Defaults to 0.'),
+  late: lateSchema,
   ...timingFields('packet'),
 });
 
@@ -49,6 +53,7 @@ const scheduleEntrySchema = strictObjectSchema({
   loss: scheduledProbabilitySchema.describe('Probability that a message is lost.'),
   duplicate: scheduledProbabilitySchema.describe('Probability that a message is duplicated.'),
   reorder: scheduledProbabilitySchema.describe('Probability that a message is overtaken by later ones.'),
+  late: lateSchema,
 });
 
 export const packet: FaultDefinition<
@@ -57,53 +62,39 @@ export const packet: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
-    const isLossMeant = duplicate === 0 && reorder === 0;
-    return {
-      fault,
-      links,
+  toEntry({ fault, links, loss, duplicate = 0, reorder = 0, late = 0 }, timing) {
+    const isLossMeant = duplicate === 0 && reorder === 0 && late === 0;
+    const chances = probabilitiesOf({
+      loss: loss ?? (isLossMeant ? defaults.loss : 0),
       duplicate,
       reorder,
-      timing,
-      loss: loss ?? (isLossMeant ? defaults.loss : 0),
-    };
+      late,
+    });
+    return { fault, links, timing, ...chances };
   },
   toPlanFields: ({ timing: _, ...entry }) => entry,
-  validate(entry, { path }) {
-    const chances = PROBABILITY_FIELDS.filter((field) => ownProperty(entry, field) !== undefined);
-    if (
-      !chances.includes('loss') ||
-      !chances.every((field) => isZero(ownProperty(entry, field), parseShareAmount))
-    )
-      return [];
-    return [noEffectDiagnostic([...path, 'loss'])];
-  },
+  validate: (entry, context) =>
+    ownProperty(entry, 'loss') !== undefined && hasNoEffect(entry)
+      ? [noEffectDiagnostic([...context.path, 'loss'])]
+      : checkLate(entry, context),
 
   scheduleSchema: scheduleEntrySchema,
-  validateScheduled: (entry, { path }) =>
-    PROBABILITY_FIELDS.every((field) => isZero(ownProperty(entry, field) ?? 0, parseShareAmount))
-      ? [noEffectDiagnostic([...path, 'fault'])]
-      : [],
-  toEffect({ fault, loss, duplicate, reorder, ...written }) {
+  validateScheduled: (entry, context) =>
+    hasNoEffect(entry) ? [noEffectDiagnostic([...context.path, 'fault'])] : checkLate(entry, context),
+  toEffect(written) {
     const links = groupBidirectionalLinks(written.links).flat();
-    const chances = { loss, duplicate, reorder };
+    const chances = probabilitiesOf(written);
     return {
-      fault,
+      fault: 'packet',
       about: `${plural(links.length, 'link')}: ${probabilitiesText(chances)}`,
       links,
       ...chances,
     };
   },
-  toScheduleFields: ({ fault, links, loss, duplicate, reorder }) => ({
-    fault,
-    links,
-    loss,
-    duplicate,
-    reorder,
-  }),
+  toScheduleFields: (effect) => ({ fault: 'packet', links: effect.links, ...probabilitiesOf(effect) }),
 
-  describe: ({ links, loss, duplicate, reorder }) =>
-    `packets of ${linkSetText(links)} (${probabilitiesText({ loss, duplicate, reorder })})`,
+  describe: (entry) =>
+    `packets of ${linkSetText(entry.links)} (${probabilitiesText(probabilitiesOf(entry))})`,
   evidence: ({ mangled }) =>
     typeof mangled === 'number' ? ` (${formatWithCommas(mangled)} messages hit)` : '',
 
@@ -135,6 +126,24 @@ export const packet: FaultDefinition<
     },
   ],
 };
+
+function hasNoEffect(entry: object): boolean {
+  return [...PROBABILITY_FIELDS, 'late'].every((field) =>
+    isZero(ownProperty(entry, field) ?? 0, parseShareAmount),
+  );
+}
+
+function checkLate(entry: object, { path, runsPrograms }: ValidationContext): Diagnostic[] {
+  if (runsPrograms || ownProperty(entry, 'late') === undefined) return [];
+  return [
+    {
+      path: [...path, 'late'],
+      at: 'name',
+      message: '`late` applies only to programs',
+      hint: 'use `reorder`',
+    },
+  ];
+}
 
 function noEffectDiagnostic(path: Path): Diagnostic {
   const message = 'a packet fault with all probabilities at 0 has no effect';

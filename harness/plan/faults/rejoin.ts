@@ -3,12 +3,21 @@ import { faults } from '../../../nemesis/faults/index.ts';
 import type { Diagnostic } from '../fields/diagnostic.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
-import { commonScheduleFields, faultField, scheduledNodesSchema, targetSchema, timingFields, TARGET_HELP } from './fields.ts';
+import {
+  commonScheduleFields,
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  TARGET_HELP,
+} from './fields.ts';
 import { describeTarget } from './words.ts';
 
 const planEntrySchema = strictObjectSchema({
   fault: faultField('rejoin'),
-  target: targetSchema.prefault(faults.rejoin.defaults.target).describe(`${TARGET_HELP} Each start takes one of them.`),
+  target: targetSchema
+    .prefault(faults.rejoin.defaults.target)
+    .describe(`${TARGET_HELP} Each start takes one of them.`),
   ...timingFields('rejoin', {}),
 });
 

@@ -104,7 +104,12 @@ export function statusFromJson(
   const read = (name: StatusField): Json | undefined => {
     const path = fields[name];
     const isOfPeers = (PEER_FIELDS as readonly string[]).includes(name);
-    const value = path === undefined ? undefined : isOfPeers ? valueAt(json, expandTemplate(path, { node })) : singleValueAt(json, path, node);
+    const value =
+      path === undefined
+        ? undefined
+        : isOfPeers
+          ? valueAt(json, expandTemplate(path, { node }))
+          : singleValueAt(json, path, node);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
   const [reported, leads] = [read('role'), read('leads')];

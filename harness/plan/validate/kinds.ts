@@ -191,7 +191,8 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       places,
     ),
     ...listMembershipSteps(system).flatMap(([path, step]) =>
- check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', ['self', ...places])),
+      check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', ['self', ...places]),
+    ),
     ...steps.flatMap(([path, step]) => [
       ...check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', places),
       ...check([...path, 'each'], ownProperty(step, 'each'), 'set of nodes', ['all', ...Object.keys(kinds)]),

@@ -9,8 +9,11 @@ export function checkMembership(system: unknown, words: readonly string[]): Diag
   const membership = ownProperty(system, 'membership');
   if (membership === undefined) return [];
   if (hasImages(system) || (ownProperty(system, 'at') ?? ownProperty(system, 'machines')) !== undefined) {
-    const message = 'Faultline wipes only the data folders of programs that it starts on this machine, without images';
+    const message =
+      'Faultline wipes only the data folders of programs that it starts on this machine, without images';
     return [{ path: PATH, at: 'name', message, hint: 'change the members with `actions`' }];
   }
-  return ['command', 'args'].flatMap((field) => checkPlaceholders([...PATH, field], ownProperty(membership, field), words));
+  return ['command', 'args'].flatMap((field) =>
+    checkPlaceholders([...PATH, field], ownProperty(membership, field), words),
+  );
 }

@@ -136,5 +136,12 @@ export function validationContextOf(
   entry: object,
   { topology, actions = [], hasMembership, host, catalogue: { shapes } }: NemesisContext,
 ): ValidationContext {
-  return { path, nodes: topology && candidateTargets(entry, topology).length, shapes, actions, hasMembership, hasFiles: runsPrograms(host) };
+  return {
+    path,
+    nodes: topology && candidateTargets(entry, topology).length,
+    shapes,
+    actions,
+    hasMembership,
+    runsPrograms: runsPrograms(host),
+  };
 }

@@ -2,7 +2,15 @@
 import { missingField, ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { checkContent, checkRequestLine } from './client.ts';
-import { checkAws, checkPattern, checkTake, listMembershipSteps, listSteps, takenNames, type PlacedStep } from './steps.ts';
+import {
+  checkAws,
+  checkPattern,
+  checkTake,
+  listMembershipSteps,
+  listSteps,
+  takenNames,
+  type PlacedStep,
+} from './steps.ts';
 import { checkSqlAction } from './sql.ts';
 import { REQUEST_PLACEHOLDERS } from '../system/template-vars.ts';
 import { isMapping } from '../paths.ts';

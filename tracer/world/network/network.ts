@@ -2,7 +2,13 @@
  * Cuts and delays between nodes. The kernel carries all traffic without loss, because its retransmission timers run in
  * real time. The tracer holds data back before the kernel sees it.
  */
-import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
+import {
+  LATE_DELAY_MS,
+  type CutMode,
+  type Link,
+  type LinkCounters,
+  type Shape,
+} from '../../../nemesis/host.ts';
 import type { Random } from '../../../nemesis/random.ts';
 import { MILLISECOND, type Clock } from '../clock.ts';
 import { DelayedDatagrams } from './delayed-datagrams.ts';
@@ -134,7 +140,12 @@ export class Network {
       if (shape === null || link.cutMode !== undefined) return arrive(socket);
       if (this.#faultOccurs(link, shape.loss)) return 0;
       for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
-        const at = this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0);
+        const { min, max } = LATE_DELAY_MS;
+        const lateness = this.#faultOccurs(link, shape.late) ? min + this.#random.int(max - min) : 0;
+        const at = this.#arrivalTime(
+          shape,
+          lateness + (this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0),
+        );
         this.datagrams.add(socket, path.from, at, arrive);
       }
       return 0;

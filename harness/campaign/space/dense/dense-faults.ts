@@ -154,9 +154,9 @@ function drawLongNodeOutage(
   return [nemesisEntry({ fault, ...(fault === 'partition' && { shape: 'one' }), target: 'one', ...timing })];
 }
 
-/** Sometimes returns constant jitter, and constant loss, duplication and reordering, between the nodes. */
+/** Sometimes returns constant jitter, and constant loss, duplication, reordering and late datagrams, between the nodes. */
 function drawSlowLinks(
-  { families }: FaultSpace,
+  { families, program }: FaultSpace,
   { nodes, opTimeout = 1000 }: RunDimensions,
   random: Random,
 ): NemesisEntry[] {
@@ -169,9 +169,11 @@ function drawSlowLinks(
     jitter: formatRoundedDuration(logUniform(maxDelay / 16, maxDelay, random)),
   };
   const packet = { loss: share(10), duplicate: share(15), reorder: share(30) };
+  const late = (): DrawnFields =>
+    program?.dense?.hasDatagrams === true && chance(60, random) ? { late: share(5) } : {};
   return [
     ...(families.includes('delay') && chance(55, random) ? [{ fault: 'delay', ...delay }] : []),
-    ...(families.includes('packet') && chance(30, random) ? [{ fault: 'packet', ...packet }] : []),
+    ...(families.includes('packet') && chance(30, random) ? [{ fault: 'packet', ...packet, ...late() }] : []),
   ].map((fields) => nemesisEntry({ ...fields, links: 'nodes', always: true }));
 }
 
@@ -191,5 +193,13 @@ function drawRejoin({ program }: FaultSpace, { nodes, time }: RunDimensions, ran
   const share = (min: number, max: number): string =>
     formatRoundedDuration(faultEndTime(time) * logUniform(min, max, random));
   const target = program.hasRoles && chance(40, random) ? 'leader' : 'one';
-  return [nemesisEntry({ fault: 'rejoin', target, after: share(0.05, 0.4), for: share(0.01, 0.2), every: share(0.3, 1) })];
+  return [
+    nemesisEntry({
+      fault: 'rejoin',
+      target,
+      after: share(0.05, 0.4),
+      for: share(0.01, 0.2),
+      every: share(0.3, 1),
+    }),
+  ];
 }

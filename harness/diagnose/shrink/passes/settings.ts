@@ -143,7 +143,9 @@ function withoutStalls(plan: Plan): Plan {
 function withoutPacketEffect(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
   if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];
   const effect = { ...fault.effect, [chance]: 0 };
-  return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [replaceFaultEffect(fault, effect)];
+  return effect.duplicate + effect.reorder + effect.loss + (effect.late ?? 0) === 0
+    ? []
+    : [replaceFaultEffect(fault, effect)];
 }
 
 /** Keeps only the failing check, if the plan lists it. */

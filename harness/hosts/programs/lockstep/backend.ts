@@ -96,7 +96,8 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
       powerOff: async (loses = 'unsynced', seed = 0) => request('powerOff', node, loses, seed),
       failWaitingSyncs: async () => request('failWaitingSyncs', node),
       powerOn: async () => request('powerOn', node),
-      flip: async (relativePosition, options = {}) => request('flip', node, relativePosition, options) ?? undefined,
+      flip: async (relativePosition, options = {}) =>
+        request('flip', node, relativePosition, options) ?? undefined,
       watch: (moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),
       releaseHolds: async () => request('release', node, null),
       trace: async () => request('fileTrace', node),

@@ -1,5 +1,12 @@
 /** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
-import type { DamageOptions, DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../../nemesis/host.ts';
+import type {
+  DamageOptions,
+  DataLoss,
+  DiskCounters,
+  DiskFault,
+  Losses,
+  Skew,
+} from '../../../../nemesis/host.ts';
 import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock/clock.ts';
 import type { SettleScope } from '../../../../platform/disk/command-writes.ts';

@@ -363,7 +363,11 @@ class ProgramHost implements Host {
 
   beginMemberChange(id: NodeId): MemberChange {
     const node = this.#node(id);
-    const steps = this.#options.system.program.membership?.(this.#programEnv(0, 'harness'), id, this.#runOnNode);
+    const steps = this.#options.system.program.membership?.(
+      this.#programEnv(0, 'harness'),
+      id,
+      this.#runOnNode,
+    );
     if (steps === undefined) throw new Error('the plan has no `system.membership`');
     return beginMemberChange({
       node,

@@ -16,7 +16,14 @@ export interface MemberChangeOptions {
   readonly redact: (text: string) => string;
 }
 
-export function beginMemberChange({ node, peers, steps, readiness, signal, redact }: MemberChangeOptions): MemberChange {
+export function beginMemberChange({
+  node,
+  peers,
+  steps,
+  readiness,
+  signal,
+  redact,
+}: MemberChangeOptions): MemberChange {
   let turn = 0;
   /** Only the leader may accept a change, so each attempt asks the next node. A paused one would act on it too late. */
   const nextReceiver = (candidates: readonly ProgramNode[]): string => {

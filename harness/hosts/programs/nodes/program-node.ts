@@ -132,7 +132,13 @@ export class ProgramNode {
     const { executables, version } = this.release;
     const pathOf = (name: string): string => executables.get(name) ?? name;
     const { description, isRestored = false } = this.#options;
-    return { ...description, pathOf, version, restarted: isRestored || this.hasStarted, ...(this.#wasWiped && { wasWiped: true }) };
+    return {
+      ...description,
+      pathOf,
+      version,
+      restarted: isRestored || this.hasStarted,
+      ...(this.#wasWiped && { wasWiped: true }),
+    };
   }
 
   get hasStarted(): boolean {
@@ -157,7 +163,9 @@ export class ProgramNode {
   /** Empties the data folder for good, and sets the node up again. The program must be down. */
   async wipe(): Promise<void> {
     await this.clockAndDisk.beforeStart();
-    await this.run({ argv: ['find', `${this.#options.description.data}/`, '-xdev', '-mindepth', '1', '-delete'] });
+    await this.run({
+      argv: ['find', `${this.#options.description.data}/`, '-xdev', '-mindepth', '1', '-delete'],
+    });
     this.#wasWiped = true;
     await this.program.setup?.(this.description, (command) => this.run(command));
     await this.clockAndDisk.makeDurable('wipe');
@@ -181,7 +189,8 @@ export class ProgramNode {
         const onEnd = (output: string | undefined): void => {
           if (output === undefined) return ended(undefined);
           const reason = this.#appendJobsHint(redact?.(output) ?? output);
-          if (this.membership === 'member' || !isOrderlyExit(reason)) return ended({ state: this.#stateAfterExit(), reason });
+          if (this.membership === 'member' || !isOrderlyExit(reason))
+            return ended({ state: this.#stateAfterExit(), reason });
           this.expectedExit = reason;
           ended(undefined);
         };

@@ -17,7 +17,14 @@ import { commandLineSchema } from '../command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
-import { actionSchema, membershipSchema, portSchema, prepareSchema, readySchema, statusSchema } from './probe-fields.ts';
+import {
+  actionSchema,
+  membershipSchema,
+  portSchema,
+  prepareSchema,
+  readySchema,
+  statusSchema,
+} from './probe-fields.ts';
 import {
   HTTP_METHODS,
   awsSchema,
@@ -346,7 +353,9 @@ export const programFields = {
     ),
   membership: membershipSchema
     .optional()
-    .describe('How to [remove and add a member](../guides/clusters.md#changes-of-membership), for the fault `rejoin`.'),
+    .describe(
+      'How to [remove and add a member](../guides/clusters.md#changes-of-membership), for the fault `rejoin`.',
+    ),
   client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
 

@@ -78,14 +78,24 @@ export class NodeSteps {
 
   /** A phase resumes at the step that failed, because an earlier one may no longer work once the change is made. */
   membership(env: ProgramEnv, node: NodeId, runOn: RunOn): MembershipSteps {
-    const runBriefly: RunOn = (on, command) => runOn(on, { ...command, timeout: MEMBERSHIP_TIMEOUT_MS.command });
+    const runBriefly: RunOn = (on, command) =>
+      runOn(on, { ...command, timeout: MEMBERSHIP_TIMEOUT_MS.command });
     const doneCounts = { remove: 0, add: 0, join: 0 };
     return async (phase, peer) => {
       for (const step of [this.#fields.membership?.[phase] ?? []].flat().slice(doneCounts[phase])) {
-        const receiver = step.on === undefined ? peer : step.on === 'self' ? node : nodesNamed(step.on, env)[0]!;
+        const receiver =
+          step.on === undefined ? peer : step.on === 'self' ? node : nodesNamed(step.on, env)[0]!;
         try {
           const values = this.#valuesOf(node);
-          const { taken } = await this.#send(step, node, receiver, values, env, runBriefly, MEMBERSHIP_TIMEOUT_MS.request);
+          const { taken } = await this.#send(
+            step,
+            node,
+            receiver,
+            values,
+            env,
+            runBriefly,
+            MEMBERSHIP_TIMEOUT_MS.request,
+          );
           this.#byNode.set(node, { ...this.#byNode.get(node), ...taken });
         } catch (error) {
           throw new Error(elideMiddle(fullReason(error), MAX_REASON_LENGTH.action), { cause: error });

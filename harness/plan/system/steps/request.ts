@@ -18,10 +18,7 @@ export function buildRequest(
   const hasType = given.some(([name]) => name.toLowerCase() === 'content-type');
   const request: HttpRequest = {
     ...line,
-    body:
-      json === undefined
-        ? body && expandTemplate(body, vars)
-        : jsonText(expandJson(json as Json, vars)),
+    body: json === undefined ? body && expandTemplate(body, vars) : jsonText(expandJson(json as Json, vars)),
     headers: {
       ...(json !== undefined && !hasType && { 'content-type': 'application/json' }),
       ...Object.fromEntries(given),
