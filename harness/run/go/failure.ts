@@ -6,6 +6,8 @@ export interface Failure {
   readonly message: string;
   /** The source location of the failure, such as `config.go:601`. */
   readonly place?: string;
+  /** A later message, which the first release took for the failure. */
+  readonly releasedMessage?: string;
 }
 
 const MAX_MESSAGE_LENGTH = 200;
@@ -13,6 +15,8 @@ const CRASH_LINE = /^(?:panic|fatal error): .*/m;
 const TIMEOUT_PATTERN = /^panic: test timed out after (\S+)/m;
 /** Matches a message that `t.Fatalf` or `t.Errorf` printed. */
 const TEST_MESSAGE_PATTERN = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
+/** The place of a message that a deferred call prints after `t.Fatal`. */
+const DEFERRED_PLACE = 'panic.go:';
 /** The failure message that the course's test framework prints since 2025, followed by the call stack. */
 const TESTER_FATAL_PATTERN = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
 const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
@@ -22,8 +26,8 @@ const STANDARD_FUNCTION =
   /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
 
 export function extractTestFailure({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
-  const { message, place } = status === 'hung' ? describeHang(output) : reportedFailure(output);
-  return { message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
+  const { message, place, releasedMessage } = status === 'hung' ? describeHang(output) : reportedFailure(output);
+  return { message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }), ...(releasedMessage !== undefined && { releasedMessage: elideMiddle(releasedMessage.trim(), MAX_MESSAGE_LENGTH) }) };
 }
 
 /** Whether the output shows a panic, a fatal error of the runtime or a timeout. */
@@ -34,6 +38,7 @@ export function hasCrashed(output: string): boolean {
 interface FailureMessage {
   readonly message: string;
   readonly place?: string | undefined;
+  readonly releasedMessage?: string | undefined;
 }
 
 function describeHang(output: string): FailureMessage {
@@ -51,7 +56,8 @@ function reportedFailure(output: string): FailureMessage {
   const crash = CRASH_LINE.exec(output);
   // A failed test often crashes or hangs while it cleans up, so an explicit failure takes precedence.
   const fatal = TESTER_FATAL_PATTERN.exec(output);
-  const logged = [...output.matchAll(TEST_MESSAGE_PATTERN)].at(-1);
+  const messages = [...output.matchAll(TEST_MESSAGE_PATTERN)];
+  const logged = messages.findLast(([, place]) => !place!.startsWith(DEFERRED_PLACE)) ?? messages.at(-1);
   if (fatal !== null && fatal[1] !== undefined && fatal[2] !== undefined)
     return { message: fatal[1], place: fatal[2] };
   if (timeout !== null) {
@@ -64,7 +70,7 @@ function reportedFailure(output: string): FailureMessage {
     return { message, place: firstOwnFrame(output.slice(crash.index)) };
   }
   const hasVerdict = /--- FAIL/.test(output);
-  if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1] };
+  if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1], releasedMessage: logged === messages.at(-1) ? undefined : messages.at(-1)![2] };
   if (hasVerdict) return { message: fatal?.[1] ?? 'failed without a message' };
   // `log.Fatalf` and `os.Exit` end the program without printing a test result, so use the last line of output.
   const last = output.trimEnd().split('\n').at(-1) ?? '';

@@ -58,3 +58,9 @@ test('each failed Go subtest is a finding with its own message', () => {
   const { findings } = testResult('TestA', { status: 'failed', output, assertions: [] });
   expect(findings.map(({ kind }) => kind)).toEqual(['TestA/x: got # entries', 'TestA/y: no leader']);
 });
+
+test('a log line of a deferred call is not the failure, but its released signature still matches', () => {
+  const output = `${RUN_LINE}    a_test.go:7: paid twice\n    panic.go:694: closing\n${resultLines('FAIL')}`;
+  const { findings } = testResult('TestA', { status: 'failed', output, assertions: [] });
+  expect(findings).toMatchObject([{ kind: 'TestA: paid twice', aliases: ['test: TestA: closing'] }]);
+});

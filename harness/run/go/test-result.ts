@@ -72,9 +72,16 @@ export function testResult(
 }
 
 /** The signature has no line number, so that it survives edits. */
-function findingOf(test: string, { message, place }: Failure): GoFinding {
-  const kind = `${test.replace(/(?<=\/.*)\d+/g, '#')}: ${kindOfMessage(message)}`;
-  return { checker: 'test', kind, summary: message, test, ...(place !== undefined && { place }) };
+function findingOf(test: string, { message, place, releasedMessage }: Failure): GoFinding {
+  const kindOf = (text: string): string => `${test.replace(/(?<=\/.*)\d+/g, '#')}: ${kindOfMessage(text)}`;
+  return {
+    checker: 'test',
+    kind: kindOf(message),
+    summary: message,
+    test,
+    ...(place !== undefined && { place }),
+    ...(releasedMessage !== undefined && { aliases: [`test: ${kindOf(releasedMessage)}`] }),
+  };
 }
 
 /** Returns the output of one test or subtest. */

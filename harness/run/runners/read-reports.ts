@@ -33,14 +33,20 @@ export interface TestResults {
   readonly reports: readonly TestReport[];
   /** Whether one of them runs tests, which `make` need not. */
   readonly hasRunner: boolean;
+  /** Whether the command is a runner, rather than a script. */
+  readonly isDirect: boolean;
   readonly sources: Sources;
 }
 
 export function* outputLines({ folder, outputFile }: RunOutput): Generator<Line> {
   let number = 0;
+  /** `ctest -V` starts each line of a test's output with the test's number. */
+  let isNumbered = false;
   for (const raw of readLogLines(folder, outputFile)) {
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
-    yield { text: text.slice(0, MAX_LINE_LENGTH).trimEnd(), number: ++number };
+    isNumbered ||= /^\d+: Test command: /.test(text);
+    const own = isNumbered ? text.replace(/^\d+: (?:(?:Test command|Working Directory|Test timeout computed to be): .*)?/, '') : text;
+    yield { text: own.slice(0, MAX_LINE_LENGTH).trimEnd(), number: ++number };
   }
 }
 
@@ -82,7 +88,7 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     runner.read({ lines: outputLines(run), reportFile, sources }, report);
     return report;
   });
-  return { reports, hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true), sources };
+  return { reports, hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true), isDirect: started !== undefined, sources };
 }
 
 function readContext(folder: string): z.infer<typeof contextSchema> | undefined {

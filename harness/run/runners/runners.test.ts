@@ -157,6 +157,7 @@ test.each<[string, string[]]>([
 
 test.each<[string, string, Sample?]>([
   ['go-v', 'go'],
+  ['ctest-verbose', 'ctest'],
   ['pytest-ci', 'pytest'],
   ['pytest-native', 'pytest'],
   ['node-spec', 'node-tap'],
@@ -296,6 +297,7 @@ test.each([
     'node --test --test-reporter=dot',
     'node --test-reporter=tap --test-reporter-destination=FILE --test-reporter-destination=stdout --test --test-reporter=dot',
   ],
+  ['node app.js --test --test-reporter=dot', 'node app.js --test --test-reporter=dot'],
   ['echo pytest', 'echo pytest'],
 ])('the command `%s` runs as `%s`', (command, expected) => {
   expect(

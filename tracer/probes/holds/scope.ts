@@ -77,10 +77,12 @@ export class Scope {
 
   /** Returns the patterns that name a file. `libsqlite3` and `libsqlite*` both name `libsqlite3.so.0.8.6`. */
   #findMatchingPatterns(path: string): string[] {
+    // A program that cargo has built runs as a copy with this suffix.
+    const original = path.replace(/\.faultline-[\da-f]+$/, '');
     return (this.#patterns ?? []).filter((pattern) => {
       const parts = pattern.replace(/^\.\//, '').split('*');
       const source = parts.map((text) => text.replaceAll(/[^\w]/g, '\\$&')).join('[^/]*');
-      return new RegExp(`(?:^|/)${source}(?:\\.so)?(?:(?<=\\.so[.\\d]*)[.\\d]+)?$`).test(path);
+      return new RegExp(`(?:^|/)${source}(?:\\.so)?(?:(?<=\\.so[.\\d]*)[.\\d]+)?$`).test(original);
     });
   }
 }

@@ -53,12 +53,13 @@ export async function buildTests(
     const holdsValues = (): boolean =>
       holdsInheritedValue(Buffer.from(neutralScript)) ||
       programs.some(({ file }) => holdsInheritedValue(readFileSync(file)));
-    install(
-      programs,
-      cwd,
-      build,
-      command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined),
-    );
+    const privateFolder = command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined);
+    try {
+      install(programs, cwd, build, privateFolder);
+    } catch (error) {
+      const hint = privateFolder === cacheFolder() ? '; set XDG_CACHE_HOME to a folder that can be written' : '';
+      throw new BuildError(`cannot store the build: ${(error as Error).message}${hint}`, { cause: error });
+    }
     removeUnusedBuilds(resolve(folder));
     return ['sh', join(build, SCRIPT_FILE)];
   });

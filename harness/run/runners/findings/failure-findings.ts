@@ -33,12 +33,12 @@ export const templateOfCrash = (text: string): string => anomalyKindFromOutput(f
 export function failureFindings(
   run: RunOutput,
   exit: CommandExit | undefined,
-  { reports, sources }: TestResults,
+  { reports, isDirect, sources }: TestResults,
   crashes: readonly CrashReport[],
 ): readonly SeedFinding[] {
   const failures = reports.flatMap((report) => report.failures);
   const programs = reports.flatMap((report) => report.programs);
-  const command: Exit = { ending: exit?.code ?? 'killed', from: 0, to: Infinity, isTest: false };
+  const command: Exit = { ending: exit?.code ?? 'killed', from: 0, to: Infinity, isTest: isDirect };
   const tails = lastLinesOf([command, ...programs], outputLines(run));
   const released = new ReleasedSignatures(outputLines(run), {
     exit,

@@ -9,6 +9,7 @@ import { parseHeading } from '../build/script.ts';
 import { MAX_FAILURES, type FailedProgram, type Line, type TestReport } from '../runner.ts';
 import { ERROR_LINE, findExitCause, MAX_CRASH_REPORT_LINES, type ExitCause } from './exit-cause.ts';
 
+/** For the command itself, `isTest` says that it is a runner. */
 export type Exit = Pick<FailedProgram, 'ending' | 'from' | 'to' | 'isTest'>;
 
 /** The lines with which launchers and scripts pass on that tests have failed. */
@@ -72,7 +73,7 @@ export function findUnexplained(
       !(number === end + 1 && RELEASED_SCRIPT_FAILURE.test(text)),
   );
   const laterCrash = crash !== undefined && crash.line > end ? crash : undefined;
-  // A runner prints what a test wrote to stderr after the rest.
+  // A single test or runner has no later step, and what it wrote to stderr may follow its report.
   const hasComplaint =
     !isTest && (laterCrash !== undefined || later.some(({ text }) => ERROR_LINE.test(text)));
   return isUsedCode && !hasComplaint ? undefined : { cause: findExitCause(later, laterCrash, false) };

@@ -1,9 +1,11 @@
-/** The output of CTest, in which the output of each failed test follows its result. */
+/** The output of CTest, in which the output of each failed test follows its result, or precedes it with `-V`. */
 import type { TestRunner } from '../runner.ts';
 import { programName } from './command-line.ts';
 
 const RESULT = /^ *\d+\/\d+ Test +#(\d+): .*?(?: Passed +[\d.]+ sec|\*\*\*(.*?) +[\d.]+ sec)$/;
 const START = /^ +Start +(\d+): /;
+const VERBOSE_START = /^test (\d+)$/;
+const EPILOGUE = /^(?:Errors while running CTest$|Output from these tests are in: |Use "--rerun-failed )/;
 const TOTAL = /^\d+% tests passed/;
 /** CTest lists the failures after its last test, each with how it ended and then its labels. */
 const LISTED_FAILURE = /^\t *(\d+) - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/;
@@ -15,16 +17,18 @@ export const CTEST: TestRunner = {
   matches: (argv) => programName(argv) === 'ctest',
   read({ lines }, report) {
     const spans = new Map<string, { from: number; to: number }>();
+    const verboseStarts = new Map<string | undefined, number>();
     let open: { from: number; to: number } | undefined;
     for (const { text, number } of lines) {
       const result = RESULT.exec(text);
+      verboseStarts.set(VERBOSE_START.exec(text)?.[1], number);
       if (open !== undefined) open.to = number;
       if (result !== null || START.test(text) || TOTAL.test(text)) open = undefined;
       if (result !== null) {
         const [, id, status] = result;
         if (status === undefined) report.passed++;
         else if (/^(?:Skipped|Not Run \(Disabled\))/.test(status)) report.skipped++;
-        else spans.set(id!, (open = { from: number, to: number + 1 }));
+        else spans.set(id!, (open = { from: verboseStarts.get(id) ?? number, to: number + 1 }));
       }
       const [, id, name, status] = LISTED_FAILURE.exec(text) ?? [];
       if (name !== undefined) {
@@ -32,7 +36,7 @@ export const CTEST: TestRunner = {
         const span = spans.get(id!) ?? { from: number - 1, to: number };
         report.failProgram({ name, isTest: true, ending, ...span, releasedName: name });
       }
-      if (name !== undefined || TOTAL.test(text) || text === 'Errors while running CTest') report.end(number);
+      if (name !== undefined || TOTAL.test(text) || EPILOGUE.test(text)) report.end(number);
     }
   },
 };

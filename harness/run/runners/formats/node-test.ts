@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import type { RunnerOutput, TestFailure, TestReport, TestRunner } from '../runner.ts';
 import type { Sources } from '../sources.ts';
 import { blocksOf, linesBefore, linesOf, splitMessage, type Block } from './blocks.ts';
-import { programName, withOptions } from './command-line.ts';
+import { programIndex, programName, withOptions } from './command-line.ts';
 import { javascriptPlaces, stackPlaces } from './stack-frames.ts';
 
 const TAP_RESULT =
@@ -22,7 +22,7 @@ export const NODE_TEST: TestRunner = {
   name: 'node --test',
   sign: /^TAP version \d+$|^1\.\.0\b|^ok \d+\b|^\s*not ok(?: \d+)?(?: -)? |^[#ℹ] (?:pass|fail) +\d+$|^\s*✖ .+ \([\d.]+ms\)$/,
   exitCodes: [1],
-  matches: (argv) => /^node(?:js)?$/.test(programName(argv)) && argv.includes('--test'),
+  matches: (argv) => /^node(?:js)?$/.test(programName(argv)) && hasTestOption(argv),
   withReportFile(argv, file) {
     const words = argv.join(' ');
     if (!words.includes('--test-reporter')) return argv;
@@ -41,6 +41,13 @@ export const NODE_TEST: TestRunner = {
     for (const { number } of output.lines) report.end(number);
   },
 };
+
+/** After the name of a script, `--test` is an argument of that script. */
+function hasTestOption(argv: readonly string[]): boolean {
+  const words = argv.slice(programIndex(argv) + 1);
+  const script = words.findIndex((word, at) => !word.startsWith('-') && !/^-[^=]*$/.test(words[at - 1] ?? ''));
+  return words.slice(0, script === -1 ? undefined : script).includes('--test');
+}
 
 function readResults({ lines, sources }: RunnerOutput, report: TestReport): void {
   let failures: TestFailure[] = [];
