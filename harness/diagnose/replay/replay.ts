@@ -2,6 +2,7 @@
  * Replays a recording. One from a deterministic host is reproduced exactly and verified. On other hosts, the plan and
  * the seed run again with the faults at their recorded times.
  */
+import { hasLostBuild } from '../../run/runners/build/build-store.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -46,6 +47,9 @@ export async function replayRecording(recording: AnyRecording, request: ReplayRe
       onNote('The sources have changed since the recording; building them again.');
       await recording.rebuild(out, signal);
       recording.useOwnVariables();
+    } else if (hasLostBuild(recording.seed.command.argv)) {
+      onNote('The programs of the recording have been deleted; building them again.');
+      await recording.rebuild(out, signal);
     } else if (hasChanged === false) onNote('No source file has changed, so the recorded build runs.');
   }
   if (finding !== undefined) return replayNearby<object>(recording, finding, nearby!, request);

@@ -53,14 +53,19 @@ export function installBuild(build: string, files: readonly BuildFile[], outside
 
 /** Keeps the build that `argv` runs, if it runs one. Call it when a recording of `argv` is saved. */
 export function keepBuild(argv: readonly string[]): void {
-  const [shell, script = ''] = argv;
-  const build = dirname(script);
-  if (shell !== 'sh' || basename(script) !== SCRIPT_FILE || !BUILD_NAME.test(basename(build))) return;
+  const build = buildOf(argv);
+  if (build === undefined) return;
   try {
     if (existsSync(join(dirname(build), USES_FOLDER))) markUse(build, 'recorded');
   } catch {
     // Nothing removes a build from a folder that cannot be written.
   }
+}
+
+/** Returns whether `argv` runs a build that has lost its files outside the results, as after `cargo clean`. */
+export function hasLostBuild(argv: readonly string[]): boolean {
+  const build = buildOf(argv);
+  return build !== undefined && !listedOutside(build).every(existsSync);
 }
 
 export function removeUnusedBuilds(folder: string): void {
@@ -81,6 +86,11 @@ export function removeUnusedBuilds(folder: string): void {
     const owned = listedOutside(build).filter((path) => path.endsWith(outsideName(build)));
     for (const path of [...owned, build]) rmSync(path, { recursive: true, force: true });
   }
+}
+
+function buildOf([shell, script = '']: readonly string[]): string | undefined {
+  const build = dirname(script);
+  return shell === 'sh' && basename(script) === SCRIPT_FILE && BUILD_NAME.test(basename(build)) ? build : undefined;
 }
 
 function markUse(build: string, user: string): void {

@@ -14,6 +14,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { keepSeed } from '../../command/saved-command.ts';
+import { hasLostBuild } from './build-store.ts';
 import { buildTests, needsBuildStep } from './build-tests.ts';
 import { THIS_PROCESS } from './process-mark.ts';
 
@@ -124,7 +125,9 @@ grep -rs "$TOKEN" results > seen-during-build; true`;
     const command = await buildSource(`echo ${SECRET}`);
     expect(textOfResults()).not.toContain(SECRET);
     rmSync(join(project, 'cache'), { recursive: true });
+    expect(hasLostBuild(command)).toBe(true);
     expect(await buildSource(`echo ${SECRET}`)).toEqual(command);
+    expect(hasLostBuild(command)).toBe(false);
     expect((await run(command)).stdout).toContain(SECRET);
   });
 });
