@@ -26,8 +26,15 @@ const STANDARD_FUNCTION =
   /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
 
 export function extractTestFailure({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
-  const { message, place, releasedMessage } = status === 'hung' ? describeHang(output) : reportedFailure(output);
-  return { message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }), ...(releasedMessage !== undefined && { releasedMessage: elideMiddle(releasedMessage.trim(), MAX_MESSAGE_LENGTH) }) };
+  const { message, place, releasedMessage } =
+    status === 'hung' ? describeHang(output) : reportedFailure(output);
+  return {
+    message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH),
+    ...(place !== undefined && { place }),
+    ...(releasedMessage !== undefined && {
+      releasedMessage: elideMiddle(releasedMessage.trim(), MAX_MESSAGE_LENGTH),
+    }),
+  };
 }
 
 /** Whether the output shows a panic, a fatal error of the runtime or a timeout. */
@@ -70,7 +77,12 @@ function reportedFailure(output: string): FailureMessage {
     return { message, place: firstOwnFrame(output.slice(crash.index)) };
   }
   const hasVerdict = /--- FAIL/.test(output);
-  if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1], releasedMessage: logged === messages.at(-1) ? undefined : messages.at(-1)![2] };
+  if (hasVerdict && logged !== undefined)
+    return {
+      message: logged[2]!,
+      place: logged[1],
+      releasedMessage: logged === messages.at(-1) ? undefined : messages.at(-1)![2],
+    };
   if (hasVerdict) return { message: fatal?.[1] ?? 'failed without a message' };
   // `log.Fatalf` and `os.Exit` end the program without printing a test result, so use the last line of output.
   const last = output.trimEnd().split('\n').at(-1) ?? '';

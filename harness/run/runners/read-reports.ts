@@ -45,7 +45,9 @@ export function* outputLines({ folder, outputFile }: RunOutput): Generator<Line>
   for (const raw of readLogLines(folder, outputFile)) {
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
     isNumbered ||= /^\d+: Test command: /.test(text);
-    const own = isNumbered ? text.replace(/^\d+: (?:(?:Test command|Working Directory|Test timeout computed to be): .*)?/, '') : text;
+    const own = isNumbered
+      ? text.replace(/^\d+: (?:(?:Test command|Working Directory|Test timeout computed to be): .*)?/, '')
+      : text;
     yield { text: own.slice(0, MAX_LINE_LENGTH).trimEnd(), number: ++number };
   }
 }
@@ -88,7 +90,12 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     runner.read({ lines: outputLines(run), reportFile, sources }, report);
     return report;
   });
-  return { reports, hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true), isDirect: started !== undefined, sources };
+  return {
+    reports,
+    hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true),
+    isDirect: started !== undefined,
+    sources,
+  };
 }
 
 function readContext(folder: string): z.infer<typeof contextSchema> | undefined {

@@ -100,8 +100,8 @@ describe.runIf(available)('faultline exec', () => {
       expect(both.exitCode).toBe(1);
       expect(both.stdout.match(/^::error .*?::/gm)).toEqual([expect.stringContaining('new failed')]);
       const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
-      expect(junit).toMatch(/name="test: old"[^>]*><skipped/);
-      expect(junit).toMatch(/name="test: new"[^>]*>\s*<failure/);
+      expect(junit).toMatch(/name="test: old: failed without a message"[^>]*><skipped/);
+      expect(junit).toMatch(/name="test: new: failed without a message"[^>]*>\s*<failure/);
     },
   );
 

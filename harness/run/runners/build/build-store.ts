@@ -90,7 +90,9 @@ export function removeUnusedBuilds(folder: string): void {
 
 function buildOf([shell, script = '']: readonly string[]): string | undefined {
   const build = dirname(script);
-  return shell === 'sh' && basename(script) === SCRIPT_FILE && BUILD_NAME.test(basename(build)) ? build : undefined;
+  return shell === 'sh' && basename(script) === SCRIPT_FILE && BUILD_NAME.test(basename(build))
+    ? build
+    : undefined;
 }
 
 function markUse(build: string, user: string): void {

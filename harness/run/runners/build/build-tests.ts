@@ -57,7 +57,8 @@ export async function buildTests(
     try {
       install(programs, cwd, build, privateFolder);
     } catch (error) {
-      const hint = privateFolder === cacheFolder() ? '; set XDG_CACHE_HOME to a folder that can be written' : '';
+      const hint =
+        privateFolder === cacheFolder() ? '; set XDG_CACHE_HOME to a folder that can be written' : '';
       throw new BuildError(`cannot store the build: ${(error as Error).message}${hint}`, { cause: error });
     }
     removeUnusedBuilds(resolve(folder));

@@ -91,7 +91,7 @@ export function failureFindings(
 }
 
 /** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */
-export function testFinding(
+function testFinding(
   failure: TestFailure,
   sources: Sources,
 ): { finding: SeedFinding; signatureWithoutPlace: string } {

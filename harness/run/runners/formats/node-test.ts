@@ -14,7 +14,7 @@ const TOTAL = /^[#ℹ] (tests|pass|skipped) +(\d+)$/;
 const OTHER_HEADING =
   /^(?:[#ℹ] (?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms|Subtest:) |1\.\.\d|test at |Failed tests:$|\s*[▶﹣⚠] )/;
 const FAILURE_LIST = /^(?:✖ failing tests|Failed tests):$/;
-const TEST_FILE = /\.[cm]?[jt]s$/;
+const TEST_FILE = /^(?:\/.*|\S+)\.[cm]?[jt]s$/;
 /** TAP does not have the name of an error's class, so messages leave it out. */
 const ERROR_CLASS = /^(?:[\w.$]*(?:Error|Exception)|[\w.$]+(?= \[))(?: \[\w+\])?: ?/;
 
@@ -45,7 +45,9 @@ export const NODE_TEST: TestRunner = {
 /** After the name of a script, `--test` is an argument of that script. */
 function hasTestOption(argv: readonly string[]): boolean {
   const words = argv.slice(programIndex(argv) + 1);
-  const script = words.findIndex((word, at) => !word.startsWith('-') && !/^-[^=]*$/.test(words[at - 1] ?? ''));
+  const script = words.findIndex(
+    (word, at) => !word.startsWith('-') && !/^-[^=]*$/.test(words[at - 1] ?? ''),
+  );
   return words.slice(0, script === -1 ? undefined : script).includes('--test');
 }
 
@@ -74,7 +76,8 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
         : specFailure(result.name, block, previous);
       // The error that ends a file is printed before the file's result.
       if (isFile && printedError !== '') fileErrors.set(result.name, printedError);
-      const message = isFile ? (fileErrors.get(result.name) ?? failure.message) : failure.message;
+      const isSilent = isFile && /^(?:test failed)?$/.test(failure.message);
+      const message = isSilent ? (fileErrors.get(result.name) ?? failure.message) : failure.message;
       if (!/^\d+ subtests? failed$/.test(message))
         failures.push({
           ...failure,
