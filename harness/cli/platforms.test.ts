@@ -51,6 +51,7 @@ describe.runIf(canRun)('the tracer on a restricted platform', { tags: ['deep'] }
       expect(output.match(/^this machine allows no /gm) ?? [], output).toHaveLength(
         platform === UNRESTRICTED ? 0 : 1,
       );
+      expect(output, platform).toContain('./../100/101/');
       seen.add(/^peer .*\n.*\n.*/m.exec(output)![0]);
     }
     expect([...seen]).toHaveLength(1);

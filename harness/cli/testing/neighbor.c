@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -10,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/shm.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -52,6 +54,11 @@ static int serve(char **command) {
 
 static void *describe_thread(void *unused) {
   printf("thread %d, stack %p\n", gettid(), (void *)&unused);
+  // The older of the two calls, which sanitizers use to find the threads of a process.
+  char entries[512];
+  long length = syscall(SYS_getdents, open("/proc/self/task", O_RDONLY), entries, sizeof entries);
+  for (long at = 0; at < length; at += *(short *)(entries + at + 16)) printf("%s/", entries + at + 18);
+  printf("\n");
   return NULL;
 }
 

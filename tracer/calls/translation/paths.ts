@@ -1,4 +1,5 @@
 /** Where system calls take or return a path. Redirects those of `world/mounts.ts`, and the ids in `/proc`. */
+import { syscallNumber } from '../../client/syscall-names.ts';
 import { CallError, errno } from '../../kernel/libc.ts';
 import { readLinkTarget } from '../../world/descriptors.ts';
 import type { Thread } from '../../world/thread.ts';
@@ -11,8 +12,9 @@ const AT_FDCWD = -100;
 export const IDS_IN_PATH = /(?<=^\/proc\/(?:[\w-]+\/task\/)?)\d+(?=\/|$)/g;
 const MAY_BE_RELATIVE_TO_PROC = /^((self\/)?task\/)?\d+(\/|$)/;
 const FOLDER_OF_IDS = /^\/proc(\/\d+\/task)?$/;
-/** Offsets in `linux_dirent64`. */
+/** Offsets in `linux_dirent64`. In `linux_dirent`, the name comes one byte earlier, and the type last. */
 const DIRENT = { length: 16, name: 19 } as const;
+const GETDENTS64 = syscallNumber('getdents64');
 
 /** The position of a path argument, and that of the folder descriptor that it is relative to. */
 type PathPosition = readonly [path: number, folder?: number];
@@ -46,7 +48,7 @@ export const pathTranslators: TranslatorTable = {
             return path.length;
           },
         },
-  getdents64: (thread, world) => {
+  'getdents getdents64': (thread, world) => {
     if (world.threads.ids.areReal) return undefined;
     const isOfIds = FOLDER_OF_IDS.test(readLinkTarget(`/proc/${thread.tid}/fd/${thread.intArg(0)}`));
     return isOfIds ? { finish: (result) => translateEntries(thread, world, result) } : undefined;
@@ -148,18 +150,20 @@ function linkReader(position: PathPosition): Translator {
 
 /** Renames the entries of a folder of ids, and leaves out those of other processes. Returns the new length. */
 function translateEntries(thread: Thread, { threads: { ids } }: World, firstLength: number): number {
+  const nameAt = thread.syscall === GETDENTS64 ? DIRENT.name : DIRENT.name - 1;
   for (let length = firstLength; ; length = thread.execute()) {
     if (length <= 0) return length;
     const [entries, kept] = [thread.memory.load(thread.arg(1), length), [] as Buffer[]];
     for (let at = 0; at < length; at += entries.readUInt16LE(at + DIRENT.length)) {
       const entry = entries.subarray(at, at + entries.readUInt16LE(at + DIRENT.length));
-      const real = Number(entry.toString('latin1', DIRENT.name, entry.indexOf(0, DIRENT.name)));
+      const real = Number(entry.toString('latin1', nameAt, entry.indexOf(0, nameAt)));
       const id = ids.shown(real);
       if (Number.isNaN(real)) kept.push(entry);
       if (Number.isNaN(real) || id === 0 || ids.real(id) !== real) continue;
       const size = Math.ceil((DIRENT.name + String(id).length + 1) / 8) * 8;
-      const renamed = Buffer.concat([entry.subarray(0, DIRENT.name), Buffer.from(String(id))], size);
+      const renamed = Buffer.concat([entry.subarray(0, nameAt), Buffer.from(String(id))], size);
       renamed.writeUInt16LE(size, DIRENT.length);
+      if (nameAt !== DIRENT.name) renamed[size - 1] = entry.at(-1)!;
       kept.push(renamed);
     }
     while (Buffer.concat(kept).length > thread.intArg(2)) kept.pop();
