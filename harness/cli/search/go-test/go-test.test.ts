@@ -1,6 +1,6 @@
 import { execaSync } from 'execa';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createFixtureFolder, needsGo } from '../../../run/go/testing/go.ts';
 import { shellWords } from '../../../../platform/text/shell-words.ts';
@@ -43,12 +43,12 @@ describe('with Go', { tags: ['deep'] }, () => {
     const folder = createFixtureFolder('cases');
     const summary = await runGoTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
     expect(summary).toMatchObject({ exitCode: 0, runs: 12, failures: [] });
-    expect(readdirSync(folder, { recursive: true }).sort()).toEqual([
-      'cases',
-      'cases/cases_test.go',
-      'cases/go.mod',
-      'cases/gob_test.go',
+    expect(readdirSync(join(folder, 'cases'), { recursive: true }).sort()).toEqual([
+      'cases_test.go',
+      'go.mod',
+      'gob_test.go',
     ]);
+    expect(readdirSync(join(folder, 'results/go-test/cases'))).toEqual([basename(summary.campaign!)]);
   });
 
   test('the patched encoding/gob gives the same bytes and errors as the original', async () => {
@@ -106,7 +106,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(one.text).toContain('map[1:2 3:4]');
     expect(one.text).toContain('still fails, with the same message and the same schedule');
     const after = await runGoTest(folder, ...args);
-    expect(after.failures).toEqual(before.failures);
+    expect(after.failures).toEqual(before.failures.map((one) => ({ ...one, folder: expect.any(String) })));
     expect(after.virtualMs).toBe(before.virtualMs);
 
     editFile(join(folder, 'cases/cases_test.go'), (text) => text.replace('sum%3 != 0', 'false'));
