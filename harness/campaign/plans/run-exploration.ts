@@ -89,6 +89,7 @@ export async function runExploration(
     state = report.interrupted ? 'interrupted' : 'finished';
     return report;
   } catch (error) {
+    if (signal.aborted) state = 'interrupted';
     throw executor === undefined ? error : asResumable(error);
   } finally {
     await executor?.close(state === 'finished');

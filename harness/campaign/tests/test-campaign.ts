@@ -26,7 +26,7 @@ const MAX_KEPT_RUNS = 10_000;
 /** Interval in ms for updating progress and checking `--for`, even if no run finishes. */
 const TICK_MS = 1000;
 
-export class NoStartError extends Error {
+class NoStartError extends Error {
   override readonly name = 'NoStartError';
 }
 
@@ -126,7 +126,11 @@ export async function runTestCampaign<Details>(
     };
   } catch (error) {
     await executor?.close(false);
-    folder?.end(journal, 'failed', executor !== undefined && queue !== undefined);
+    folder?.end(
+      journal,
+      signal.aborted ? 'interrupted' : 'failed',
+      executor !== undefined && queue !== undefined,
+    );
     throw executor === undefined ? error : asResumable(error);
   }
 }
