@@ -57,6 +57,8 @@ export function smallStore({ isBuggy = false, plan, system, files }: StoreOption
     host: 'netns',
     workload: { name: 'set', clients: 2, keys: 1, rate: '30/s', opTimeout: '10s', ops: { add: 1 } },
     time: '3s',
+    // The final reads wait this long for the lost elements.
+    ...(isBuggy && { settle: '4s' }),
     ...plan,
   };
   const all = { 'server.mjs': SERVER_SOURCE, 'plan.yaml': JSON.stringify(fullPlan), ...files };

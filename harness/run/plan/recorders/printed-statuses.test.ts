@@ -30,6 +30,7 @@ test.skipIf(!available)(
       workload: { name: 'kv', ops: { get: 1 }, rate: '20/s', keys: 1 },
       nemesis: [{ fault: 'crash', target: 'leader', after: '1s', every: '9s', for: '200ms' }],
       time: '2s',
+      onViolation: 'continue',
       seed: 1,
     };
     writeFileSync(join(cwd, 'plan.yaml'), JSON.stringify(plan));
