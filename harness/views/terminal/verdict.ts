@@ -213,7 +213,7 @@ export function formatCheckResults(
   if (explanation !== undefined && !repeatsProof(explanation, checks))
     lines.push('', ...explanationLines(explanation, room));
   const recovery = violationDetailsOf(checks, 'recovery');
-  if (recovery !== undefined) lines.push('', ...stuckSystemLines(recovery));
+  if (recovery?.stuck != null) lines.push('', ...stuckSystemLines(recovery));
   const proof = proofLines(checks, room);
   return proof.length === 0 ? lines : [...lines, '', ...proof];
 }

@@ -20,7 +20,12 @@ test.skipIf(!available)(
         status: { http: 'GET :8080/status', leads: 'leads', commit: 'commit' },
         client: { to: 'n1', http: 8080, get, local: get, put: { do: 'POST /{key}/{value}', ok: 200 } },
       },
-      plan: { host: 'lockstep', seed: 1, time: '1s', workload: { name: 'kv', keys: 1, clients: 1, rate: '10/s' } },
+      plan: {
+        host: 'lockstep',
+        seed: 1,
+        time: '1s',
+        workload: { name: 'kv', keys: 1, clients: 1, rate: '10/s' },
+      },
     });
     const { stdout, all } = await faultline('run', 'plan.yaml');
     expect(stdout, all).toMatch(/node left behind .*: n3 has commit 0, and its leader n1 had \d+/);
