@@ -118,7 +118,7 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
       '--',
       'sh',
       '-c',
-      'cp /bin/cat made; ./made /proc/self/maps | grep -o "/.*made" >list; cat list; false',
+      'cp /bin/grep made; ./made -o "/.*made" /proc/self/maps >list; cat list; false',
     );
     expect(readFileSync(join(recording, 'output.log'), 'utf8')).toContain(`${cwd}/made\n`);
     const { stdout } = await faultline('trace', recording, '--syscalls');
