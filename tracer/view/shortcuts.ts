@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { bytesOf, type BytePath } from '../client/files/protocol.ts';
 
 /** The longest path that the tracer passes to a system call. A folder can be nested far deeper than PATH_MAX. */
-export const MAX_REAL_PATH = 1200;
+const MAX_REAL_PATH = 1200;
 const MAX_LINK_TARGET = 4000;
 
 export class Shortcuts {
