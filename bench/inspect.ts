@@ -54,7 +54,7 @@ async function measureInspector(run: string): Promise<void> {
     );
     const begin = performance.now();
     const terminal = startInspector(run);
-    await terminal.frame('[1 summary]');
+    await terminal.frame('[1: summary]');
     firsts.push(performance.now() - begin);
     await quitInspector(terminal);
   }
@@ -63,9 +63,9 @@ async function measureInspector(run: string): Promise<void> {
 
   const begin = performance.now();
   const terminal = startInspector(run);
-  await terminal.frame('[1 summary]');
+  await terminal.frame('[1: summary]');
   terminal.type('2');
-  await terminal.frame('[2 ops]');
+  await terminal.frame('[2: ops]');
   console.log(`step while indexing  ${formatLatencies(await keyPressLatencies(terminal, DOWN_KEY, 1, 2))}`);
   await terminal.frame(/^(?!.*reading)/s, 120_000);
   console.log(`indexed after        ${(performance.now() - begin).toFixed(0)} ms`);

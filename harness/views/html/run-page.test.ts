@@ -40,6 +40,23 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(15, 18, 22)');
   });
 
+  test('the run page shows the counterexample on the first screen of a laptop, and the failed check first', async () => {
+    const checks = (['valid', 'valid', 'unknown', 'invalid'] as const).map((verdict) => ({
+      checker: 'c',
+      verdict,
+      summary: 's',
+    }));
+    const page = await open({ checks }, { viewport: { width: 1366, height: 768 } });
+    const { y, height } = (await page.locator('#timeline').boundingBox())!;
+    expect(y + height).toBeLessThan(768);
+    expect(await page.locator('#checks .badge').allTextContents()).toEqual([
+      'invalid',
+      'unknown',
+      'valid',
+      'valid',
+    ]);
+  });
+
   test('the run page steps through each order of the counterexample by buttons and by keys', async () => {
     const page = await open();
     const state = page.locator('#state');

@@ -44,6 +44,7 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
 }
 
 const MAX_FAULT_ROWS = 12;
+const VERDICT_ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 export function runPageHtml(run: RunPage): string {
   const { status, explanation, counterexample, history, series, faults, logs, whyReport } = run;
@@ -52,8 +53,11 @@ export function runPageHtml(run: RunPage): string {
     ...run,
     introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
     sections: [
-      checksSection(run),
+      counterexample === null ? undefined : counterexampleSection(counterexample),
+      ...run.proofs.map(proofSection),
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
+      whyReport && whySection(whyReport),
+      checksSection(run),
       run.commands.length === 0
         ? undefined
         : {
@@ -61,9 +65,6 @@ export function runPageHtml(run: RunPage): string {
             title: 'Commands',
             body: run.commands.map(({ line, purpose }) => copyableCommand(line, purpose)),
           },
-      whyReport && whySection(whyReport),
-      counterexample === null ? undefined : counterexampleSection(counterexample),
-      ...run.proofs.map(proofSection),
       history === null ? undefined : historySection(history, counterexample === null),
       messagesSection(run.diagrams),
       chartsSection(run),
@@ -76,13 +77,15 @@ export function runPageHtml(run: RunPage): string {
   });
 }
 
-function checksSection({ checks, status }: RunPage): Section {
-  const rows = checks.map((check) => {
+function checksSection({ checks }: RunPage): Section {
+  const ordered = checks.toSorted(
+    (a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict),
+  );
+  const rows = ordered.map((check) => {
     const { checker, verdict, summary, warnings = [] } = check;
-    const tone = verdict === 'invalid' && status.tone === 'expected' ? 'expected' : verdict;
     return [
       checker,
-      badge(isMeasurement(check) ? { text: 'measured', tone: 'neutral' } : { text: verdict, tone }),
+      badge(isMeasurement(check) ? { text: 'measured', tone: 'neutral' } : { text: verdict, tone: verdict }),
       [summary, warnings.map((warning) => markup`<p class="warning">${warning}</p>`)],
     ];
   });

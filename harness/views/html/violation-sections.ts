@@ -60,7 +60,7 @@ export function historySection(history: HistoryExcerpt, listsInvolved: boolean):
       markup`<button data-history="${action}" aria-label="${label}">${text}</button>`,
   );
   const body = markup`${listsInvolved && involvedTable(history)}
-<div class="controls">${buttons}${filter}<span class="legend end">${involved.length > 0 && markup`<span class="key involved">in the violation</span>`}<span class="key">ok</span><span class="key outcome-fail">failed</span><span class="key outcome-info">unknown outcome</span></span></div>
+<div class="controls">${buttons}${filter}<span class="legend end">${involved.length > 0 && markup`<span class="key blocked">shows the violation</span><span class="key involved">involved</span>`}<span class="key">ok</span><span class="key outcome-fail">failed</span><span class="key outcome-info">unknown outcome</span></span></div>
 <div id="operations" class="timeline" tabindex="0" aria-label="History; the arrow keys move, and plus and minus zoom"></div>
 <p class="note readout" id="operations-readout">Select an operation to see its details. Drag to move, and scroll with Ctrl to zoom.</p>`;
   return { id: 'history', title: 'History around the violation', label: 'History', body };

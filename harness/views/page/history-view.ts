@@ -173,6 +173,7 @@ export class HistoryView {
     involvedOperations: readonly HistoryOperation[],
   ): SVGElement {
     const { id, process, outcome, isInvolved } = operation;
+    const isBlocked = isInvolved && id === (this.#run.counterexample?.blocked ?? this.#excerpt.focus);
     const left = axis.x(operation.from);
     const right = Math.max(left + (isInvolved ? MIN_INVOLVED_WIDTH : 2), axis.x(operation.until ?? Infinity));
     const siblings = involvedOperations.filter((other) => other.process === process);
@@ -187,7 +188,7 @@ export class HistoryView {
       left,
       right,
       row,
-      classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}`,
+      classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}${isBlocked ? ' blocked' : ''}`,
       ...(isInvolved && { freeRange: room }),
       details: describeOperation(operation, this.#excerpt.hasTimes),
       onSelect: () => this.#selectOperation(operation),

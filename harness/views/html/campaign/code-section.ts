@@ -11,15 +11,16 @@ import type { GrowthChart } from '../../page/data.ts';
 import { isSafeFile } from '../../../store/run-files.ts';
 import { formatWithCommas, elideMiddle, plural } from '../../../../platform/text/text.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
+import { MIN_CHART_SEEDS } from './coverage-sections.ts';
 
 const MAX_ROWS = 12;
 const MAX_PACKAGES = 300;
 const MAX_NAME_LENGTH = 80;
 
 /** The blocks of different shards overlap, so a merged campaign shows the shard that reached the most. */
-export function codeGrowthChart({ traits, code }: CampaignReport): GrowthChart | undefined {
+export function codeGrowthChart({ traits, code, tally }: CampaignReport): GrowthChart | undefined {
   const [curve = []] = (traits?.blocks ?? []).toSorted((a, b) => (b.at(-1)?.[1] ?? 0) - (a.at(-1)?.[1] ?? 0));
-  if (code === undefined || curve.length < 2) return undefined;
+  if (code === undefined || curve.length < 2 || tally.seeds < MIN_CHART_SEEDS) return undefined;
   const values = [0, ...curve.map(([, blocks]) => blocks)];
   return {
     id: 'code-growth',

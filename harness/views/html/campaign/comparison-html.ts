@@ -1,4 +1,5 @@
 /** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
+import type { Tally } from '../../../campaign/report/tally.ts';
 import type { TraitSample, TraitReport } from '../../../campaign/report/traits/trait-report.ts';
 import { splitTrait } from '../../../campaign/report/traits/traits-of.ts';
 import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../components.ts';
@@ -9,6 +10,12 @@ import { compareTraitSamples, type TraitDifference } from './comparison.ts';
 
 const MAX_ROWS = 5;
 const MAX_SIGNIFICANT_TRAITS = 40;
+/** With fewer seeds, no difference can be significant: 1 / C(8, 4) is above the significance level. */
+const MIN_COMPARED_SEEDS = 9;
+
+export function isComparable({ seeds }: Tally): boolean {
+  return seeds >= MIN_COMPARED_SEEDS;
+}
 
 /** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
 export function comparisonHtml(

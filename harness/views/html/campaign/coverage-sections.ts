@@ -17,6 +17,8 @@ import type { GrowthChart } from '../../page/data.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 
 const MAX_ROWS = 12;
+/** A curve of fewer seeds shows no trend. */
+export const MIN_CHART_SEEDS = 10;
 
 /** The lines of the chart, each with the kinds of trait that it counts. */
 const CHART_LINES = {
@@ -26,9 +28,9 @@ const CHART_LINES = {
   findings: ['finding'],
 };
 
-/** Returns undefined for a report of an earlier release, and for a single seed. */
+/** Returns undefined for a report of an earlier release, and for a small campaign. */
 export function coverageGrowthChart({ traits, tally }: CampaignReport): GrowthChart | undefined {
-  if (traits === undefined || tally.seeds < 2) return undefined;
+  if (traits === undefined || tally.seeds < MIN_CHART_SEEDS) return undefined;
   const events = Object.entries(traits.firstSeen).map(([trait, seeds]) => ({
     kind: splitTrait(trait)[0],
     seeds: Math.min(seeds, tally.seeds),

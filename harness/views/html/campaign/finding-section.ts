@@ -23,7 +23,7 @@ import { diagnosticCommands } from '../../report/run-commands.ts';
 import { formatPathArgument } from '../../../store/follow-up-commands.ts';
 import { readStackLines } from '../../report/stacks.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
-import { comparisonHtml } from './comparison-html.ts';
+import { comparisonHtml, isComparable } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding } from './findings.ts';
 import { eventLines, readShrunkSqlScript, type ShrunkCase } from './shrunk-case.ts';
 import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
@@ -34,7 +34,9 @@ const MAX_SEEDS = 100;
 export const whyChartId = ({ id }: CampaignFinding): string => `${id}-why`;
 
 export function findingSection(finding: CampaignFinding, campaign: StoredCampaign, links: Links): Section {
-  const { id, signature, group, status, example } = finding;
+  const { id, signature, group, status, example, shrunkCase } = finding;
+  const explainedRun =
+    shrunkCase !== undefined && shrunkCase.changedFrom === undefined ? shrunkCase.run : example;
   const { tally, traits } = campaign.report;
   const [first] = group.failures;
   const page = example && links.run(example.folder.path);
@@ -46,12 +48,15 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   ];
   const body = [
     markup`<p>${badge(status)} ${joinContent(facts, ' · ')}</p>`,
-    explanationContent(finding, example),
+    explanationContent(finding, explainedRun),
+    explainedRun !== example && note('This describes the shrunk run.'),
     stacks.length > 0 && collapsible('The stacks of this run', codeBlock(stacks)),
-    markup`<h3>What its seeds share</h3>`,
-    comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
     causeContent(finding),
     shrunkContent(finding, links),
+    isComparable(tally) && [
+      markup`<h3>What its seeds share</h3>`,
+      comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
+    ],
     markup`<h3>Commands</h3>`,
     commandsContent(finding, campaign),
     status.text === 'new' && copyableText(quotedSignature(group), 'For --known'),

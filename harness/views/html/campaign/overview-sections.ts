@@ -3,7 +3,7 @@ import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
-import { comparisonHtml } from './comparison-html.ts';
+import { comparisonHtml, isComparable } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding, type CauseGroup } from './findings.ts';
 
 const MAX_ROWS = 20;
@@ -43,6 +43,7 @@ export function overviewSection(
         ' has examined them.',
       ]),
     fresh.length > 1 &&
+      isComparable(tally) &&
       traits !== undefined && [
         markup`<h3>What all failing seeds share</h3>`,
         comparisonHtml(traits, traits.failing, tally.invalid, fresh[0]!.status.tone),

@@ -90,7 +90,10 @@ function laneLines(
   if (allLanes.length < 2 || allLanes.length > lanes)
     return [faultRow('faults', slices, (slice) => slice.faults)];
   return allLanes.map((lane) => {
-    const name = lane === 'hand' ? 'by hand' : `fault ${lane}`;
+    const name =
+      lane === 'hand'
+        ? 'by hand'
+        : (plan?.nemesis[lane]?.fault ?? faults.find((fault) => fault.lane === lane)!.name);
     return faultRow(name, slices, (slice) => slice.faults.filter((fault) => fault.lane === lane));
   });
 }
@@ -103,8 +106,7 @@ function faultRow(
   const text = slices.map((slice) => {
     const active = faultsOf(slice);
     if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
-    if (active.length === 0) return slice.second.isPaused ? '‖' : ' ';
-    return faultSymbol(active[0]!);
+    return active.length === 0 ? ' ' : faultSymbol(active[0]!);
   });
   return [cell(` ${name}`, LABEL_WIDTH, 'title'), span(text.join(''), 'fault')];
 }

@@ -30,7 +30,7 @@ function showScene(
 
 /** Masks the running clock and progress bar, so that the screen can be compared with a snapshot. */
 const maskProgress = (screen: string): string =>
-  screen.replace(/[█░]+ +\d+\.\d of/, '<bar and now> of').replace(/ {2,}ok /, '  ok ');
+  screen.replace(/[█░]+ +\d+\.\d s(, \d+ s left)?/, '<progress>').replace(/ {2,}ok /, '  ok ');
 
 /** Types keys and waits for the resulting frame. Keys typed before Ink has loaded are buffered. */
 async function pressKeys(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
@@ -94,7 +94,7 @@ describe('what reaches the terminal', () => {
     const terminal = showScene('calm');
     await terminal.frame('first operation answered');
     const screen = await pressKeys(terminal, '2', 'nothing logged yet');
-    expect(screen).toContain('[2 log n1]');
+    expect(screen).toContain('[2: log n1]');
     await interruptAndWait(terminal);
     const raw = terminal.rawOutput();
     expect(raw.split('\x1b[2J')).toHaveLength(2);

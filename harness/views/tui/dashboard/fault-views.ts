@@ -19,7 +19,7 @@ export interface FaultView {
 /** The one-letter symbol of each fault type in the charts. */
 const FAULT_LETTERS: Readonly<Record<string, string>> = {
   partition: 'P',
-  pause: 'Z',
+  pause: '‖',
   crash: 'C',
   shutdown: 'S',
   delay: 'D',

@@ -158,11 +158,11 @@ function visibleLines(
   return { shown: Array.from({ length: count }, (_, row) => at(top + row)), length };
 }
 
-/** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
+/** Renders the tab bar: `─ [1: faults]  2: log n1  3: checks`. Brackets mark the selected tab even without color. */
 function tabBar({ state, ui }: FrameInput): Line {
   const tabs = availableTabs(state).map((tab, at) => {
     const label = tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab;
-    const name = `${at + 1} ${label}`;
+    const name = `${at + 1}: ${label}`;
     return tab === ui.tab ? span(`[${name}] `, 'title') : span(` ${name}  `, 'dim');
   });
   return [span('─ ', 'dim'), ...tabs];

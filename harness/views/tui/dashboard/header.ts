@@ -66,7 +66,7 @@ export function headerLines(
   ];
 }
 
-function progressBar({ plan, nodesUpAt }: DashboardState, now: number): Line {
+function progressBar({ plan, nodesUpAt, phase }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
   const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
   const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
@@ -74,7 +74,11 @@ function progressBar({ plan, nodesUpAt }: DashboardState, now: number): Line {
   return [
     span('█'.repeat(full), 'chart'),
     span('░'.repeat(BAR_WIDTH - full), 'dim'),
-    span(` ${seconds(Math.min(elapsed, Math.max(time, elapsed)))} of ${seconds(time)} s`),
+    // The timeline below uses the same clock, which includes the start of the nodes.
+    span(` ${seconds(now)} s`),
+    ...(phase === 'running'
+      ? [span(`, ${Math.ceil(Math.max(0, time - elapsed) / 1000)} s left`, 'dim')]
+      : []),
   ];
 }
 

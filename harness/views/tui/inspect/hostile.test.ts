@@ -100,11 +100,11 @@ test('escape sequences from a run folder never reach the screen, in any view', a
       seen.push(await terminal.frame(expected));
     };
     await pressAndCapture('2 runs in results');
-    await pressAndCapture('[1 summary]', '\r');
+    await pressAndCapture('[1: summary]', '\r');
     await pressAndCapture('no valid order allows it', 'v');
     await pressAndCapture('A fault was active', '\r');
-    await pressAndCapture(/\[2 ops\]/, '\x1b');
-    await pressAndCapture('[3 faults]', '3');
+    await pressAndCapture(/\[2: ops\]/, '\x1b');
+    await pressAndCapture('[3: faults]', '3');
     await pressAndCapture('step 2 of 2', '4');
     await pressAndCapture('Node logs from', 'l');
     await pressAndCapture('step 2 of 2', '\x1b');
@@ -133,7 +133,7 @@ test("escape sequences in a history's file name and lines never reach the screen
     cwd: folder,
   });
   try {
-    const screen = await terminal.frame('[2 ops]');
+    const screen = await terminal.frame('[2: ops]');
     expect(screen).toContain('the line is truncated');
     expect(screen.split(ESCAPED_PREFIX).length).toBeGreaterThan(2);
     expectHarmless(terminal.rawOutput());

@@ -73,7 +73,7 @@ test('the inspector navigates from the list of runs to the counterexample, and s
   terminal.type(DOWN);
   await terminal.frame(/▶ .*7  sim/);
   terminal.type('\r');
-  await expectSnapshot(await terminal.frame('[1 summary]'), 'summary');
+  await expectSnapshot(await terminal.frame('[1: summary]'), 'summary');
   terminal.type('c');
   await expectSnapshot(await terminal.frame('step 2 of 2'), 'counterexample');
   terminal.type(LEFT);
@@ -95,13 +95,13 @@ test('the inspector navigates from the list of runs to the counterexample, and s
 
 test('the ops view jumps to the violation, applies filters with inline errors, and shows faults', async () => {
   const terminal = startInspector([EARLIER_RUN]);
-  await terminal.frame('[1 summary]');
+  await terminal.frame('[1: summary]');
   terminal.type('v');
   await expectSnapshot(await terminal.frame('no valid order allows it'), 'violation');
   terminal.type('\r');
   await expectSnapshot(await terminal.frame('A fault was active'), 'op');
   terminal.type('\x1b');
-  await terminal.frame('[2 ops]');
+  await terminal.frame('[2: ops]');
   terminal.type('/key=x tpe=ok');
   await expectSnapshot(await terminal.frame('did you mean type=?'), 'filter-mistake');
   terminal.type(LEFT.repeat(5));
@@ -110,7 +110,7 @@ test('the ops view jumps to the violation, applies filters with inline errors, a
   terminal.type('\r');
   await expectSnapshot(await terminal.frame(/that match key=x type=ok *$/m), 'filter');
   terminal.type('3');
-  await terminal.frame('[3 faults]');
+  await terminal.frame('[3: faults]');
   terminal.type(DOWN);
   await expectSnapshot(await terminal.frame(/▶ +#2/), 'faults');
   terminal.type('\r');
@@ -167,7 +167,7 @@ test(
   { tags: ['deep'] },
   async () => {
     const terminal = startInspector([EARLIER_RUN]);
-    await terminal.frame('[1 summary]');
+    await terminal.frame('[1: summary]');
     terminal.type('y');
     expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER_RUN}`);
     const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.rawOutput())?.[1];
@@ -177,7 +177,7 @@ test(
 
 test('the inspector redraws to fit when the terminal shrinks or grows', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
-  await terminal.frame('[1 summary]');
+  await terminal.frame('[1: summary]');
   terminal.type('c');
   await terminal.frame('step 2 of 2');
   terminal.resize(50, 14);
@@ -188,7 +188,7 @@ test('the inspector redraws to fit when the terminal shrinks or grows', { tags: 
 
 test('the inspector restores the terminal when a signal ends it', { tags: ['deep'] }, async () => {
   const terminal = startInspector([EARLIER_RUN]);
-  await terminal.frame('[1 summary]');
+  await terminal.frame('[1: summary]');
   terminal.signal('SIGTERM');
   expect(await terminal.whenExited).toBe(130);
   expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
@@ -203,7 +203,7 @@ test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] 
     env: { TZ: 'UTC', NO_COLOR: '1' },
   });
   openTerminals.push(plain);
-  expect(await plain.frame('[1 summary]')).toBe(await coloured.frame('[1 summary]'));
+  expect(await plain.frame('[1: summary]')).toBe(await coloured.frame('[1: summary]'));
   expect(plain.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);
 });
 

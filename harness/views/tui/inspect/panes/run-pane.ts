@@ -159,7 +159,7 @@ export class RunPane implements Pane {
 
   #tabBar(): Line {
     return TABS.flatMap((tab, at): Span[] => {
-      const text = `${at + 1} ${tab}`;
+      const text = `${at + 1}: ${tab}`;
       return tab === this.#tab ? [span(' '), span(`[${text}]`, 'chosen')] : [span(`  ${text} `)];
     });
   }
