@@ -10,6 +10,11 @@ const SYNTAX = [
     selector: 'ExportNamedDeclaration VariableDeclarator > CallExpression[callee.name="Symbol"]',
     message: 'An exported symbol must be the same in every copy of its module: use Symbol.for().',
   },
+  {
+    // The bundler of the package's declarations cannot read it.
+    selector: 'ExportNamedDeclaration > VariableDeclaration > VariableDeclarator[id.type=/Pattern$/]',
+    message: 'Export each constant in a declaration of its own.',
+  },
 ];
 
 const host = (side) =>

@@ -55,7 +55,8 @@ export const OUTPUT_FILE = 'output.log';
 export const DEFAULT_SPIN_LIMIT_SECONDS = 10;
 
 /** The tracer's descriptors for the driver's IPC channel, and for requests and replies, each a line of JSON. */
-export const [CHANNEL_FD, REQUEST_FD] = [4, 5];
+export const CHANNEL_FD = 4;
+export const REQUEST_FD = 5;
 
 /** A folder that programs see at a second path. */
 export interface FolderAlias {

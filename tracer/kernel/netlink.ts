@@ -1,7 +1,8 @@
 /** Encodes messages of the routing protocol of netlink, see rtnetlink(7). */
 import { encodeInts } from './memory.ts';
 
-export const [AF_NETLINK, NETLINK_ROUTE] = [16, 0];
+export const AF_NETLINK = 16;
+export const NETLINK_ROUTE = 0;
 export const NETLINK_HEADER_SIZE = 16;
 
 export interface NetlinkHeader {

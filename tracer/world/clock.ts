@@ -16,7 +16,8 @@ export const REALTIME = 0;
 export const MONOTONIC = 1;
 const WALL_CLOCKS = [REALTIME, 5, 8, 11];
 const UPTIME_CLOCKS = [MONOTONIC, 4, 6, 7, 9];
-export const [PROCESS_CPU, THREAD_CPU] = [2, 3];
+export const PROCESS_CPU = 2;
+export const THREAD_CPU = 3;
 /**
  * How long each of the first 32 clock readings in a step takes, in ns. Readings take time so that a loop that watches
  * the clock ends. A few pairs take longer, as after an interrupt, so that a loop also ends that doubles some work until

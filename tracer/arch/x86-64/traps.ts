@@ -9,7 +9,8 @@
 import { throwIfError, libcFunction, signals, sys, memoryView } from '../../kernel/libc.ts';
 import { encodeLongs } from '../../kernel/memory.ts';
 
-export const [PR_SET_TSC, PR_TSC_SIGSEGV] = [26, 2];
+export const PR_SET_TSC = 26;
+export const PR_TSC_SIGSEGV = 2;
 const PR_TSC_ENABLE = 1;
 export const ARCH_SET_CPUID = 0x1012;
 /** The handler runs once, so a fault with another cause still ends the process. */

@@ -7,7 +7,8 @@ import { MSG_DONTWAIT } from '../../world/network/sockets.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 
-export const [SENDMSG, RECVMSG] = [syscallNumber('sendmsg'), syscallNumber('recvmsg')];
+export const SENDMSG = syscallNumber('sendmsg');
+export const RECVMSG = syscallNumber('recvmsg');
 /** Offsets in `msghdr`, and its size. */
 export const MSGHDR_LAYOUT = {
   nameLength: 8,

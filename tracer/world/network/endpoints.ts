@@ -1,8 +1,12 @@
 /** Internet addresses with a port, and their encoding as `sockaddr_in` and `sockaddr_in6`. */
 
-export const [AF_UNIX, AF_INET, AF_INET6] = [1, 2, 10];
-export const [ANY_IPV4, LOOPBACK_IPV4] = ['0.0.0.0', '127.0.0.1'];
-export const [ANY_IPV6, LOOPBACK_IPV6] = ['0'.repeat(32), '1'.padStart(32, '0')];
+export const AF_UNIX = 1;
+export const AF_INET = 2;
+export const AF_INET6 = 10;
+export const ANY_IPV4 = '0.0.0.0';
+export const LOOPBACK_IPV4 = '127.0.0.1';
+export const ANY_IPV6 = '0'.repeat(32);
+export const LOOPBACK_IPV6 = '1'.padStart(32, '0');
 const IPV4_MAPPED = '00000000000000000000ffff';
 /** The shortest address that the kernel accepts in each family. */
 export const MIN_ADDRESS_LENGTH: Readonly<Record<number, number>> = { [AF_INET]: 16, [AF_INET6]: 24 };

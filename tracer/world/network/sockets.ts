@@ -6,7 +6,10 @@ import { AF_INET, AF_INET6 } from './endpoints.ts';
 
 const SOCK_STREAM = 1;
 export const SOL_SOCKET = 1;
-export const [IPPROTO_IP, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_IPV6] = [0, 6, 17, 41];
+export const IPPROTO_IP = 0;
+export const IPPROTO_TCP = 6;
+export const IPPROTO_UDP = 17;
+export const IPPROTO_IPV6 = 41;
 /** Levels and names. */
 export const SOCKET_OPTION = {
   reuseAddress: [SOL_SOCKET, 2],
