@@ -1,6 +1,6 @@
 /** Reads the folder of a seed of `exec` or `go-test`, and judges the run in it. */
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import {
@@ -81,7 +81,12 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
       output: readTestOutput(outputFile),
       assertions: readAssertionFindings(folder),
     };
-    return { ...common, ...instance, ...judgeTest(testResult(goTest.test, ended)), summary: undefined };
+    return {
+      ...common,
+      ...instance,
+      ...judgeTest(testResult(goTest.test, ended, resolve(command.cwd, goTest.package))),
+      summary: undefined,
+    };
   }
   const summary = readSummary(folder);
   if (summary === undefined) throw new SetupError(`${name}: ${SUMMARY_FILE} is missing or damaged`);
@@ -98,10 +103,13 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
 
 /** Judges a run of a saved command as `exec` or `go-test` did. */
 export function judgeTracedSeed(
-  { goTest, settings }: SavedCommand,
+  { goTest, settings, cwd }: SavedCommand,
   run: { readonly end: TracerEnd; readonly folder: string; readonly outputFile: string },
 ): SeedJudgement {
-  if (goTest !== undefined) return judgeTest(nativeTestResult(goTest.test, run, settings.timeout));
+  if (goTest !== undefined)
+    return judgeTest(
+      nativeTestResult(goTest.test, run, { timeout: settings.timeout, cwd: resolve(cwd, goTest.package) }),
+    );
   const { status, reason, findings } = determineCommandOutcome(
     run,
     settings.timeout,

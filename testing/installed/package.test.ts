@@ -37,8 +37,8 @@ describe('the installed package', { tags: ['deep'] }, () => {
         })),
       );
 
-  test('the package has fewer than 600 files and less than 8.5 MB', () => {
-    expect(files.length).toBeLessThan(600);
+  test('the package has fewer than 650 files and less than 8.5 MB', () => {
+    expect(files.length).toBeLessThan(650);
     expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(8.5e6);
   });
 

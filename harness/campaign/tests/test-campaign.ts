@@ -17,6 +17,7 @@ import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
 import { localTestExecutor, queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
 import { everyTestWithEverySeed, testCaseCodec } from './test-strategy.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
 
 const FIRST_SEED = 1;
 /** If this many seeds are unknown before any is conclusive, the cause does not depend on the seed. */
@@ -25,10 +26,6 @@ const MAX_INITIAL_UNKNOWN_SEEDS = 5;
 const MAX_KEPT_RUNS = 10_000;
 /** Interval in ms for updating progress and checking `--for`, even if no run finishes. */
 const TICK_MS = 1000;
-
-class NoStartError extends Error {
-  override readonly name = 'NoStartError';
-}
 
 export interface TestCampaignSettings {
   readonly seed?: number;
@@ -91,7 +88,7 @@ interface Context<Details> {
   readonly journal: Journal | undefined;
 }
 
-/** Rejects with `NoStartError` if `resume` or `from` cannot be followed, and with `QueueUnusable`. */
+/** Rejects with `SetupError` if `resume` or `from` cannot be followed, and with `QueueUnusable`. */
 export async function runTestCampaign<Details>(
   subject: TestSubject<Details>,
   settings: TestCampaignSettings,
@@ -249,7 +246,7 @@ function startOf(
     resume,
     from,
   });
-  if ('problem' in start) throw new NoStartError(start.problem);
+  if ('problem' in start) throw new SetupError(start.problem);
   return start;
 }
 

@@ -21,12 +21,8 @@ export function campaignExitCode(report: VerdictFields & { readonly interrupted:
   return exit === EXIT.met && report.tests?.optionError !== undefined ? EXIT.usage : exit;
 }
 
-/** Prints why a campaign could not start or use its queue. Throws any other error again. */
+/** Prints why a campaign could not use its queue. Throws any other error again. */
 export function campaignErrorExitCode(error: unknown, interruption: AbortSignal): ExitCode {
-  if (error instanceof Error && error.name === 'NoStartError') {
-    printError(error.message);
-    return EXIT.usage;
-  }
   if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
   if (interruption.aborted) return EXIT.interrupted;
   const isResumable = 'isResumable' in error;

@@ -76,7 +76,7 @@ export function wasmSeedRecording(
   }
 
   function judge(outcome: InstanceOutcome): Rerun {
-    const judgement = judgeTest(instanceResult(goTest.test, outcome));
+    const judgement = judgeTest(instanceResult(goTest.test, outcome, packageFolder));
     return { outcomeOf: (finding) => seedOutcome(judgement, finding), held: [] };
   }
 

@@ -6,6 +6,8 @@ import type { SeedFinding } from '../command/engine.ts';
 import { kindOfMessage } from '../command/message-pattern.ts';
 import type { GoFinding, TestRun } from './engine.ts';
 import { extractTestFailure, hasCrashed, type Failure } from './failure.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { isLogMessage, reportedFailures } from './reported-failures.ts';
 
 export interface ProcessOutcome {
   readonly status: 'exited' | 'failed' | 'hung';
@@ -18,10 +20,11 @@ const RESULT_LINE = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
 const SECTION_LINE = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
 const NO_TESTS_PATTERN = /^testing: warning: no tests to run$/m;
 
-/** `status` is `exited` for exit code 0. */
+/** `status` is `exited` for exit code 0. `folder` is that of the package. */
 export function testResult(
   test: string,
   { status, output, assertions }: ProcessOutcome,
+  folder: string,
 ): Pick<TestRun, 'status' | 'findings' | 'skips'> {
   const results = new Map(
     [...output.matchAll(RESULT_LINE)]
@@ -55,7 +58,8 @@ export function testResult(
       // A subtest that panics is reported by the finding of the whole test.
       .filter(({ place }) => !isFatal || place !== undefined);
     const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }))] : [];
-    return { status: failed, findings: [...fatalFindings, ...ofSubtests, ...asserted], skips };
+    const findings = withEachFailure([...fatalFindings, ...ofSubtests], output, folder);
+    return { status: failed, findings: [...findings, ...asserted], skips };
   }
   if (asserted.length > 0) return { status: 'failed', findings: asserted, skips };
   if (!hasStarted || NO_TESTS_PATTERN.test(output)) {
@@ -69,6 +73,25 @@ export function testResult(
       skips: [{ test, reason: skipReason(extractTestOutput(test, output)) }],
     };
   return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
+}
+
+/**
+ * `last` has the last message of each failed test, or its crash. Adds the earlier failures, so that a known one hides no
+ * other. A message that only logs after a failure is replaced, and its signature stays valid for that failure.
+ */
+function withEachFailure(last: readonly GoFinding[], output: string, folder: string): readonly GoFinding[] {
+  const reported = reportedFailures(output, folder).map((failure) => findingOf(failure.test, failure));
+  const isAtSamePlace = (one: GoFinding, other: GoFinding): boolean =>
+    one.test === other.test && one.place === other.place;
+  const findings = last.map((finding) => {
+    const failure = reported.findLast(({ test }) => test === finding.test);
+    return failure !== undefined && isLogMessage(finding, folder)
+      ? { ...failure, aliases: [signatureOf(finding), ...(finding.aliases ?? [])] }
+      : finding;
+  });
+  const isCovered = (one: GoFinding): boolean =>
+    findings.some((other) => isAtSamePlace(one, other) || one.kind === other.kind);
+  return [...findings, ...reported.filter((finding) => !isCovered(finding))];
 }
 
 /** The signature has no line number, so that it survives edits. */

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { basename, relative } from 'node:path';
 import type { ProjectFiles } from './project-files.ts';
-import type { Place, TestFailure } from './runner.ts';
+import type { Place, TestFailure } from './test-failure.ts';
 
 export interface SourceLocation {
   /** Such as `mail/mail_test.go:17`. */

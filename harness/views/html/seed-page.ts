@@ -28,7 +28,7 @@ const MAX_OUTPUT_LINES = 60;
 const MAX_HOLD_ROWS = 10;
 const MAX_LISTED_HOLDS = 200;
 
-export function seedStatus({ status }: Pick<StoredSeed, 'status'>): Status {
+function seedStatus({ status }: Pick<StoredSeed, 'status'>): Status {
   return { text: status, tone: verdictOfStatus(status) };
 }
 

@@ -62,7 +62,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
           seed,
           virtualMs: run.virtualMs,
           files: new Map(),
-          ...nativeTestResult(test, run, settings.timeout),
+          ...nativeTestResult(test, run, { timeout: settings.timeout, cwd: goPackage.folder }),
         };
         if (!isKept(result)) return result;
         const first = seedFolderOf(result, options);

@@ -10,11 +10,11 @@ import { testResult, type ProcessOutcome } from '../test-result.ts';
 
 const SPIN_MESSAGE = / spins: /;
 
-/** `timeout` is that of the tracer. */
+/** `timeout` is that of the tracer, and `cwd` the folder of the package. */
 export function nativeTestResult(
   test: string,
   { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
-  timeout: number,
+  { timeout, cwd }: { readonly timeout: number; readonly cwd: string },
 ): Pick<TestRun, 'status' | 'reason' | 'findings' | 'skips' | 'output'> {
   const [printed, assertions] = [readTestOutput(outputFile), readAssertionFindings(folder)];
   if (end.kind === 'unsupported' && !SPIN_MESSAGE.test(end.reason)) {
@@ -22,7 +22,7 @@ export function nativeTestResult(
     return { status: 'unknown', reason: end.reason, output: printed, findings, skips: [] };
   }
   const output = printed + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
-  return { output, ...testResult(test, { status: tracerEndToStatus(end), output, assertions }) };
+  return { output, ...testResult(test, { status: tracerEndToStatus(end), output, assertions }, cwd) };
 }
 
 export function readTestOutput(file: string): string {

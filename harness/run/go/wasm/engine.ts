@@ -24,9 +24,10 @@ export const hashOfModule = (binary: Buffer): string => createHash('sha256').upd
 export function instanceResult(
   test: string,
   outcome: InstanceOutcome,
+  folder: string,
 ): Pick<TestRun, 'status' | 'findings' | 'skips'> {
   const assertions = assertionFindings(outcome.assertions.split('\n'));
-  return testResult(test, { status: statusOf(outcome), output: outcome.output, assertions });
+  return testResult(test, { status: statusOf(outcome), output: outcome.output, assertions }, folder);
 }
 
 export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): Promise<GoEngine> {
@@ -51,7 +52,7 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
         const run = {
           test,
           seed,
-          ...instanceResult(test, outcome),
+          ...instanceResult(test, outcome, goPackage.folder),
           output,
           virtualMs: virtualNs / 1e6,
           schedule: `${steps}:${virtualNs}`,

@@ -12,6 +12,13 @@ const MAX_ERROR_DISTANCE = 30;
 /** Runtimes print long reports, such as the stacks of all threads, between the cause and their exit. */
 export const MAX_CRASH_REPORT_LINES = 2000;
 
+/** How the command ended, if it did not stall. */
+export interface CommandExit {
+  /** Undefined if a signal killed it. */
+  readonly code: number | undefined;
+  readonly description: string;
+}
+
 export interface ExitCause {
   readonly text: string;
   /** `text` without what varies between runs. */

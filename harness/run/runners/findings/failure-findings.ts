@@ -6,18 +6,12 @@ import { signatureOf } from '../../../judge/findings/finding.ts';
 import type { SeedFinding } from '../../command/engine.ts';
 import { kindOfMessage } from '../../command/message-pattern.ts';
 import { outputLines, type RunOutput, type TestResults } from '../read-reports.ts';
-import type { FailedProgram, Line, TestFailure } from '../runner.ts';
+import type { FailedProgram, Line } from '../runner.ts';
+import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
-import { withCause, type ExitCause } from './exit-cause.ts';
+import { withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
 import { ReleasedSignatures } from './released-signatures.ts';
 import { findUnexplained, lastLinesOf, type Exit } from './unexplained-exits.ts';
-
-/** How the command ended, if it did not stall. */
-export interface CommandExit {
-  /** Undefined if a signal killed it. */
-  readonly code: number | undefined;
-  readonly description: string;
-}
 
 const MAX_DETAIL_LENGTH = 120;
 

@@ -7,9 +7,9 @@ import { allOf } from '../../../judge/findings/finding.ts';
 import { kindOfMessage } from '../../command/message-pattern.ts';
 import { parseFailure, parseHeading } from '../build/script.ts';
 import { cutToTerminal } from '../formats/pytest.ts';
-import type { FailedProgram, Line, TestFailure } from '../runner.ts';
-import { findExitCause, withCause, type ExitCause } from './exit-cause.ts';
-import type { CommandExit } from './failure-findings.ts';
+import type { FailedProgram, Line } from '../runner.ts';
+import type { TestFailure } from '../test-failure.ts';
+import { findExitCause, withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
 import { parseFailedTests, type FailedTest } from './released-parser.ts';
 
 interface FailedRun {

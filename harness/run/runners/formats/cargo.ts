@@ -1,6 +1,7 @@
 /** The output of Rust's test harness, alone or below `cargo test` or nextest, which indents it. */
 import { parseHeading } from '../build/script.ts';
-import type { Place, TestFailure, TestReport, TestRunner } from '../runner.ts';
+import type { TestReport, TestRunner } from '../runner.ts';
+import type { Place, TestFailure } from '../test-failure.ts';
 
 const START = /^(?: {4})?running (\d+) tests?$/;
 const RESULT = /^( {4})?test result: (?:ok|FAILED)\. \d+ passed;/;

@@ -4,7 +4,7 @@
  */
 import { kindOfMessage } from '../../command/message-pattern.ts';
 import { readSource, type ProjectFiles } from '../project-files.ts';
-import type { TestFailure } from '../runner.ts';
+import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
 
 type Message = Pick<TestFailure, 'test' | 'message' | 'places'>;

@@ -1,7 +1,7 @@
 /** Reads the output of one Go test program, and assigns each message to its test. */
 import { join } from 'node:path';
 import { kindOfMessage } from '../../command/message-pattern.ts';
-import type { Place, TestFailure } from '../runner.ts';
+import type { Place, TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
 import { classifyMessage } from './go-messages.ts';
 

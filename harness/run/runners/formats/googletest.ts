@@ -1,5 +1,6 @@
 /** The output of a GoogleTest program, also with `--gtest_brief`. */
-import type { Place, TestRunner } from '../runner.ts';
+import type { TestRunner } from '../runner.ts';
+import type { Place } from '../test-failure.ts';
 
 const FAILURE = /(?:(\S+):(\d+)|unknown file): Failure$/;
 const MARKER = /\[(?: RUN {6}| {7}OK | {2}FAILED {2}| {2}SKIPPED | {2}PASSED {2}|={10}|-{10})\] /;

@@ -1,7 +1,8 @@
 /** The two default formats of `node --test`, TAP and `spec`, which give the same failures. Other runners write TAP too. */
 import { basename } from 'node:path';
 import { parse } from 'yaml';
-import type { RunnerOutput, TestFailure, TestReport, TestRunner } from '../runner.ts';
+import type { RunnerOutput, TestReport, TestRunner } from '../runner.ts';
+import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
 import { blocksOf, linesBefore, linesOf, splitMessage, type Block } from './blocks.ts';
 import { programIndex, programName, withOptions } from './command-line.ts';

@@ -1,5 +1,6 @@
 /** Reads the tracebacks of pytest, in its output and in its JUnit report. */
-import type { TestFailure, TestReport } from '../runner.ts';
+import type { TestReport } from '../runner.ts';
+import type { TestFailure } from '../test-failure.ts';
 import { placesMatching, pythonPlaces } from './stack-frames.ts';
 
 type Cause = Pick<TestFailure, 'message' | 'places'>;

@@ -1,5 +1,5 @@
 /** Reads the places in the stack traces of JavaScript, Java and Python, innermost first. */
-import type { Place } from '../runner.ts';
+import type { Place } from '../test-failure.ts';
 
 const JAVASCRIPT_FRAME = /^\s*(?:at |❯ )?(?:.*?[ (])?(?:file:\/\/)?([^\s():]+):(\d+):\d+\)?(?: \{)?$/;
 const JAVASCRIPT_FRAME_IN_PARENTHESES = /\((?:file:\/\/)?([^():]+):(\d+):\d+\)(?: \{)?$/;

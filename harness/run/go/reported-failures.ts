@@ -1,0 +1,38 @@
+/** Tells the failures in the output of a Go test from its log, by the sources of its package. */
+import { GoTestLog } from '../runners/formats/go-test-log.ts';
+import { ProjectFiles } from '../runners/project-files.ts';
+import { Sources } from '../runners/sources.ts';
+import type { Failure } from './failure.ts';
+import { classifyMessage } from '../runners/formats/go-messages.ts';
+import type { GoFinding } from './engine.ts';
+
+const sourcesByFolder = new Map<string, Sources>();
+
+/** Returns the messages that a call such as `t.Errorf` has certainly printed. `folder` is that of the package. */
+export function reportedFailures(
+  output: string,
+  folder: string,
+): readonly (Failure & { readonly test: string })[] {
+  const log = new GoTestLog();
+  for (const [index, line] of output.split('\n').entries()) log.push(line.trimEnd(), index + 1);
+  return log
+    .failures('', sourcesOf(folder))
+    .flatMap(({ test, message, places: [place], isUncertain }) =>
+      isUncertain === false && place !== undefined
+        ? { test, message, place: `${place.file}:${place.line}` }
+        : [],
+    );
+}
+
+export function isLogMessage({ test, summary, place = '' }: GoFinding, folder: string): boolean {
+  const [file, line] = place.split(':');
+  const places = [{ file: file!, line: Number(line) }];
+  return (
+    line !== undefined && classifyMessage({ test, message: summary, places }, sourcesOf(folder)) === 'log'
+  );
+}
+
+function sourcesOf(folder: string): Sources {
+  if (!sourcesByFolder.has(folder)) sourcesByFolder.set(folder, new Sources({}, new ProjectFiles(folder)));
+  return sourcesByFolder.get(folder)!;
+}

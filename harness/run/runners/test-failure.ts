@@ -1,0 +1,26 @@
+/** A failure of a test, as its runner reports it. */
+
+/** A source location as a runner prints it. */
+export interface Place {
+  readonly file: string;
+  readonly line?: number;
+}
+
+/** One failed assertion, error or panic. A test can have several. */
+export interface TestFailure {
+  readonly test: string;
+  /** One line, which identifies the failure apart from its values. Empty if the runner printed none. */
+  readonly message: string;
+  /** Further text for the reader, such as the compared values. */
+  readonly detail?: string | undefined;
+  /** Where it happened, innermost first. */
+  readonly places: readonly Place[];
+  /** The number of a line of output that reports it. */
+  readonly line: number;
+  /** The text of the crash report that shows the same failure. */
+  readonly crashes?: readonly string[];
+  /** Set if the message may be only a line of the test's log. */
+  readonly isUncertain?: boolean;
+  /** The test's name in the signatures of earlier releases, if it differs. */
+  readonly releasedName?: string;
+}
