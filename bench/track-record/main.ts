@@ -1,6 +1,6 @@
 /**
  * `npm run track-record`: installs releases from conda-forge or Debian, searches each for its published bugs, runs the
- * same search on the control, and prints the rows of docs/reference/track-record.md. Exits with 1 if at least half of a
+ * same search on the control, and prints the rows of bench/track-record/README.md. Exits with 1 if at least half of a
  * row's searches miss the bug, or if the control shows the bug.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { ROWS, type Row } from './rows.ts';
 import { ROOT } from './search.ts';
 import { upsertTableRow, type MeasuredRow } from './table.ts';
 
-const PAGE_PATH = join(ROOT, 'docs/reference/track-record.md');
+const PAGE_PATH = join(ROOT, 'bench/track-record/README.md');
 
 const options = parseOptions();
 const isSelected = ({ name }: { readonly name: string }): boolean => options.only?.includes(name) ?? true;

@@ -48,7 +48,7 @@ export function parseOptions(): Options {
     .option('--baseline <dir>', 'also measure plain plans with this built checkout of another commit')
     .option('--ablation', 'also measure plain plans without coverage, without dense faults and without holds')
     .option('--no-control', 'skip the control')
-    .option('--write', 'update docs/reference/track-record.md')
+    .option('--write', 'update bench/track-record/README.md')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 254))
     .parse()
     .opts<Options>();

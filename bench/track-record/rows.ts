@@ -1,4 +1,4 @@
-/** The published bugs of docs/reference/track-record.md. Packages and releases are those of conda-forge. */
+/** The published bugs of bench/track-record/README.md. Packages and releases are those of conda-forge. */
 import { ETCD_3_5_16, ETCD_3_5_30, type Release } from './releases.ts';
 
 export interface Row {

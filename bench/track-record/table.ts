@@ -1,4 +1,4 @@
-/** Formats the rows of docs/reference/track-record.md. */
+/** Formats the rows of bench/track-record/README.md. */
 import type { Campaign } from './campaign.ts';
 import type { Row } from './rows.ts';
 import type { SymptomSearchResult } from './search.ts';

@@ -13,6 +13,7 @@ test('the plan in the Kubernetes example is valid, and equals the one in the doc
   expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
     plan: { host: 'attached' },
   });
-  const [, exampleYaml = ''] = /```yaml\n([^`]+)```/.exec(readDocument('guides/kubernetes.md')) ?? [];
+  const [, exampleYaml = ''] =
+    /## Kubernetes\n.*?```yaml\n([^`]+)```/s.exec(readDocument('guides/machines.md')) ?? [];
   expect(parse(exampleYaml)).toEqual({ system: (parse(plan) as { system: unknown }).system });
 });

@@ -23,14 +23,14 @@ const EXAMPLES = {
   clientFields: ['docs/guides/clients.md', 'module: ./client.mjs'],
   machinesClient: ['docs/guides/machines.md', 'http: 8080'],
   composeClient: ['docs/guides/compose.md', 'http: 8080'],
-  clusterClient: ['docs/guides/clusters.md', 'to: front'],
+  clusterClient: ['docs/guides/your-system.md', 'to: front'],
   planModel: ['docs/reference/plan.md', 'model: stack'],
-  statusRule: ['docs/reference/checks.md', 'commitsOwnTerm'],
+  statusRule: ['docs/reference/checks.md', 'noProposals'],
   sqlServer: ['docs/guides/sql.md', 'command: ./server'],
   sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
   check: ['docs/guides/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
-  maelstromNode: ['docs/guides/maelstrom.md', '#!/usr/bin/env python3'],
+  maelstromNode: ['docs/guides/labs.md', '#!/usr/bin/env python3'],
 } as const;
 
 function exampleCodeOf(name: keyof typeof EXAMPLES): string {
@@ -209,12 +209,12 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     expect(await run({ system, host: 'sim', time: '2s', ...fields })).toMatch(/\bVALID/);
   });
 
-  test('the documented status rule reports only a leader that commits an entry of an earlier term', async () => {
-    const before = "const before = { role: 'leader', term: 3, commit: 1 };";
+  test('the documented status rule reports only a follower whose proposals increase', async () => {
+    const before = "const before = { role: 'follower', pending: 1 };";
     const calls =
-      'for (const commitTerm of [3, undefined, 2]) console.log(commitsOwnTerm({ ...before, commit: 2, commitTerm }, before));';
+      "for (const now of [before, { role: 'leader', pending: 3 }, { ...before, pending: 3 }]) console.log(noProposals(now, before));";
     expect(await script(exampleCodeOf('statusRule'), before, calls)).toBe(
-      'undefined\nundefined\nthe leader of term 3 committed up to an entry of term 2',
+      'undefined\nundefined\na follower accepted 2 proposals',
     );
   });
 

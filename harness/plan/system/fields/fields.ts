@@ -354,7 +354,7 @@ export const programFields = {
   membership: membershipSchema
     .optional()
     .describe(
-      'How to [remove and add a member](../guides/clusters.md#changes-of-membership), for the fault `rejoin`.',
+      'How to [remove and add a member](../guides/your-system.md#changes-of-membership), for the fault `rejoin`.',
     ),
   client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
