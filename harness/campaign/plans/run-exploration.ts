@@ -19,7 +19,7 @@ import { buildReport, type CampaignReport } from '../report/report.ts';
 import { searchForMarks } from '../search/reach.ts';
 import { localExecutor, steeringLagOf, type Executor, type ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
-import { recordFailures } from './record.ts';
+import { recordFailures, withReproduction } from './record.ts';
 import { discoverFaultMoments } from './survey.ts';
 
 /** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
@@ -32,6 +32,12 @@ export interface ExplorationHooks {
   readonly onReport: (campaign: FinishedCampaign) => void;
   /** Undefined to leave the failures as they are. */
   readonly shrink: ShrinkRun | undefined;
+  /** Runs a recorded failure again, and tells whether it has the finding. */
+  readonly reproduce: (
+    folder: string,
+    signature: string,
+    signal: AbortSignal,
+  ) => Promise<boolean | undefined>;
 }
 
 interface Context extends Exploration {
@@ -48,7 +54,7 @@ interface Context extends Exploration {
 export async function runExploration(
   exploration: Exploration,
   settings: ExplorationSettings,
-  { signal, listener, onReport, shrink }: ExplorationHooks,
+  { signal, listener, onReport, shrink, reproduce }: ExplorationHooks,
 ): Promise<CampaignReport> {
   const { plan, trial, start, knownSignatures } = exploration;
   const { queue } = settings;
@@ -76,7 +82,12 @@ export async function runExploration(
     const begin = performance.now();
     const explored = await exploreSeeds(context);
     // Include the time from before `--resume`, because the seeds from that time are counted too.
-    const report = await reportOf(explored, journal.elapsedMs + performance.now() - begin, context);
+    const found = await reportOf(explored, journal.elapsedMs + performance.now() - begin, context);
+    // A simulation has already run twice, and the programs of a queue's workers may not exist here.
+    const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;
+    const report = isRerun
+      ? { ...found, recorded: await withReproduction(found.recorded, reproduce, signal) }
+      : found;
     const path = folder.ensureCreated();
     if (!report.interrupted) saveCorpus(path, { command: 'explore', subject: plan.name, ...explored.corpus });
     folder.saveReport(report);

@@ -100,6 +100,7 @@ export const campaignReportSchema = z.object({
         folder: z.string(),
         verdict: z.enum(['valid', 'invalid', 'unknown']),
         confirmed: z.boolean(),
+        reproduced: z.boolean().optional(),
       }),
     )
     .readonly(),

@@ -19,6 +19,8 @@ export interface RecordedFailure {
   readonly verdict: Plan['expect'] | 'unknown';
   /** Whether the rerun also failed. Should always be true, since simulation is deterministic. */
   readonly confirmed: boolean;
+  /** For programs on a deterministic host: whether a second run had the finding. Absent if there was none. */
+  readonly reproduced?: boolean | undefined;
 }
 
 /** A finding of the campaign from which this one started. */

@@ -69,6 +69,37 @@ describe.runIf(canDebug)('the folder of a seed', { tags: ['deep'] }, () => {
     expect(all).not.toContain('to reproduce');
   });
 
+  test.each([
+    ['only once', 'mkdir "$1/once"', false],
+    ['in every run', 'true', true],
+  ])(
+    'of explore is marked as reproduced or not, for a node that crashes %s',
+    async (_, condition, reproduced) => {
+      const project = await Project.create('true');
+      const script = `(sleep 0.5; ${condition} && kill -SEGV $$) & exec python3 -m http.server 8080`;
+      const client = { http: 8080, get: { do: 'GET /{key}', ok: { 404: null } } };
+      const plan = {
+        system: { nodes: 1, command: ['sh', 'node.sh', project.folder], ready: { port: 8080 }, client },
+        workload: { name: 'kv', clients: 1, ops: { get: 1 } },
+        explore: { faults: [], rate: ['5/s'], ops: { get: 1 }, dense: false },
+        time: '1s',
+      };
+      writeFileSync(join(project.folder, 'node.sh'), script);
+      writeFileSync(join(project.folder, 'plan.yaml'), JSON.stringify(plan));
+      const { all } = await project.faultline(
+        'explore',
+        'plan.yaml',
+        '--seeds',
+        '1',
+        '--no-shrink',
+        '--no-holds',
+        '--json',
+      );
+      expect(all).toContain(`"reproduced": ${reproduced}`);
+      expect(all.includes('Not reproducible: a second run of seed')).toBe(!reproduced);
+    },
+  );
+
   test.runIf(canRun('go')).each([
     ['exec', ['exec', '--', 'go', '-C', 'shop', 'test', '-run', 'Sum']],
     ['go-test', ['go-test', 'shop', '--run', 'Sum', '--seeds', '1']],

@@ -26,6 +26,7 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { campaignExitCode, campaignErrorExitCode } from '../campaign-exit.ts';
 import { loadCampaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
+import { unreproducedLines } from '../../../views/terminal/seed-lines.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
 export type ShrinkRun = (
@@ -66,6 +67,8 @@ export async function exploreFile(
       signal: interrupt.signal,
       listener: explorationListener(exploration, progress, write, options),
       onReport: (campaign) => printReport(campaign, exploration, options, write),
+      reproduce: async (...run) =>
+        (await import('../../../diagnose/replay/confirm-run.ts')).isRunReproduced(...run),
       shrink:
         shrinkRun &&
         ((folder, signature, signal) =>
@@ -111,6 +114,8 @@ function printReport(
         `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`,
       ),
     );
+  for (const { seed } of report.recorded.filter(({ reproduced }) => reproduced === false))
+    for (const line of unreproducedLines(`seed ${seed}`)) write(line);
   for (const line of explorationLines(report, folder, options)) write(line);
   const findings = report.failures.filter(({ checker }) => hasVerdict(checker));
   if (options.updateKnown)

@@ -129,8 +129,8 @@ function warningsContent(report: CampaignReport): Content {
     ...missingShards.map((shard) => `shard ${shard} is missing, so its results are unknown`),
     ...(reason !== undefined && isWhole ? [reason] : []),
     ...coverageWarnings(report),
-    ...recorded.flatMap(({ seed, confirmed }) =>
-      confirmed ? [] : `seed ${seed} did not fail again when it was recorded`,
+    ...recorded.flatMap(({ seed, confirmed, reproduced }) =>
+      confirmed && reproduced !== false ? [] : `seed ${seed} did not fail again when it was recorded`,
     ),
   ];
   const { notes = [], holdNotes = [], optionError } = report.tests ?? {};
