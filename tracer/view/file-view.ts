@@ -5,7 +5,6 @@ import { CallError, errno } from '../kernel/libc.ts';
 import type { FileStatus } from '../world/files/file-status.ts';
 import type { ProcessIds } from '../world/process-ids.ts';
 import type { Thread } from '../world/thread.ts';
-import type { World } from '../world/world.ts';
 import { Copies } from './copies.ts';
 import { joinPath, type Entry, type Folder } from './folder.ts';
 import { AT_FDCWD, linkTargetOf, statusOf } from './native.ts';
@@ -42,6 +41,13 @@ export class PathError extends CallError {
   }
 }
 
+/** The parts of the `World` that a view needs. */
+interface Machine {
+  readonly folder: string;
+  readonly fileStatus: FileStatus;
+  readonly threads: { readonly ids: ProcessIds };
+}
+
 export class FileView {
   readonly store: BytePath;
   readonly tree: Tree;
@@ -53,7 +59,7 @@ export class FileView {
   readonly #outputKey: string | undefined;
 
   /** `output` is the file that the command inherits. */
-  constructor(store: string, output: string, { folder, fileStatus, threads }: World) {
+  constructor(store: string, output: string, { folder, fileStatus, threads }: Machine) {
     const ownFolder = toBytePath(realpathSync(folder));
     this.store = toBytePath(store);
     this.tree = new Tree(this.store, ownFolder, new Shortcuts(ownFolder));
