@@ -62,7 +62,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
   test('exec passes the program once its race is fixed', async () => {
     const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -DFIXED`);
     const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
-    expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
+    expect(stdout).toMatch(/^PASSED 60 seeds.*\nfull report: .*$/);
   });
 
   test('exec delays threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
