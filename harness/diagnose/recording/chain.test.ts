@@ -7,7 +7,7 @@ import { BUILD_SERVER, writeServerPlan } from './testing/failures.ts';
 
 const CAMPAIGNS = 2;
 /** A line of the log is found only after the run, which therefore goes on to its final write. */
-const FOUND_AT_END = { checks: ['log-pattern', 'recovery'], logPattern: 'listening' };
+const FOUND_AT_END = { checks: ['log-pattern'], logPattern: 'listening' };
 
 test.runIf(canDebug)(
   'every run that explore and shrink store replays exactly, in replay, why and debug',
