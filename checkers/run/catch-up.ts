@@ -16,7 +16,7 @@ export type LaggingNode = {
   readonly field?: 'commit' | 'applied';
   readonly reached?: Json;
   readonly target?: Json;
-  /** `slow` nodes still made progress. `uncertain` ones did not, but neither did their leader. */
+  /** `slow` nodes still made progress. `uncertain` ones did not, but neither did their leader, or no follower reports any. */
   readonly state: 'stalled' | 'slow' | 'uncertain';
 };
 

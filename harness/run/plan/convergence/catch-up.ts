@@ -67,8 +67,9 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
       const isLeaderAhead =
         leader !== undefined &&
         (lag.field === undefined || (leader.status[lag.field] ?? 0) > target.status[lag.field]!);
+      const isFollowed = lag.field === undefined || isReportedByFollowers(lag.field, target.node, statuses);
       const isStalled = patience.isStalled(node, progress);
-      const state = !isStalled ? 'slow' : hasWritten && isLeaderAhead ? 'stalled' : 'uncertain';
+      const state = !isStalled ? 'slow' : hasWritten && isLeaderAhead && isFollowed ? 'stalled' : 'uncertain';
       return [{ node, leader: target.node, ...lag, state }];
     });
     if (signal.aborted) return [];
@@ -80,6 +81,15 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
     }
     await patience.pause(signal);
   }
+}
+
+/** Some programs report their progress only while they lead, and 0 otherwise. */
+function isReportedByFollowers(
+  field: (typeof PROGRESS_FIELDS)[number],
+  leader: NodeId,
+  statuses: Statuses,
+): boolean {
+  return [...statuses].some(([node, status]) => node !== leader && (status?.[field] ?? 0) > 0);
 }
 
 function exactStatuses(statuses: ReadonlyMap<NodeId, ProgramStatus | undefined>): Statuses {

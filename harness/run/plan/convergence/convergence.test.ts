@@ -24,7 +24,7 @@ describe('catching up', () => {
   type Third = (seconds: number, writes: number) => Partial<ProgramStatus> | undefined;
 
   /** n1 leads and n2 follows it closely, from index 100 on. */
-  async function judge(third: Third, { isVirtual = true, isWritable = true } = {}) {
+  async function judge(third: Third, { isVirtual = true, isWritable = true, second = {} } = {}) {
     const timeline = instantTimeline();
     let writes = 0;
     const status = (role: string): ProgramStatus => ({
@@ -39,7 +39,7 @@ describe('catching up', () => {
       return Promise.resolve(
         new Map([
           ['n1', status('leader')],
-          ['n2', status('follower')],
+          ['n2', { ...status('follower'), ...second }],
           ['n3', own && { ...status('follower'), ...own }],
         ]),
       );
@@ -94,6 +94,13 @@ describe('catching up', () => {
     const idle = await judge(() => ({ commit: 7 }), { isWritable: false });
     for (const { verdict, warnings } of [slow, idle])
       expect([verdict, warnings?.length]).toEqual([undefined, 1]);
+  });
+
+  test('a commit index of 0 is a finding on one follower, and only a warning on all of them', async () => {
+    const zero = { commit: 0, applied: 0 };
+    expect((await judge(() => zero)).verdict).toBe('invalid');
+    const { verdict, warnings } = await judge(() => zero, { second: zero });
+    expect([verdict, warnings?.length]).toEqual([undefined, 2]);
   });
 
   test('a member that stands still in real time makes the run unknown', async () => {
