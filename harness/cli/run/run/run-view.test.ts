@@ -95,7 +95,7 @@ test(
     terminal.type('p');
     await terminal.waitForScreen('‖ workload paused');
     // Wait until the pause has lasted long enough to appear in the chart.
-    await terminal.waitForScreen(/faults +.*‖/);
+    await terminal.waitForScreen(/^ faults +.*·/m);
     terminal.type('p');
     await terminal.waitForScreen('workload resumed');
 

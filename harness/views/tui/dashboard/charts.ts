@@ -79,7 +79,7 @@ function columnStyle({ isPaused }: PerSecondSample, faults: readonly FaultView[]
   return isPaused ? 'dim' : 'chart';
 }
 
-/** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. */
+/** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. Dots mark a paused workload. */
 function laneLines(
   { faults, plan }: DashboardState,
   slices: readonly ChartColumn[],
@@ -106,7 +106,8 @@ function faultRow(
   const text = slices.map((slice) => {
     const active = faultsOf(slice);
     if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
-    return active.length === 0 ? ' ' : faultSymbol(active[0]!);
+    if (active.length === 0) return slice.second.isPaused ? '·' : ' ';
+    return faultSymbol(active[0]!);
   });
   return [cell(` ${name}`, LABEL_WIDTH, 'title'), span(text.join(''), 'fault')];
 }
