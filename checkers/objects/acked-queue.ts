@@ -56,7 +56,7 @@ class AckedQueueJudge implements ObjectJudge {
   /** The invocations of receives, in order. */
   readonly #receives: Op[] = [];
   readonly #openReceives = new Set<number>();
-  /** The latest completion of a receive of unknown outcome. */
+  /** The last `receive` that ended as `info`, and so may have taken a message that no client saw. */
   #lastDoubt: Op | undefined;
   /** Of the receives that found nothing, the one that began last. */
   #lastEmpty: Op | undefined;

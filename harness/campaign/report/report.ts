@@ -45,7 +45,7 @@ export interface TestsReport {
   readonly folder: string;
   /** The number of runs that were asked for. Absent if only time limited it, and after `merge`. */
   readonly total?: number | undefined;
-  /** Sentences about what was not tested. */
+  /** Warnings for the summary, such as which tests were skipped. */
   readonly notes: readonly string[];
   /** The same about holds. */
   readonly holdNotes: readonly string[];

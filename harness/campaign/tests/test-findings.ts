@@ -19,7 +19,7 @@ export interface ListedFinding {
 
 const firstSeedOf = ({ failures }: FailureGroup): number => failures[0]?.seed ?? 0;
 
-/** The most frequent comes first, except that other crashes in the output follow what failed the run. */
+/** Returns the findings by frequency. Crash reports that did not cause a failure come last. */
 export function testFindings({ failures, known = [] }: CampaignReport): readonly TestFinding[] {
   return [
     ...failures.map((group) => ({ ...group, isKnown: false })),

@@ -124,7 +124,7 @@ function executableAt(index: number): Translator {
   };
 }
 
-/** The buffer and its size follow the path. */
+/** Translates `readlink` and `readlinkat`, whose two arguments after the path are the buffer and its size. */
 function linkReader(position: PathPosition): Translator {
   const translate = pathsAt(position);
   return (thread, world): Translation | undefined => {
