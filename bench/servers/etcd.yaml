@@ -1,0 +1,3 @@
+extends: ./load.yaml
+name: etcd
+system: { name: etcd, nodes: 3 }
