@@ -38,6 +38,8 @@ export interface Architecture {
   readonly seccompId: number;
   /** The names of the system calls from number 0 on. Those from 424 on are the same everywhere. */
   readonly syscallNames: string;
+  /** Calls that have a handler but exist only on other processors, as `open` and `fork` do for arm64. */
+  readonly absentSyscalls: readonly string[];
   readonly stat: Offsets<
     | 'size'
     | 'device'
@@ -61,8 +63,14 @@ export interface Architecture {
   readonly syscallInstruction: Buffer;
   /** Without randomization: the ends of the stack and of other mappings, and the start of a position-independent program. */
   readonly layout: Offsets<'stackTop' | 'mappingsTop' | 'programBase'>;
-  /** The byte that traps, and how far after it the thread then stands. */
-  readonly breakpoint: Offsets<'byte' | 'length'>;
+  /** The instruction that traps, how far after its start the thread then stands, and the signal's `si_code`. */
+  readonly breakpoint: {
+    readonly instruction: Buffer;
+    readonly advance: number;
+    readonly signalCode: number;
+  };
+  /** The position of the argument of `clone` that receives the child's id in the child. */
+  readonly cloneChildIdArgument: number;
 
   readonly code: {
     /** Decodes `size` bytes that are loaded at `address`. Returns undefined if they are not whole instructions. */
@@ -136,6 +144,13 @@ type RunCall = (name: string, first: number, second: number) => number;
 
 /** Operations that make system calls, so only the tracer's process can load them. */
 export interface Processor {
+  /** Each fills a buffer of `Architecture.registerBytes`, and returns a negative error number if the thread is not stopped. */
+  readRegisters(tid: number, into: NodeJS.TypedArray): number;
+  readFloatRegisters(tid: number, into: NodeJS.TypedArray): number;
+  writeRegisters(tid: number, from: NodeJS.TypedArray): void;
+  /** `index` is one of `Architecture.registers`. */
+  readRegister(tid: number, index: number): number;
+  writeRegister(tid: number, index: number, value: number): void;
   /** Call with the registers loaded. */
   runs64BitCode(thread: StoppedThread): boolean;
   /** Each makes an instruction fault in a thread and its future children: the cycle counter's, and that which describes the processor. */

@@ -67,7 +67,8 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
   if (version < 2 || version > 5) throw new RangeError('unknown version');
   if (version === 5) cursor.offset += 2; // sizes of addresses and segment selectors
   const program = cursor.integer(4) + cursor.offset;
-  cursor.offset += version >= 4 ? 2 : 1; // lengths of instructions, which are 1 on x86-64
+  const instructionSize = cursor.byte();
+  if (version >= 4) cursor.offset++; // operations per instruction
   const startsAsStatement = cursor.byte() !== 0;
   const [lineBase, lineRange, firstSpecial] = [cursor.integer(1, true), cursor.byte(), cursor.byte()];
   const operandCounts = Array.from({ length: firstSpecial - 1 }, () => cursor.byte());
@@ -81,7 +82,7 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
   while (cursor.offset < cursor.bytes.length) {
     const op = cursor.byte();
     if (op >= firstSpecial) {
-      address += Math.floor((op - firstSpecial) / lineRange);
+      address += instructionSize * Math.floor((op - firstSpecial) / lineRange);
       line += lineBase + ((op - firstSpecial) % lineRange);
       add(isStatement);
     } else if (op === LINE_OPCODES.extended) {
@@ -95,11 +96,12 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
       }
       cursor.offset = next;
     } else if (op === LINE_OPCODES.copy) add(isStatement);
-    else if (op === LINE_OPCODES.pc) address += cursor.varint();
+    else if (op === LINE_OPCODES.pc) address += instructionSize * cursor.varint();
     else if (op === LINE_OPCODES.line) line += signedVarint(cursor);
     else if (op === LINE_OPCODES.file) file = cursor.varint();
     else if (op === LINE_OPCODES.statement) isStatement = !isStatement;
-    else if (op === LINE_OPCODES.constPc) address += Math.floor((255 - firstSpecial) / lineRange);
+    else if (op === LINE_OPCODES.constPc)
+      address += instructionSize * Math.floor((255 - firstSpecial) / lineRange);
     else if (op === LINE_OPCODES.fixedPc) address += cursor.integer(2);
     else for (let left = operandCounts[op - 1]!; left > 0; left--) cursor.varint();
   }

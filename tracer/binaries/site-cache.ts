@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, wri
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { arch } from '../arch/index.ts';
 import type { Sites } from './sites.ts';
 
 /** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
@@ -11,7 +12,7 @@ const CACHE_VERSION = 5;
 /** The oldest entries are removed when the cache grows beyond this many bytes. */
 const MAX_CACHE_BYTES = 256 * 1024 * 1024;
 /** An entry is a checksum, followed by its body. For sites, that is the three arrays. */
-const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 6];
+const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 5 + arch.breakpoint.instruction.length];
 
 export function siteCacheFolder(): string {
   return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'sites');

@@ -31,7 +31,7 @@ export const SITE_FLAGS = {
 export interface Sites {
   readonly addresses: Uint32Array;
   readonly flags: Uint8Array;
-  /** The first byte of the instruction, which a breakpoint replaces. */
+  /** The bytes that a breakpoint replaces. An element is as long as `arch.breakpoint.instruction`. */
   readonly bytes: Uint8Array;
 }
 
@@ -65,10 +65,13 @@ export function findSites(file: ElfFile): Sites {
     );
   });
   const sites = found.filter((_, index) => !containsData.has(index)).flat();
+  const size = arch.breakpoint.instruction.length;
   return {
     addresses: Uint32Array.from(sites, ([address]) => address),
     flags: Uint8Array.from(sites, ([, flags]) => flags),
-    bytes: Uint8Array.from(sites, ([address]) => byteAt(file, address)),
+    bytes: new Uint8Array(sites.length * size).map((_, at) =>
+      byteAt(file, sites[Math.floor(at / size)]![0] + (at % size)),
+    ),
   };
 }
 

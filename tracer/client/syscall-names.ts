@@ -9,6 +9,8 @@ quotactl_fd landlock_create_ruleset landlock_add_rule landlock_restrict_self mem
 futex_waitv set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_wake futex_wait futex_requeue
 statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal`;
 const FIRST_HIGH_CALL_NUMBER = 424;
+/** Calls that this processor lacks get numbers that no program uses, so their handlers never run. */
+const FIRST_ABSENT_CALL_NUMBER = 0x7000;
 
 const assignCallNumbers = (list: string, start: number): [string, number][] =>
   splitWords(list).map((name, index) => [name, start + index]);
@@ -16,6 +18,7 @@ const assignCallNumbers = (list: string, start: number): [string, number][] =>
 const CALL_NUMBERS = new Map([
   ...assignCallNumbers(arch.syscallNames, 0),
   ...assignCallNumbers(HIGH_CALL_NAMES, FIRST_HIGH_CALL_NUMBER),
+  ...arch.absentSyscalls.map((name, index) => [name, FIRST_ABSENT_CALL_NUMBER + index] as const),
 ]);
 const NAMES_BY_NUMBER = new Map([...CALL_NUMBERS].map(([name, number]) => [number, name]));
 

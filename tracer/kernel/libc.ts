@@ -32,13 +32,29 @@ function createSyscallBinding<Shape extends string>(
   };
 }
 
+/** For a call that some processors lack, and that the C library then replaces by a newer one. */
+function createLibraryBinding<Shape extends string>(
+  name: string,
+  shape: Shape,
+): (...args: ArgumentTypes<Shape>) => number {
+  const call = libc.func(
+    name,
+    'int',
+    [...shape].map((letter) => C_TYPE_BY_LETTER[letter]!),
+  );
+  return (...args) => {
+    const result = call(...(args as unknown[]));
+    return result === -1 ? -koffi.errno() : result;
+  };
+}
+
 export const sys = {
   faccessat: createSyscallBinding('faccessat', 'npn'),
   bind: createSyscallBinding('bind', 'npn'),
   chroot: createSyscallBinding('chroot', 's'),
   close: createSyscallBinding('close', 'n'),
   connect: createSyscallBinding('connect', 'npn'),
-  dup2: createSyscallBinding('dup2', 'nn'),
+  dup2: createLibraryBinding('dup2', 'nn'),
   epollCtl: createSyscallBinding('epoll_ctl', 'nnnp'),
   fcntl: createSyscallBinding('fcntl', 'nnn'),
   flock: createSyscallBinding('flock', 'nn'),
@@ -70,7 +86,7 @@ export const sys = {
   pidfdGetfd: createSyscallBinding('pidfd_getfd', 'nnn'),
   pidfdOpen: createSyscallBinding('pidfd_open', 'nn'),
   pipe: createSyscallBinding('pipe2', 'pn'),
-  poll: createSyscallBinding('poll', 'pnn'),
+  poll: createLibraryBinding('poll', 'pnn'),
   prctl: createSyscallBinding('prctl', 'nn'),
   pread: createSyscallBinding('pread64', 'npnn'),
   prlimit: createSyscallBinding('prlimit64', 'nnpp'),

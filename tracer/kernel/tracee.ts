@@ -10,8 +10,6 @@ const PTRACE = {
   cont: 7,
   singleStep: 9,
   interrupt: 0x4207,
-  getRegs: 12,
-  setRegs: 13,
   syscall: 24,
   eventMessage: 0x4201,
 } as const;
@@ -24,8 +22,8 @@ const READ = syscallNumber('read');
 const CLONE_FLAGS = { sharesMemory: 0x100, setsParentTid: 0x100000, setsChildTid: 0x1000000 } as const;
 /** Offsets in `clone_args`. */
 const CLONE_ARGS = { childTid: 16, parentTid: 24, size: 32 } as const;
-/** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after a breakpoint. */
-const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
+/** Values of `si_code` for SIGTRAP: after a single step, and after one over a system call. */
+const [TRAP_TRACE, TRAP_BRKPT] = [2, 1];
 const SYSCALL_LENGTH = arch.syscallInstruction.length;
 const TWO_TO_THE_32 = 2 ** 32;
 
@@ -90,11 +88,11 @@ export class Tracee {
   }
 
   loadRegisters(): void {
-    sys.ptraceData(PTRACE.getRegs, this.tid, 0, this.#registers);
+    processor.readRegisters(this.tid, this.#registers);
   }
 
   storeRegisters(): void {
-    sys.ptraceData(PTRACE.setRegs, this.tid, 0, this.#registers);
+    processor.writeRegisters(this.tid, this.#registers);
   }
 
   /** Runs the thread until its next stop, and returns the wait status. See `ThreadStopWaiter.nextStatus` for the options. */
@@ -157,7 +155,7 @@ export class Tracee {
 
   /** Returns whether the SIGTRAP at which the thread has stopped comes from a breakpoint. */
   hasTrapped(): boolean {
-    return this.#signalCode() === SI_KERNEL;
+    return this.#signalCode() === arch.breakpoint.signalCode;
   }
 
   /** Returns the current registers as a string. */
@@ -194,7 +192,7 @@ export class Tracee {
         parentTid: args ? readLong(args, CLONE_ARGS.parentTid) : this.arg(2),
       }),
       ...((flags & CLONE_FLAGS.setsChildTid) !== 0 && {
-        childTid: args ? readLong(args, CLONE_ARGS.childTid) : this.arg(3),
+        childTid: args ? readLong(args, CLONE_ARGS.childTid) : this.arg(arch.cloneChildIdArgument),
       }),
     };
   }

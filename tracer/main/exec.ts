@@ -20,6 +20,7 @@ import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
 
+const AT_FDCWD = -100;
 const AT_BASE = 7;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
@@ -73,7 +74,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
 export function mapClock(thread: Thread, inject: InjectCall, file: string): void {
   const path = thread.register(REGISTER.sp) - 512;
   thread.memory.write(path, Buffer.from(`${file}\0`));
-  const fd = inject('open', path, constants.O_RDWR, 0);
+  const fd = inject('openat', AT_FDCWD, path, constants.O_RDWR);
   const address = inject(
     'mmap',
     SHARED_ADDRESS,

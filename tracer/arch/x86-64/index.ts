@@ -16,6 +16,7 @@ export const x86_64: Architecture = {
   elfMachine: 62,
   seccompId: 0xc000003e,
   syscallNames: SYSCALL_NAMES,
+  absentSyscalls: [],
   stat: STAT,
   registers: {
     pc: rip,
@@ -30,7 +31,8 @@ export const x86_64: Architecture = {
   registerBytes: { general: 216, float: 512 },
   layout: { stackTop: 0x7fff_ffff_f000, mappingsTop: 0x7fff_f7ff_f000, programBase: 0x5555_5555_4000 },
   syscallInstruction: Buffer.from('0f05', 'hex'),
-  breakpoint: { byte: 0xcc, length: 1 },
+  breakpoint: { instruction: Buffer.of(0xcc), advance: 1, signalCode: 0x80 },
+  cloneChildIdArgument: 3,
   code: { decode, isLibraryStub, setsFramePointer, findUnrepeatable, trapFor },
   stacks: { dwarf: { sp: 7, fp: 6 }, redZone: 128, interruptedStackPointers, goroutineRegisters },
   clock,

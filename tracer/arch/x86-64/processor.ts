@@ -1,5 +1,6 @@
 import type { Processor, StoppedThread } from '../architecture.ts';
 import { emulate } from './emulation.ts';
+import { peekUser, pokeUser, readFloatRegisters, readRegisters, writeRegisters } from './ptrace.ts';
 import { REGISTERS } from './registers.ts';
 import { ARCH_SET_CPUID, PR_SET_TSC, PR_TSC_SIGSEGV, renewTraps, suspendTraps, withTraps } from './traps.ts';
 import { setWatches, takeWatchHits } from './watchpoints.ts';
@@ -8,6 +9,11 @@ const CODE_SEGMENT_64 = 0x33;
 const TRAP_FLAG = 0x100;
 
 export const x86_64Processor: Processor = {
+  readRegisters,
+  readFloatRegisters,
+  writeRegisters,
+  readRegister: peekUser,
+  writeRegister: pokeUser,
   runs64BitCode: (thread) => thread.register(REGISTERS.cs) === CODE_SEGMENT_64,
   trapCounter: (run) => run('prctl', PR_SET_TSC, PR_TSC_SIGSEGV),
   // Has no effect on a processor whose `cpuid` cannot fault.

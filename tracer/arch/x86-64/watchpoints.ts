@@ -1,5 +1,5 @@
 /** The debug registers. */
-import { peekUser, pokeUser } from '../../kernel/registers.ts';
+import { peekUser, pokeUser } from './ptrace.ts';
 import type { Watch } from '../architecture.ts';
 
 /** Indices in `struct user`. */

@@ -8,13 +8,13 @@ import type { BytePath } from '../../client/files/protocol.ts';
 import { CallError, errno } from '../../kernel/libc.ts';
 import { linkOfDescriptor, type FileView } from '../../view/file-view.ts';
 import type { Entry } from '../../view/folder.ts';
-import { checkAccess, cString, statusOf } from '../../view/native.ts';
+import { AT_FDCWD, checkAccess, cString, statusOf } from '../../view/native.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { FCNTL, SET_ATTRIBUTE_IOCTLS } from '../lists.ts';
 import { isOwner, SLOTS, type Interceptor, type InterceptorTable } from './redirection.ts';
 
-const [OPEN, LSEEK, DUP3, CLOSE] = ['open', 'lseek', 'dup3', 'close'].map(syscallNumber);
+const [OPENAT, LSEEK, DUP3, CLOSE] = ['openat', 'lseek', 'dup3', 'close'].map(syscallNumber);
 const O_CLOEXEC = 0x80000;
 const LOCK_COMMANDS: readonly number[] = [
   FCNTL.testLock,
@@ -79,7 +79,7 @@ function reopen(thread: Thread, { clock }: World, fd: number, source: BytePath):
     parseInt(/^flags:\s*(\d+)/m.exec(info)![1]!, 8),
   ];
   const path = clock.placeInSharedPage(cString(source), SLOTS[0]);
-  const opened = thread.execute({ 0: path, 1: flags, 2: 0 }, OPEN);
+  const opened = thread.execute({ 0: AT_FDCWD, 1: path, 2: flags, 3: 0 }, OPENAT);
   if (opened < 0) return opened;
   if (position > 0) thread.execute({ 0: opened, 1: position, 2: 0 }, LSEEK);
   thread.process.descriptors.forget(fd);

@@ -64,7 +64,7 @@ export class Breakpoints {
     const space = isTrap(status, 0) ? this.#addressSpaces.get(thread.process) : undefined;
     if (space === undefined || !thread.hasTrapped()) return false;
     thread.loadRegisters();
-    const address = thread.register(REGISTER.pc) - arch.breakpoint.length;
+    const address = thread.register(REGISTER.pc) - arch.breakpoint.advance;
     const found = space.siteAt(address);
     if (found === undefined) return false;
     thread.setRegister(REGISTER.pc, address);
@@ -101,10 +101,10 @@ export class Breakpoints {
     return isTrap(status, 0) && thread.hasStepped() ? undefined : status;
   }
 
-  /** Returns the program's own byte at an address, if a breakpoint may have replaced it. */
-  originalByte(process: Process, address: number): number | undefined {
+  /** Returns the program's own bytes at an address, if a breakpoint may have replaced them. */
+  originalBytes(process: Process, address: number): Uint8Array | undefined {
     const found = this.#addressSpaces.get(process)?.siteAt(address);
-    return found?.file.binary.sites.bytes[found.site];
+    return found?.file.originalBytes(found.site);
   }
 
   /** Between `vfork` and `exec`, a child runs in the memory of its parent, which waits for it. */

@@ -3,7 +3,8 @@ import { arch } from '../../arch/index.ts';
 import type { Binary } from '../../binaries/binary.ts';
 import type { Memory } from '../../kernel/memory.ts';
 
-const BREAKPOINT = arch.breakpoint.byte;
+const BREAKPOINT = arch.breakpoint.instruction;
+const SIZE = BREAKPOINT.length;
 /** Sites that are closer than this are patched with one read and one write. */
 const MAX_SITE_GAP_BYTES = 4096;
 
@@ -57,14 +58,14 @@ export class LoadedFile {
       this.#ownersBySite[site]! |= owner;
     }
     this.#sitesByOwner.set(owner, [...sites.keys()]);
-    this.#patchByte(memory, Uint32Array.from(changed).sort());
+    this.#patch(memory, Uint32Array.from(changed).sort());
   }
 
   /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
   add(memory: Memory, owner: number, sites: Uint32Array): void {
     this.#ownerBits |= owner;
     for (let index = 0; index < sites.length; index++) this.#ownersBySite[sites[index]!]! |= owner;
-    this.#patchByte(memory, sites);
+    this.#patch(memory, sites);
   }
 
   wasAddedBy(owner: number): boolean {
@@ -73,7 +74,7 @@ export class LoadedFile {
 
   /** Undoes `add` for some sites. The file must still be mapped. */
   removeAll(memory: Memory, owner: number, sites: readonly number[]): void {
-    this.#patchByte(memory, Uint32Array.from(sites.filter((site) => this.#removeOwner(site, owner))).sort());
+    this.#patch(memory, Uint32Array.from(sites.filter((site) => this.#removeOwner(site, owner))).sort());
   }
 
   /** Removes a breakpoint that a thread has just hit, unless another probe wants it. */
@@ -81,14 +82,18 @@ export class LoadedFile {
     if (this.#removeOwner(site, owner)) this.restore(memory, site);
   }
 
-  /** Writes the instruction's own byte, which lets a thread pass the site. */
+  originalBytes(site: number): Uint8Array {
+    return this.binary.sites.bytes.subarray(site * SIZE, (site + 1) * SIZE);
+  }
+
+  /** Writes the instruction's own bytes, which lets a thread pass the site. */
   restore(memory: Memory, site: number): void {
-    memory.write(this.addressOf(site), this.binary.sites.bytes.subarray(site, site + 1));
+    memory.write(this.addressOf(site), this.originalBytes(site));
   }
 
   /** Undoes `restore`. */
   rearm(memory: Memory, site: number): void {
-    memory.write(this.addressOf(site), Uint8Array.of(BREAKPOINT));
+    memory.write(this.addressOf(site), BREAKPOINT);
   }
 
   /** Returns whether `owner` was the site's last owner. */
@@ -98,22 +103,28 @@ export class LoadedFile {
     return owners === owner;
   }
 
-  /** Leaves alone a byte that the program has changed itself. */
-  #patchByte(memory: Memory, sites: Uint32Array): void {
+  /** Leaves alone an instruction that the program has changed itself. */
+  #patch(memory: Memory, sites: Uint32Array): void {
     const { addresses, bytes } = this.binary.sites;
     for (let first = 0, end = 1; first < sites.length; first = end++) {
       while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP_BYTES)
         end++;
       const start = addresses[sites[first]!]!;
-      const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + 1);
+      const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + SIZE);
       for (let index = first; index < end; index++) {
         const site = sites[index]!;
         const at = addresses[site]! - start;
-        if (code[at] === BREAKPOINT || code[at] === bytes[site])
-          code[at] = this.#ownersBySite[site] === 0 ? bytes[site]! : BREAKPOINT;
+        if (isSameCode(code, at, BREAKPOINT, 0) || isSameCode(code, at, bytes, site * SIZE))
+          for (let byte = 0; byte < SIZE; byte++)
+            code[at + byte] = this.#ownersBySite[site] === 0 ? bytes[site * SIZE + byte]! : BREAKPOINT[byte]!;
         else this.#ownersBySite[site] = 0;
       }
       memory.write(this.base + start, code);
     }
   }
+}
+
+function isSameCode(one: Uint8Array, at: number, other: Uint8Array, otherAt: number): boolean {
+  for (let byte = 0; byte < SIZE; byte++) if (one[at + byte] !== other[otherAt + byte]) return false;
+  return true;
 }

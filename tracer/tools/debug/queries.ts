@@ -9,7 +9,7 @@ import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import type { Programs } from './programs.ts';
 
-const BREAKPOINT = arch.breakpoint.byte;
+const BREAKPOINT = arch.breakpoint.instruction;
 /** The debugger knows one process id for all debugged processes. */
 const PROC_FILE_PATTERN = /^\/proc\/(?:self|\d+)(?:\/task\/\d+)?\/(auxv|maps|smaps|cmdline|stat|status)$/;
 
@@ -43,7 +43,7 @@ export function createQueries(
     memory: ifAlive(({ memory, process }, address: number, length: number) => {
       const bytes = memory.read(address, length);
       for (let at = -1; (at = bytes.indexOf(BREAKPOINT, at + 1)) >= 0;)
-        bytes[at] = breakpoints.originalByte(process, address + at) ?? BREAKPOINT;
+        bytes.set(breakpoints.originalBytes(process, address + at) ?? BREAKPOINT, at);
       return bytes.toString('base64');
     }),
     code: ifAlive(({ tid }) => mappingsOf(tid).filter(isCode)),

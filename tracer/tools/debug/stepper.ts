@@ -8,14 +8,14 @@ import type { WatchedRange } from '../../client/debug-protocol.ts';
 import { signals } from '../../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../../kernel/maps.ts';
 import { Memory } from '../../kernel/memory.ts';
-import { peekUser, pokeUser, signalInfo } from '../../kernel/registers.ts';
+import { signalInfo } from '../../kernel/registers.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal } from '../../kernel/stops.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { BusyThreadHandler } from '../../schedule/tool.ts';
 import type { Process, Thread } from '../../world/thread.ts';
 import { Watchpoints } from './watchpoints.ts';
 
-const BREAKPOINT = Uint8Array.of(arch.breakpoint.byte);
+const BREAKPOINT = arch.breakpoint.instruction;
 /** Values of `si_code`: after a step over a system call, a step, a watchpoint, and a step into a signal handler. */
 const DEBUG_TRAPS = [1, 2, 4, 5];
 const CLONE_EVENTS: readonly number[] = [PTRACE_EVENT.fork, PTRACE_EVENT.vfork, PTRACE_EVENT.clone];
@@ -40,7 +40,7 @@ export interface StepperOwner {
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
-const readInstructionPointer = ({ tid }: Thread): number => peekUser(tid, REGISTER.pc);
+const readInstructionPointer = ({ tid }: Thread): number => processor.readRegister(tid, REGISTER.pc);
 
 export class Stepper {
   readonly #owner: StepperOwner;
@@ -117,9 +117,12 @@ export class Stepper {
   #run(thread: Thread, breakpoints: ReadonlySet<number>, resume: () => number): number | undefined {
     const { memory } = thread;
     const originals = new Map(
-      this.#breakpointsInCode(thread, breakpoints).map((address) => [address, memory.read(address, 1)]),
+      this.#breakpointsInCode(thread, breakpoints).map((address) => [
+        address,
+        memory.read(address, BREAKPOINT.length),
+      ]),
     );
-    const restore = (to: Memory): void => originals.forEach((byte, address) => to.write(address, byte));
+    const restore = (to: Memory): void => originals.forEach((bytes, address) => to.write(address, bytes));
     for (const address of originals.keys()) memory.write(address, BREAKPOINT);
     [this.#reportedAddress, this.#isReturning] = [undefined, false];
     let status: number;
@@ -136,9 +139,10 @@ export class Stepper {
     }
     if (!isTrap(status)) return status;
     if (thread.hasTrapped()) {
-      const address = readInstructionPointer(thread) - arch.breakpoint.length;
-      if ((originals.get(address)?.[0] ?? BREAKPOINT[0]) === BREAKPOINT[0]) return status;
-      pokeUser(thread.tid, REGISTER.pc, address);
+      const address = readInstructionPointer(thread) - arch.breakpoint.advance;
+      const original = originals.get(address);
+      if (!original?.length || original.equals(BREAKPOINT)) return status;
+      processor.writeRegister(thread.tid, REGISTER.pc, address);
       this.#handleArrival(thread, false, []);
       return undefined;
     }
@@ -156,7 +160,8 @@ export class Stepper {
     defers = false,
   ): void {
     const address = readInstructionPointer(thread);
-    const isDeferred = defers && !isInstruction && thread.memory.read(address, 1)[0] === BREAKPOINT[0];
+    const isDeferred =
+      defers && !isInstruction && thread.memory.read(address, BREAKPOINT.length).equals(BREAKPOINT);
     this.#reportedAddress = isDeferred ? undefined : address;
     this.#owner.onEvent(thread, { address: this.#reportedAddress, isInstruction, watches });
   }

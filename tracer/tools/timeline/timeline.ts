@@ -8,7 +8,6 @@ import { syscallName } from '../../client/syscall-names.ts';
 import { TIMELINE_FILE, type EntryDetails, type EntryOrigin } from '../../client/timeline-entry.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import { readLong } from '../../kernel/memory.ts';
-import { peekUser } from '../../kernel/registers.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP } from '../../kernel/stops.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { BusyThreadHandler, ThreadResumingTool } from '../../schedule/tool.ts';
@@ -17,6 +16,7 @@ import { signalName } from '../../world/signals.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { captureSyscallArguments } from './arguments.ts';
+import { processor } from '../../arch/processor.ts';
 
 const GET_SYSCALL_INFO = 0x420e;
 /** Offsets in `ptrace_syscall_info`, its size, and the kind of stop at the exit of a call. */
@@ -78,7 +78,11 @@ export class Timeline implements ThreadResumingTool {
     this.#step = this.#world.log.steps + 1;
     // The tracer has run the call itself, so the kernel reports no exit.
     if (thread.position === 'after')
-      this.#recordReturn(thread, peekUser(tid, REGISTER.pc), peekUser(tid, REGISTER.result));
+      this.#recordReturn(
+        thread,
+        processor.readRegister(tid, REGISTER.pc),
+        processor.readRegister(tid, REGISTER.result),
+      );
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
