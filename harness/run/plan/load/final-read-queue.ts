@@ -4,6 +4,8 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 
 /** The pause after a failed read, which avoids a busy loop against a system that fails immediately. */
 const RETRY_PAUSE_MS = 20;
+/** The pause grows to this share of the round so far. Thousands of futile requests would cost more than the rest of the run. */
+const BACKOFF_SHARE = 0.25;
 const FIRST_BACKOFF_MS = 25;
 const MAX_PAUSE_MS = 1000;
 
@@ -11,6 +13,7 @@ export class FinalReadQueue {
   readonly #timeline: Timeline;
   readonly #onDue: () => void;
   #dueReads: Invocation[] = [];
+  #startTime = 0;
   /** The deadline for repeating an incomplete read. */
   #deadline = 0;
   /** The deadline for retrying a failed read, which may be later. */
@@ -27,7 +30,8 @@ export class FinalReadQueue {
   /** Starts a round of reads. Failed reads are retried for at most `limit` ms, and slowly after `timeout` ms. */
   begin(reads: Invocation[], timeout: number, limit: number): void {
     this.#dueReads = reads;
-    this.#deadline = this.#timeline.now() + timeout;
+    this.#startTime = this.#timeline.now();
+    this.#deadline = this.#startTime + timeout;
     this.#retryDeadline = this.#deadline - timeout + limit;
   }
 
@@ -53,8 +57,16 @@ export class FinalReadQueue {
   }
 
   /** Returns how long a client waits after a failed read, ms. It need not wait long if no retry follows. */
-  pauseAfterFailure(willRetry: boolean): number {
-    return willRetry && this.#timeline.now() >= this.#deadline ? MAX_PAUSE_MS : RETRY_PAUSE_MS;
+  pauseAfterFailure(willRetry: boolean, clients: number): number {
+    if (!willRetry) return RETRY_PAUSE_MS;
+    const now = this.#timeline.now();
+    if (now >= this.#deadline) return MAX_PAUSE_MS;
+    // A simulation must reproduce the histories of earlier releases.
+    if (this.#timeline.isVirtual) return RETRY_PAUSE_MS;
+    const backoff = Math.min((now - this.#startTime) * BACKOFF_SHARE, MAX_PAUSE_MS, this.#deadline - now);
+    // Every read gets its turn within that time, so unreadable keys do not keep the clients from the others.
+    const readsPerClient = Math.max(1, this.#dueReads.length / clients);
+    return Math.max(RETRY_PAUSE_MS, Math.ceil(backoff / readsPerClient));
   }
 
   /** Repeats an incomplete read with exponential backoff, until the deadline. */

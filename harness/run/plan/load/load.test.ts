@@ -238,6 +238,18 @@ test('final reads that are still unanswered at the time limit are reported to th
   load.close();
 });
 
+test('final reads back off during a long outage, and still see a recovery just before the time limit', async () => {
+  const recovery = performance.now() + 14_990;
+  const load = loadOf((_, done) =>
+    done(performance.now() < recovery ? { type: 'fail' } : { type: 'ok', value: null }),
+  );
+  const unanswered = load.finalReads(15_000);
+  await vi.advanceTimersByTimeAsync(15_100);
+  expect(await unanswered).toEqual([]);
+  load.close();
+  expect(invocationsOf(recordedOps()).length).toBeLessThan(400);
+});
+
 test('draining the load waits for pending operations and starts no new ones', async () => {
   const load = loadOf(completeAfter(300, { type: 'ok', value: null }), { rate: Infinity });
   load.start();

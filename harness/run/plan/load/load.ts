@@ -243,7 +243,7 @@ export class Load {
     if (isFinalRead && completion.type !== 'ok') {
       this.#finalReads.retryFailed(invocation);
       if (this.#finalReads.isExpired) this.#phase = 'draining';
-      const pause = this.#finalReads.pauseAfterFailure(this.#phase === 'final');
+      const pause = this.#finalReads.pauseAfterFailure(this.#phase === 'final', this.#options.clients);
       this.#options.timeline.setTimer(pause, () => this.#pool.release(worker));
       return;
     }
