@@ -1,4 +1,5 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { enableTracerReuse } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
@@ -67,6 +68,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const run = (candidate: Plan): Promise<TrialRun> =>
     trial.run(withStoredWeights(candidate, catalogue), { signal, ...keptRuns.prepareNextRun() });
   let result: FailingRun | undefined;
+  const closeTracers = enableTracerReuse();
   try {
     const failing = prepareForShrinking(plan, resolveExecutionMode(plan).ordersMessages);
     const [expectedSignature] = plan.expectedFindings ?? [];
@@ -111,6 +113,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       elapsedMs: elapsed(),
     };
   } finally {
+    await closeTracers();
     keptRuns.removeAllBut(result);
   }
 }
