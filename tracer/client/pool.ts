@@ -45,6 +45,7 @@ export class Lease {
     for (const lease of idleLeases) {
       if (lease.#key !== key) continue;
       idleLeases.delete(lease);
+      await lease.tracer.processor.moveIfCrowded();
       if (lease.tracer.isReusable) return lease;
     }
     return new Lease(await TracerProcess.start(setup), key);

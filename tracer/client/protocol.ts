@@ -66,7 +66,6 @@ export interface FolderAlias {
 
 /** What the tracer's process is started with. */
 export interface TracerStart {
-  readonly cpu: number;
   readonly alias?: FolderAlias | undefined;
   readonly isolation: Isolation;
   /** Where the tracer may create a folder of its own if it cannot mount. The folder is removed even if the harness is killed. */
@@ -79,6 +78,8 @@ export interface TracerRequest {
   readonly options: TracerOptions;
   /** When the harness made the request, in ms since 1970. A new tracer reads it much later than a running one. */
   readonly startedAt: number;
+  /** The real processor that the run uses. */
+  readonly cpu: number;
   /** Whether to write `CALLS_FILE`. */
   readonly logsCalls: boolean;
 }

@@ -9,7 +9,7 @@ import { builtModule } from '../../platform/node/built.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
 import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
 import { isolatedCommand, machineIsolation } from '../../platform/sandbox/isolation.ts';
-import { claimProcessor, type ProcessorClaim } from './processor.ts';
+import { ProcessorClaim } from './processor.ts';
 import {
   IPC_FILE,
   REQUEST_FD,
@@ -48,6 +48,7 @@ export class TracerProcess {
   readonly output: readonly Readable[];
   /** Resolves with the exit code or signal, as text, when all processes in the sandbox have ended. */
   readonly whenExited: Promise<string>;
+  readonly processor: ProcessorClaim;
   /** False once the tracer has ended, or has reported that it cannot return to its first state. */
   isReusable = true;
   hasDriver = false;
@@ -56,16 +57,17 @@ export class TracerProcess {
   #onReply: (reply: TracerReply | undefined) => void = () => undefined;
 
   static async start(setup: TracerSetup): Promise<TracerProcess> {
-    return new TracerProcess(setup, await claimProcessor());
+    return new TracerProcess(setup, await ProcessorClaim.acquire());
   }
 
-  private constructor({ cwd, env, alias, use }: TracerSetup, { cpu, release }: ProcessorClaim) {
+  private constructor({ cwd, env, alias, use }: TracerSetup, processor: ProcessorClaim) {
+    this.processor = processor;
     this.#mainScript = fileURLToPath(builtModule(import.meta.url, '../main/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
     const isolation = machineIsolation();
     const scratch = `/tmp/.faultline-${randomBytes(6).toString('hex')}`;
-    const start: TracerStart = { cpu, alias, isolation, scratch };
+    const start: TracerStart = { alias, isolation, scratch };
     const tracer = [process.execPath, ...TRACER_FLAGS, this.#mainScript, JSON.stringify(start)];
     const [program = '', ...args] = [
       ...(isolation.mounts ? [] : ['sh', '-c', REMOVE_SCRATCH_SCRIPT, scratch]),
@@ -90,7 +92,7 @@ export class TracerProcess {
       child.once('error', (error) => resolve(error.message));
       child.once('close', (code, signal) => resolve(signal ?? `exit code ${code}`));
     }).finally(() => {
-      release();
+      processor.release();
       this.isReusable = false;
       this.#onReply(undefined);
     });
@@ -103,12 +105,15 @@ export class TracerProcess {
       action,
       options: { ...options, visiblePaths: [...options.visiblePaths, options.folder, this.#mainScript] },
       startedAt: Date.now(),
+      cpu: this.processor.cpu,
       logsCalls: process.env[CALL_LOG_VARIABLE] === '1',
     };
     this.#requests.write(`${JSON.stringify(request)}\n`);
     const reply = await new Promise<TracerReply | undefined>((resolve) => (this.#onReply = resolve));
     this.isReusable &&= reply?.isReusable === true;
     this.hasDriver = reply?.hasDriver === true;
+    if (reply?.summary !== undefined)
+      this.processor.addRun(Date.now() - request.startedAt, reply.summary.cpuMs);
     // Output and messages were written before the reply, but to other pipes. One more poll finds them.
     await setImmediate();
     await setImmediate();

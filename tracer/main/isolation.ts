@@ -33,11 +33,7 @@ export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 
 /** Call once, inside a sandbox. */
-export function isolateTracer({ cpu, isolation, scratch }: TracerStart): void {
-  // On one processor, a switch between the tracer and a thread costs least.
-  const mask = Buffer.alloc(128);
-  mask[cpu >> 3] = 1 << (cpu & 7);
-  sys.setaffinity(0, mask.length, mask);
+export function isolateTracer({ isolation, scratch }: TracerStart): void {
   // Docker refuses this call (`Isolation.fixedAddresses`).
   sys.personality(ADDR_NO_RANDOMIZE);
   if (!isolation.mounts) mkdirSync(scratch, { mode: 0o711 });

@@ -13,6 +13,7 @@ import type { IdleDriver } from './idle-driver.ts';
 import { isolateTracer } from './isolation.ts';
 import { errno, POLLIN, POLLOUT, signals, sys } from '../kernel/libc.ts';
 import { installWatchdog } from '../kernel/stops.ts';
+import { pinToProcessor } from './pinning.ts';
 import { Run } from './run.ts';
 import { Descriptor } from '../world/descriptors.ts';
 
@@ -30,6 +31,7 @@ let idleDriver: IdleDriver | undefined;
 
 for (let request; (request = receive()) !== undefined; await setImmediate()) {
   const { action } = request;
+  pinToProcessor(request.cpu, idleDriver?.pid);
   const run = new Run(start, request, idleDriver);
   const summary = action === 'trace' ? run.trace() : undefined;
   idleDriver = action === 'trace' ? run.keepDriver() : run.startDriver();
