@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
  * Runs the `sh` blocks of a document in order, in a temporary folder. Each must exit with the code in its fence
- * (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may differ, and lines with an
- * ellipsis are ignored. A block `yaml FILE` or `js FILE` is written to that file.
+ * (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may differ, and an ellipsis
+ * stands for any text. A block `text example` is not compared. A block `yaml FILE` or `js FILE` is written to that file.
  *
  *   node .ci/tutorial.mjs docs/guides/tutorial.md
  */
@@ -28,6 +28,12 @@ const shape = (line) =>
     .replace(', #/s instead of the planned #/s', '')
     .trim();
 
+/** Returns a pattern for the shapes that match a line of the document. */
+function patternOf(line) {
+  const parts = line.split('…').map((part) => shape(part).replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}$`, 'm');
+}
+
 let folder = scratch;
 let output = '';
 let blocks = 0;
@@ -37,13 +43,13 @@ const problems = [];
 for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^\n]*)\n(.*?)^```$/gms)) {
   const [language, ...rest] = fence.split(' ');
   if (/^(yaml|js)$/.test(language) && rest[0] !== undefined) writeFileSync(join(folder, rest[0]), body);
-  if (language === 'text') {
-    const lines = new Set(output.split('\n').map(shape));
-    for (const line of body.split('\n')) {
-      if (line.trim() === '' || line.includes('…')) continue;
-      checked++;
-      if (!lines.has(shape(line))) problems.push(`not printed: ${line}`);
-    }
+  if (fence === 'text') {
+    const printed = output.split('\n').map(shape).join('\n');
+    const lines = body.split('\n').filter((line) => /[^\s…]/.test(line));
+    const missing = lines.filter((line) => !patternOf(line).test(printed));
+    checked += lines.length;
+    problems.push(...missing.map((line) => `not printed: ${line}`));
+    if (missing.length > 0) console.log(output);
   }
   if (language !== 'sh') continue;
   blocks++;
