@@ -24,7 +24,11 @@ const SHORTER = [
   [/--time-limit \d+/, '--time-limit 2 --settle 1'],
   [/--seeds \d+/, '--seeds 10'],
   [/--repeat \d+/, '--repeat 1'],
-  [/--budget \S+/, '--budget 20s'],
+  [/--budget \S+/, '--budget 3s'],
+  [/--time \d+s\b/, '--time 2s'],
+  [/^faultline shrink$/, '$& --budget 3s'],
+  // A seed that has started runs to its end, and a finding would be shrunk.
+  [/^faultline explore etcd/, '$& --time 2s --seed 1 --jobs 1 --no-shrink'],
   [/(-n|--times) \d+/, '$1 1'],
   // The folder of another run.
   [/results\/\S*\d{4}-\d\d-\d\dT[\w-]+/, 'results/latest'],
@@ -84,6 +88,7 @@ const at = (folder, command, place) => {
   const short = SHORTER.reduce((text, [long, shorter]) => text.replace(long, shorter), command);
   // Running every plan on processes takes minutes, and other steps cover it.
   const shown = /run plans\/\*/.test(short) ? `${short} --host sim` : short;
+  const start = performance.now();
   const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', shown], {
     cwd: folder,
     env,
@@ -92,6 +97,7 @@ const at = (folder, command, place) => {
     maxBuffer: 2 ** 28,
   });
   run++;
+  console.log(`${((performance.now() - start) / 1000).toFixed(1).padStart(5)} s  ${shown}`);
   if ([0, 1, 2].includes(status)) return;
   problems++;
   console.log(

@@ -27,14 +27,12 @@ for plan in "$@"; do
 done
 chmod 755 "$out"
 node "$main" init "$out/mine" --program >/dev/null
-for plan in plan bug; do
-  try "$plan.yaml of init --program" node "$main" run "$out/mine/$plan.yaml" --out "$out/results"
-done
-if [ "$(id -u)" -eq 0 ] && command -v runuser >/dev/null; then
-  mkdir -m 777 "$out/user"
-  try "the same as an ordinary user" runuser -u nobody -- node "$main" run "$out/mine/plan.yaml" --out "$out/user"
-fi
-try "a program where namespaces are refused" node "$main" run plans/real/redis.yaml --host proxies --out "$out/results"
+try "bug.yaml of init --program" node "$main" run "$out/mine/bug.yaml" --out "$out/results"
+as_user=()
+[ "$(id -u)" -ne 0 ] || as_user=(runuser -u nobody --)
+mkdir -m 777 "$out/user"
+try "plan.yaml, as an ordinary user" "${as_user[@]}" node "$main" run "$out/mine/plan.yaml" --out "$out/user"
+try "a program where namespaces are refused" node "$main" run plans/real/redis.yaml --host proxies --time 15s --out "$out/results"
 bash .ci/real-orphans.sh 2 netns || bad=1
 bash .ci/real-orphans.sh 1 proxies || bad=1
 exit $bad
