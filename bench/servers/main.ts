@@ -1,0 +1,109 @@
+/** `npm run bench -- servers`: what a deterministic seed of six real servers costs. `--help` lists the options. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { execa } from 'execa';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { measureUntraced, measureWarmSeed, type SeedCounts } from './measure.ts';
+
+const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
+/** The name of each plan in this folder, and that of its server's processes. */
+const PROGRAMS: Readonly<Record<string, string>> = {
+  etcd: 'etcd',
+  garage: 'garage',
+  redis: 'redis-server',
+  postgres: 'postgres',
+  zookeeper: 'java',
+  python: 'python3',
+};
+
+interface Options extends SeedCounts {
+  readonly only: readonly string[];
+  readonly baseline?: string;
+  readonly untraced: boolean;
+  readonly hashes?: boolean;
+}
+
+const names = Object.keys(PROGRAMS);
+const options = new Command('npm run bench -- servers')
+  .description(
+    'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper and python3, and garage 2 (conda-forge) on the PATH.',
+  )
+  .addOption(new Option('--only <servers...>', 'rows to measure').choices(names).default(names, 'all'))
+  .option('--baseline <dir>', 'also measure this built checkout')
+  .option('--seeds <count>', 'seeds to measure', parseCount, 4)
+  .option('--warm-up <count>', 'seeds to run before those', parseCount, 2)
+  .option('--no-untraced', 'do not run the servers in real time')
+  .addOption(
+    new Option('--hashes', 'instead, compare each seed in a campaign with the same seed alone').conflicts([
+      'baseline',
+      'warmUp',
+    ]),
+  )
+  .parse()
+  .opts<Options>();
+
+await (options.hashes ? compareHashes() : printTable());
+
+async function compareHashes(): Promise<void> {
+  const args = [
+    join(CHECKOUT, 'dist/bench/lockstep-campaign.js'),
+    '--seeds',
+    String(options.seeds),
+    ...options.only.map(planOf),
+  ];
+  process.exitCode = (await execa(process.execPath, args, { stdio: 'inherit', reject: false })).exitCode ?? 1;
+}
+
+async function printTable(): Promise<void> {
+  const { only, baseline } = options;
+  const columns = ['server', 'seed', 'untraced', 'ratio', 'tracer', 'stops', 'per stop'];
+  if (baseline !== undefined) columns.push('baseline', 'ratio');
+  const print = (cells: readonly string[]): void =>
+    console.log(`| ${columns.map((_, index) => (cells[index] ?? '–').padEnd(9)).join(' | ')} |`);
+  print(columns);
+  print(columns.map(() => '-'.repeat(9)));
+  const problems: string[] = [];
+  for (const name of only) {
+    const plan = planOf(name);
+    const note = (part: string) => (error: Error) =>
+      void problems.push(`${name}, ${part}: ${error.message.split('\n').slice(0, 20).join('\n  ')}`);
+    const cost = await measureWarmSeed(CHECKOUT, plan, options).catch(note('this checkout'));
+    if (cost === undefined) {
+      print([name]);
+      process.exitCode = 1;
+      continue;
+    }
+    const earlier =
+      baseline === undefined
+        ? undefined
+        : await measureWarmSeed(baseline, plan, options).catch(note('baseline'));
+    const untraced = options.untraced
+      ? await measureUntraced(CHECKOUT, plan, PROGRAMS[name]!).catch(note('untraced'))
+      : undefined;
+    const against = (other: number | undefined): readonly string[] =>
+      other === undefined ? ['–', '–'] : [formatSeconds(other), (cost.seconds / other).toFixed(2)];
+    print([
+      name,
+      formatSeconds(cost.seconds),
+      ...against(untraced),
+      formatSeconds(cost.tracerSeconds),
+      Math.round(cost.stops).toLocaleString('en-US'),
+      `${Math.round((cost.tracerSeconds / cost.stops) * 1e6)} µs`,
+      ...against(earlier?.seconds),
+    ]);
+  }
+  for (const problem of problems) console.error(`\nNot measured: ${problem}`);
+}
+
+function planOf(name: string): string {
+  return join(CHECKOUT, 'bench/servers', `${name}.yaml`);
+}
+
+function formatSeconds(seconds: number): string {
+  return `${seconds.toFixed(2)} s`;
+}
+
+function parseCount(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Expected a positive integer.');
+  return Number(text);
+}
