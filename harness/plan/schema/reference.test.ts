@@ -20,6 +20,7 @@ test('the plan reference spells out every type, and lists shared fields once', (
   expect(reference).not.toContain('undefined');
   expect(reference).toContain('**`drift`** (fraction or range)');
   expect(reference.split('Command that starts one node')).toHaveLength(2);
+  expect(reference.split('Keeps the fault active')).toHaveLength(2);
   expect(reference.split('Method and path, such as')).toHaveLength(2);
 });
 

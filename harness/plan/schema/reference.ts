@@ -51,7 +51,9 @@ function renderFieldSections(
 ): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(narrowToFieldSchema(field.items));
-  if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
+  // The description of a nested list of faults refers to `nemesis`.
+  if (faults.some(({ properties }) => properties?.['fault']))
+    return path.includes('.') ? [] : [heading, ...faultSections(faults)];
   const mapping = mappingOf(field);
   if (mapping === undefined) return [];
   const { fields, references } = collapseRepeatedFields(path, propertiesOf(mapping), documentedFields);
@@ -117,7 +119,7 @@ function collapseRepeatedFields(
 /** Documents the fields that most faults share once, then the remaining fields of each fault. */
 function faultSections(faults: readonly FieldSchema[]): string[] {
   const uses = groupBy(faults.flatMap(propertiesOf), (entry) => fieldIdentityKey(entry));
-  const shared = uses.filter((group) => group.length > faults.length / 2);
+  const shared = uses.filter((group) => group.length > faults.length / 3);
   const sharedKeys = new Set(shared.map((group) => fieldIdentityKey(group[0]!)));
   const isUniversal = (name: string): boolean =>
     shared.some((group) => group[0]![0] === name && group.length === faults.length);
