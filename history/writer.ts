@@ -29,6 +29,8 @@ export class HistoryWriteError extends Error {
 }
 
 export class HistoryWriter implements Recorder {
+  /** For how many ms a recorded op may stay unwritten. */
+  flushDelay = FLUSH_MS;
   readonly #path: string;
   readonly #file: HistoryFile;
   readonly #now: () => number;
@@ -79,7 +81,7 @@ export class HistoryWriter implements Recorder {
     else
       this.#timer ??= setTimeout(
         () => this.flush(),
-        this.#file.isCompressed ? COMPRESSED_FLUSH_MS : FLUSH_MS,
+        this.#file.isCompressed ? COMPRESSED_FLUSH_MS : this.flushDelay,
       );
     return op;
   }

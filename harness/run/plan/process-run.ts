@@ -34,6 +34,9 @@ import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './recorders/statement-log.ts';
 
+/** In virtual time no check waits for the history's file, and each flush wakes the driver. */
+const VIRTUAL_FLUSH_MS = 200;
+
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
 
 export async function runInRealTime(
@@ -74,6 +77,7 @@ export async function runInRealTime(
     fail,
     (appended) => watch?.onAppended(appended),
   );
+  if (isVirtual) file.flushDelay = VIRTUAL_FLUSH_MS;
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);

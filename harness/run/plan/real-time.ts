@@ -10,7 +10,8 @@ export class RealTime implements Timeline {
   }
 
   setTimer(ms: number, fire: () => void): () => void {
-    const timer = setTimeout(fire, Math.max(0, ms));
+    // Node.js rounds down, so the timer would fire early and have to be set again.
+    const timer = setTimeout(fire, Math.max(0, Math.ceil(ms)));
     return () => clearTimeout(timer);
   }
 
