@@ -10,7 +10,7 @@ import type { EndOfTurn } from './end-of-turn.ts';
 
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 
-const machineTime = (): number => performance.timeOrigin + performance.now();
+export const machineTime = (): number => performance.timeOrigin + performance.now();
 
 export class NodeLog {
   readonly #file: number;

@@ -9,7 +9,7 @@ import { closeSync, fstatSync, openSync, readSync, watch, type FSWatcher } from 
 import { stripVTControlCharacters } from 'node:util';
 import { formatWithCommas } from '../text/text.ts';
 import { EndOfTurn } from './end-of-turn.ts';
-import { NodeLog } from './node-log.ts';
+import { machineTime, NodeLog } from './node-log.ts';
 import { truncateOutput, KEPT_OUTPUT_BYTES, MAX_OUTPUT_BYTES } from './output-limit.ts';
 
 const CHUNK_BYTES = 32 * 1024;
@@ -25,7 +25,19 @@ const TAIL_LINE_COUNT = 5;
 /** The number of recent lines to keep: enough to include a panic message that is followed by a dump of all threads. */
 const MAX_RECENT_LINES = 5000;
 
+/** Where in the file a write began, and how many ms ago. */
+export type OutputWrite = readonly [offset: number, age: number];
+
+/** Lets output be read in batches, where something else sees each write. */
+export interface OutputBatches {
+  /** A file that changes when a batch is due. */
+  readonly bell: string;
+  /** Returns the writes since the last call. */
+  takeWrites(): readonly OutputWrite[];
+}
+
 interface OutputLogOptions {
+  readonly batches?: OutputBatches | undefined;
   /** The offset at which this incarnation's output starts. */
   readonly from: number;
   /** The path of `node.log`. */
@@ -46,6 +58,11 @@ export class OutputLog {
   readonly #buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   readonly #decoder = new TextDecoder();
   readonly #recentLines: string[] = [];
+  readonly #batches: OutputBatches | undefined;
+  readonly #now: () => number;
+  /** The offsets and times of the writes that have not been read. */
+  #unreadWrites: (readonly [offset: number, time: number])[] = [];
+  #timeOfWrite: number | undefined;
   #watcher: FSWatcher | undefined;
   #timer: NodeJS.Timeout;
   #partialLine = '';
@@ -55,12 +72,18 @@ export class OutputLog {
   #isClosed = false;
 
   /** Starts to follow `file`, which must exist. */
-  constructor(file: string, { from, log, incarnation, now }: OutputLogOptions, onLine: LineListener) {
+  constructor(
+    file: string,
+    { from, log, incarnation, now = machineTime, batches }: OutputLogOptions,
+    onLine: LineListener,
+  ) {
     this.#file = file;
     this.#fd = openSync(file, 'r');
     this.#offset = from;
     this.#onLine = onLine;
-    this.#log = new NodeLog(log, incarnation, new EndOfTurn(), now);
+    this.#batches = batches;
+    this.#now = now;
+    this.#log = new NodeLog(log, incarnation, new EndOfTurn(), () => this.#timeOfWrite ?? now());
     this.#timer = setTimeout(() => this.#followFile(), 0);
   }
 
@@ -79,6 +102,11 @@ export class OutputLog {
     if (!this.#isClosed) this.#readTail(MAX_READ_BYTES);
   }
 
+  /** Reads a batch that is not due yet. */
+  readBatch(): void {
+    if (!this.#isClosed && this.#batches !== undefined) this.#readChunk();
+  }
+
   /** Call after the program has ended. */
   close(): void {
     if (this.#isClosed) return;
@@ -95,7 +123,7 @@ export class OutputLog {
   /** Waits for change events when up to date, and polls while behind, when such events would flood the event loop. */
   #followFile(): void {
     if (this.#isClosed) return;
-    this.#watcher ??= watch(this.#file, () => this.#followFile());
+    this.#watcher ??= watch(this.#batches?.bell ?? this.#file, () => this.#followFile());
     const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#truncateIfTooLarge();
     if (!isBehind) return;
@@ -110,6 +138,7 @@ export class OutputLog {
     if (this.#offset <= MAX_OUTPUT_BYTES) return;
     this.#readTail(CHUNK_BYTES);
     this.#offset = KEPT_OUTPUT_BYTES;
+    this.#unreadWrites = [];
     truncateOutput(this.#file);
   }
 
@@ -133,8 +162,23 @@ export class OutputLog {
   /** Returns the number of bytes read. */
   #readChunk(): number {
     const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK_BYTES, this.#offset);
-    this.#offset += bytes;
-    this.#splitLines(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
+    if (bytes === 0) return 0;
+    const start = this.#offset;
+    const readUntil = (end: number): void => {
+      if (end <= this.#offset) return;
+      const part = this.#buffer.subarray(this.#offset - start, end - start);
+      this.#offset = end;
+      this.#splitLines(this.#decoder.decode(part, { stream: true }));
+    };
+    const now = this.#now();
+    for (const [offset, age] of this.#batches?.takeWrites() ?? [])
+      this.#unreadWrites.push([offset, now - age]);
+    const later = this.#unreadWrites.findIndex(([offset]) => offset >= start + bytes);
+    for (const [offset, time] of this.#unreadWrites.splice(0, later < 0 ? Infinity : later)) {
+      readUntil(offset);
+      this.#timeOfWrite = time;
+    }
+    readUntil(start + bytes);
     return bytes;
   }
 

@@ -101,7 +101,18 @@ export interface Architecture {
     /** Returns the instructions that redirect each vDSO function to `code` at `address`, by symbol. */
     jumps(address: number): ReadonlyMap<string, Buffer>;
   };
-  /** Replaces them in real time, for clock faults. */
+  /** Serves calls that cannot wait inside the process (`calls/in-process/`). */
+  readonly inProcess: {
+    readonly code: Buffer;
+    /** The offset in `code` after its only system call instruction. */
+    readonly callEnd: number;
+    readonly jumpBytes: number;
+    /** Each returns instructions, for the address `from`. `code` is entered after `passSite` and `enter`. */
+    jump(from: number, to: number): Buffer;
+    passSite(from: number, site: number): Buffer;
+    enter(address: number): Buffer;
+  };
+  /** Replaces the vDSO's functions in real time, for clock faults. */
   readonly skewedClock: {
     readonly code: Buffer;
     readonly entryOffsets: Readonly<Record<string, number>>;

@@ -166,5 +166,5 @@ function* waitOnFutex(
 }
 
 function readFutexWord({ memory }: Thread, { address }: Futex): number {
-  return memory.load(address, 4).readInt32LE();
+  return memory.loadInt(address);
 }

@@ -87,6 +87,10 @@ for (const table of [
 for (const [syscall, interceptor] of INTERCEPTORS)
   HANDLERS.set(syscall, withView(HANDLERS.get(syscall)!, interceptor));
 
+const HANDLERS_BY_NUMBER = Array.from({ length: Math.max(...HANDLERS.keys()) + 1 }, (_, number) =>
+  HANDLERS.get(number),
+);
+
 export function handlerOf(syscall: number): Handler | undefined {
-  return HANDLERS.get(syscall) ?? (isKnownSyscall(syscall) ? undefined : missingCall);
+  return HANDLERS_BY_NUMBER[syscall] ?? (isKnownSyscall(syscall) ? undefined : missingCall);
 }

@@ -2,7 +2,7 @@
 
 /** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
 export const PASS_THROUGH_CALLS = `
-munmap mprotect madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
+munmap madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
 pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_madvise
 
 rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
@@ -38,6 +38,16 @@ getsockname getpeername shmget semget msgget mq_open mq_unlink getdents ${MOUNT_
 
 /** Calls that also run unchanged, but stop the thread, because loops wait for other threads by repeating them. */
 export const POLLING_CALLS = 'access faccessat faccessat2 getppid rt_sigpending';
+
+/** Calls that do not end the step if they cannot wait (`in-process/`). */
+export const IN_PROCESS_CALLS = {
+  wake: 'futex',
+  poll: 'epoll_pwait epoll_wait',
+  read: 'read recvfrom',
+  write: 'write sendto',
+  threadId: 'gettid',
+  processId: 'getpid',
+} as const;
 
 /** `clone` stops only with this flag. */
 export const CLONE_UNTRACED = 0x800000;
@@ -94,6 +104,9 @@ export const TIMESTAMP_UNITS_BY_IOCTL: Readonly<Record<number, number>> = { 0x89
 /** FS_IOC_SETFLAGS, FS_IOC_FSSETXATTR, FS_IOC_SETVERSION and FS_IOC_ENABLE_VERITY, which need no write access. */
 export const SET_ATTRIBUTE_IOCTLS = [0x40086602, 0x401c5820, 0x40087602, 0x40806685];
 export const FIONREAD = 0x541b;
+export const FIONBIO = 0x5421;
+/** Stops a thread only if it makes the descriptor blocking. */
+export const F_SETFL = 4;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
 export const CONDITIONAL_STOPS: readonly (readonly [
@@ -112,6 +125,7 @@ export const CONDITIONAL_STOPS: readonly (readonly [
       ...Object.values(TERMINAL_GROUP_IOCTLS),
       ...Object.values(INTERFACE_IOCTLS),
       FIONREAD,
+      FIONBIO,
       ...Object.keys(TIMESTAMP_UNITS_BY_IOCTL).map(Number),
     ],
   ],

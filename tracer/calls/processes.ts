@@ -20,6 +20,11 @@ export const processCalls: HandlerTable = {
   'exit exit_group': stepHandler(() => PASS_THROUGH),
   // Traced only so that threads can be held in processes that share memory.
   shmat: quietHandler(() => PASS_THROUGH),
+  // The seccomp filter stops it only for executable memory.
+  mprotect: quietHandler((thread) => {
+    thread.memory.code.beforeProtect(thread.memory, thread.arg(0), thread.arg(0) + thread.arg(1));
+    return PASS_THROUGH;
+  }),
   wait4: stepHandler((thread, world) => waitForAttachedThread(thread) ?? waitForStatus(thread, world)),
   waitid: stepHandler(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.

@@ -50,9 +50,8 @@ export const signalCalls: HandlerTable = {
       ),
     );
   }),
-  // The seccomp filter stops this call only if it sets an action.
+  // The seccomp filter stops this call only if it sets the action of SIGCHLD.
   rt_sigaction: quietHandler((thread, { jobs }) => {
-    if (thread.intArg(0) !== signals.SIGCHLD) return PASS_THROUGH;
     const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
     if ((flags & SA_NOCLDSTOP) === 0) jobs.noChildStopProcesses.delete(thread.process);
     else jobs.noChildStopProcesses.add(thread.process);

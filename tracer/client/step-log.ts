@@ -34,6 +34,10 @@ export class StepLog {
     this.#mixIntoHash(crc32(bytes));
   }
 
+  hashChecksum(checksum: number): void {
+    this.#mixIntoHash(checksum);
+  }
+
   /** Call after each step. `syscall` is the call that began the step, or -1. `now` is in ns. */
   step(tid: number, group: number, syscall: number, now: number): void {
     this.#mixIntoHash(tid);

@@ -1,11 +1,13 @@
-/** The two pages that the tracer shares with every process. The first holds data, the second `arch.clock.code`. */
+/** The pages that the tracer shares with every process: the clock's data, machine code, and `calls/in-process/page.ts`. */
 
 /**
  * The address of the shared pages. Unused in ordinary programs and under sanitizers, and low enough for a 7-byte jump.
  */
 export const SHARED_ADDRESS = 0x70000000;
-export const SHARED_SIZE = 8192;
+export const SHARED_SIZE = 12_288;
 export const CODE_OFFSET = 4096;
+export const CALL_CODE_ADDRESS = SHARED_ADDRESS + CODE_OFFSET + 1024;
+export const CALL_PAGE_OFFSET = 8192;
 
 /** Byte offsets in the data page. Times are 64-bit counts of ns. */
 export const DATA_OFFSETS = {

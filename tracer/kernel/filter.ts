@@ -1,13 +1,21 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
 import { arch } from '../arch/index.ts';
 import { syscallNumber, splitWords } from '../client/syscall-names.ts';
-import { CLONE_UNTRACED, PASS_THROUGH_CALLS, CONDITIONAL_STOPS } from '../calls/lists.ts';
-import { errno } from './libc.ts';
+import {
+  CLONE_UNTRACED,
+  F_SETFL,
+  IN_PROCESS_CALLS,
+  PASS_THROUGH_CALLS,
+  CONDITIONAL_STOPS,
+} from '../calls/lists.ts';
+import { CALL_CODE_ADDRESS } from './clock-page.ts';
+import { errno, signals } from './libc.ts';
 
 const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
 const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
 /** Offsets in `seccomp_data`. */
-const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
+const [NUMBER, ARCHITECTURE, INSTRUCTION, ARGUMENTS] = [0, 4, 8, 16];
+const O_NONBLOCK = 0x800;
 const [MAP_SHARED, MAP_FIXED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x10, 0x20, 4];
 
 type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
@@ -35,6 +43,25 @@ const ifAnyBitSet = (argument: number, mask: number): BpfInstruction[] => [
   returnAction(ALLOW),
 ];
 
+/** Stops a call unless the machine code of in-process calls makes it. */
+const UNLESS_IN_PROCESS: readonly BpfInstruction[] = [
+  loadWord(INSTRUCTION),
+  [JUMP_IF_EQUAL, 0, 3, CALL_CODE_ADDRESS + arch.inProcess.callEnd],
+  loadWord(INSTRUCTION + 4),
+  [JUMP_IF_EQUAL, 0, 1, 0],
+  returnAction(ALLOW),
+  returnAction(TRACE),
+];
+
+/** Stops an `fcntl` that makes a descriptor blocking, and otherwise goes on to the next instruction. */
+const IF_MADE_BLOCKING: readonly BpfInstruction[] = [
+  loadWord(ARGUMENTS + 8),
+  [JUMP_IF_EQUAL, 0, 3, F_SETFL],
+  loadWord(ARGUMENTS + 2 * 8),
+  [JUMP_IF_SET, 1, 0, O_NONBLOCK],
+  returnAction(TRACE),
+];
+
 /** Marks a stop that is needed only to choose the address of a mapping (`layout/placement.ts`). */
 export const PLACEMENT_STOP = 1;
 
@@ -60,15 +87,27 @@ export function seccompFilter(placesMappings: boolean): Buffer {
     [JUMP_IF_EQUAL, 1, 0, arch.seccompId],
     returnAction(FAIL | errno.ENOSYS),
     loadWord(NUMBER),
-    ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
-      branchOnSyscall(name, returnAction(TRACE)),
-    ),
+    ...Object.values(IN_PROCESS_CALLS)
+      .flatMap(splitWords)
+      .flatMap((name) => branchOnSyscall(name, ...UNLESS_IN_PROCESS)),
+    ...branchOnSyscall('nanosleep', returnAction(TRACE)),
+    ...branchOnSyscall('mprotect', ...ifAnyBitSet(2, PROT_EXEC)),
     ...branchOnSyscall('mmap', ...mmapFilter(placement)),
     ...branchOnSyscall('mremap', returnAction(placement)),
     ...branchOnSyscall('clone', ...ifAnyBitSet(0, CLONE_UNTRACED)),
-    ...branchOnSyscall('rt_sigaction', ...ifAnyBitSet(1, 0xffffffff)),
+    ...branchOnSyscall(
+      'rt_sigaction',
+      loadWord(ARGUMENTS),
+      [JUMP_IF_EQUAL, 1, 0, signals.SIGCHLD],
+      returnAction(ALLOW),
+      ...ifAnyBitSet(1, 0xffffffff),
+    ),
     ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) =>
-      branchOnSyscall(name, ...traceIfArgumentMatches(argument, values)),
+      branchOnSyscall(
+        name,
+        ...(name === 'fcntl' ? IF_MADE_BLOCKING : []),
+        ...traceIfArgumentMatches(argument, values),
+      ),
     ),
     ...splitWords(PASS_THROUGH_CALLS).flatMap((name) => branchOnSyscall(name, returnAction(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.

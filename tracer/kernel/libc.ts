@@ -96,10 +96,11 @@ export const sys = {
   queueToProcess: createSyscallBinding('rt_sigqueueinfo', 'nnp'),
   queueToThread: createSyscallBinding('rt_tgsigqueueinfo', 'nnnp'),
   read: createSyscallBinding('read', 'npn'),
-  readMemory: createSyscallBinding('process_vm_readv', 'npnpnn'),
+  readMemory: createSyscallBinding('process_vm_readv', 'nnnnnn'),
   recvfrom: createSyscallBinding('recvfrom', 'npnnpp'),
   recvmsg: createSyscallBinding('recvmsg', 'npn'),
   semctl: createSyscallBinding('semctl', 'nnnn'),
+  sendfile: createSyscallBinding('sendfile', 'nnpn'),
   sendto: createSyscallBinding('sendto', 'npnnpn'),
   setaffinity: createSyscallBinding('sched_setaffinity', 'nnp'),
   setitimer: createSyscallBinding('setitimer', 'npp'),
@@ -115,7 +116,7 @@ export const sys = {
   utimensat: createSyscallBinding('utimensat', 'nppn'),
   wait4: createSyscallBinding('wait4', 'npnp'),
   write: createSyscallBinding('write', 'npn'),
-  writeMemory: createSyscallBinding('process_vm_writev', 'npnpnn'),
+  writeMemory: createSyscallBinding('process_vm_writev', 'nnnnnn'),
   yield: createSyscallBinding('sched_yield', ''),
 };
 

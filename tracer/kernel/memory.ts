@@ -1,5 +1,6 @@
 /** Reads and writes the memory of a traced process. */
 import { closeSync, openSync } from 'node:fs';
+import { ChangedCode } from './changed-code.ts';
 import { CallError, throwIfError, errno, sys, memoryView } from './libc.ts';
 
 const PAGE_BYTES = 4096;
@@ -17,9 +18,13 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 
 /** `process_vm_readv` takes addresses instead of buffers, so bytes pass through a mapping whose address is known. */
 const WINDOW_SIZE = 65_536;
-const WINDOW_ADDRESS = throwIfError('mmap', sys.mmap(0, WINDOW_SIZE, 3, 0x22, -1, 0));
+const WINDOW_ADDRESS = throwIfError('mmap', sys.mmap(0, WINDOW_SIZE + PAGE_BYTES, 3, 0x22, -1, 0));
 const sharedWindow = Buffer.from(memoryView(WINDOW_ADDRESS, WINDOW_SIZE));
-const [localVector, remoteVector] = [encodeLongs(WINDOW_ADDRESS, 0), encodeLongs(0, 0)];
+const windowWords = new Int32Array(sharedWindow.buffer);
+/** The local and the remote `iovec`. Passing their addresses costs less than passing buffers. */
+const VECTORS_ADDRESS = WINDOW_ADDRESS + WINDOW_SIZE;
+const vectorWords = new Int32Array(memoryView(VECTORS_ADDRESS, 32));
+vectorWords.set([WINDOW_ADDRESS, WINDOW_ADDRESS / TWO_TO_THE_32]);
 
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
 export function readLong(bytes: Buffer, at = 0): number {
@@ -59,6 +64,7 @@ export function totalLength(vectors: Vectors): number {
 export class Memory {
   /** A living thread of the process. The memory cannot be reached through a main thread that has ended. */
   tid: number;
+  code = new ChangedCode();
   #fd: number | undefined;
 
   constructor(pid: number) {
@@ -79,6 +85,9 @@ export class Memory {
   }
 
   write(address: number, bytes: Uint8Array): void {
+    const { shared } = this.code;
+    if (shared?.contains(address, address + bytes.length) === true)
+      return shared.bytes.set(bytes, address - shared.start);
     sys.pwrite(this.#memoryFile, bytes, bytes.length, address);
   }
 
@@ -86,6 +95,10 @@ export class Memory {
     const bytes = this.loadReadablePrefix(address, length);
     if (bytes.length < length) throw new CallError(errno.EFAULT);
     return bytes;
+  }
+
+  loadInt(address: number): number {
+    return this.#loadWords(address, 4)[0]!;
   }
 
   /** Returns the bytes before the first one that the program cannot read. */
@@ -131,8 +144,9 @@ export class Memory {
 
   /** Reads a `timespec` in ns, or a `timeval` if `unit` is 1000. `origin` is subtracted, in seconds. */
   readDuration(address: number, unit = 1, origin = 0): number {
-    const bytes = this.load(address, 16);
-    const [seconds, ns] = [readLong(bytes), readLong(bytes, 8) * unit];
+    const words = this.#loadWords(address, 16);
+    const seconds = (words[0]! >>> 0) + words[1]! * TWO_TO_THE_32;
+    const ns = ((words[2]! >>> 0) + words[3]! * TWO_TO_THE_32) * unit;
     if (seconds < 0 || ns < 0 || ns >= SECOND) throw new CallError(errno.EINVAL);
     return (seconds - origin) * SECOND + ns;
   }
@@ -155,10 +169,16 @@ export class Memory {
   }
 
   #transferBytes(call: typeof sys.readMemory, address: number, length: number): number {
-    writeLong(localVector, 8, length);
-    writeLong(remoteVector, 0, address);
-    writeLong(remoteVector, 8, length);
-    return call(this.tid, localVector, 1, remoteVector, 1, 0);
+    vectorWords[2] = vectorWords[6] = length;
+    vectorWords[4] = address;
+    vectorWords[5] = Math.floor(address / TWO_TO_THE_32);
+    return call(this.tid, VECTORS_ADDRESS, 1, VECTORS_ADDRESS + 16, 1, 0);
+  }
+
+  /** The result is valid until the next transfer. */
+  #loadWords(address: number, length: number): Int32Array {
+    if (this.#transferBytes(sys.readMemory, address, length) < length) throw new CallError(errno.EFAULT);
+    return windowWords;
   }
 
   get #memoryFile(): number {

@@ -71,7 +71,7 @@ export class ThreadStopWaiter {
    * `onBusy` is called at each check of the watchdog while the thread computes, and may end the wait with a status.
    */
   nextStatus(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
-    const earlyStatus = this.earlyStatuses.get(tid);
+    const earlyStatus = this.earlyStatuses.size === 0 ? undefined : this.earlyStatuses.get(tid);
     if (earlyStatus !== undefined && this.earlyStatuses.delete(tid)) return earlyStatus;
     let watchdog: (() => ThreadActivity) | undefined;
     for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {

@@ -68,6 +68,11 @@ export class Tracee {
     return this.#registers[ARGUMENT_REGISTERS[index]! * 2]!;
   }
 
+  /** The address of the instruction that has made the system call. */
+  get callSite(): number {
+    return this.register(REGISTER.pc) - SYSCALL_LENGTH;
+  }
+
   register(index: number): number {
     return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * TWO_TO_THE_32;
   }

@@ -56,6 +56,10 @@ function createControlMethods(
       sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
       onSignalSent(world.root!);
     });
+  const interceptSends = (): void => {
+    for (const { descriptors } of threads.processes.values())
+      descriptors.clearBudgets(({ kind }) => kind === 'socket');
+  };
   return {
     endRun: () => (world.isOver = isDriverKept),
     dumpNodes: () => world.dumps?.dumpStalledNodes(),
@@ -68,12 +72,21 @@ function createControlMethods(
     },
     processesOf: (node) =>
       [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
+    followOutput: (fd, bell, patterns) =>
+      world.outputs.follow(world.root!.descriptors.get(fd)!, mounts.realPath(bell), patterns),
+    takeOutputWrites: (id) => world.outputs.takeWrites(id),
     mountEmpty: (folder) => void mounts.mountEmpty(folder, 0o755),
     bind: (source, target) => mounts.bind(source, target),
     emptySharedMemory: (node, folder) => void mounts.redirectToEmpty(folder, 0o1777, node),
-    cut: (links, mode) => network.cut(links, mode),
+    cut(links, mode) {
+      interceptSends();
+      network.cut(links, mode);
+    },
     heal: (links) => network.heal(links),
-    shape: (links, shape) => network.shape(links, shape),
+    shape(links, shape) {
+      interceptSends();
+      network.shape(links, shape);
+    },
     linkCounters: (links) => network.counters(links),
     skew(node, skew) {
       threads.group(node).skew = skew === null ? undefined : { ...skew, since: clock.now };
@@ -103,6 +116,7 @@ function createControlMethods(
       disks.get(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
     watchThreads(node, id, moment, isUrgent) {
       const { function: name, nth = 1 } = moment;
+      interceptSends();
       if (name === undefined)
         return network.moments.watch(id, node, moment, () => report(id, null, isUrgent));
       failpoints ??= new Failpoints(world.breakpoints);

@@ -15,6 +15,7 @@ import { CODE_OFFSET, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.t
 import { auxiliaryVector } from '../kernel/maps.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { relocate } from '../layout/relocation.ts';
+import { shareCode } from '../probes/breakpoints/share-code.ts';
 import { trapInExecutable } from '../probes/unrepeatable.ts';
 import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
@@ -68,7 +69,14 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
   if (!world.isolation.fixedAddresses && !thread.isDriver)
     thread.runWithSignalsBlocked(() => relocate(thread, world.clock, auxiliary));
+  if (sharesCode(thread, world)) thread.runWithSignalsBlocked(() => shareCode(thread, world.clock));
   trapInExecutable(thread);
+}
+
+/** Only the programs of nodes get enough breakpoints. A debugger needs the executable's own mapping. */
+function sharesCode({ process: { group } }: Thread, { control, view, breakpoints, tool }: World): boolean {
+  const isNode = control !== undefined && !group.isDriver && group.name !== CLIENTS;
+  return isNode && breakpoints.hasProbes && tool === undefined && view === undefined;
 }
 
 export function mapClock(thread: Thread, inject: InjectCall, file: string): void {

@@ -117,6 +117,7 @@ export class Run {
     observers.push(this.#inputs);
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
+    this.#scheduler.inProcessCalls.usesDetours = world.tool === undefined && calls === undefined;
     const end = this.#start() ?? processor.withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
     for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);

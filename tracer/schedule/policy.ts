@@ -11,7 +11,7 @@ import type { Thread } from '../world/thread.ts';
 import type { GoMonitors } from './go-monitor.ts';
 
 export interface Policy {
-  /** Chooses the thread of the next step. `readyThreads` is in order of creation and not empty. */
+  /** Chooses the thread of the next step, and sets its `callsBeforeSwitch`. `readyThreads` is in order of creation and not empty. */
   choose(readyThreads: readonly Thread[]): Thread;
   /** Returns whether the step ends before the system call that `thread` has reached, after `calls` calls in this step. */
   preempts(thread: Thread, calls: number): boolean;
@@ -20,16 +20,18 @@ export interface Policy {
 }
 
 /**
- * Each seed picks one value N. After each step, the policy picks a thread anew with probability 1/N, and otherwise
- * continues with the same thread.
+ * Each seed picks one value N. Before each call that other threads can observe, the policy picks a thread anew with
+ * probability 1/N. It draws the number of calls until then ahead, so that the thread can count its in-process calls.
  */
 const SWITCH_ODDS = [2, 8, 8, 32];
+const RANDOM_RESOLUTION = 1 << 16;
 /** In ns. The variation gives each seed its own order of timers. */
 const TIMER_SLACK = { least: 50_000, spread: 200_000 } as const;
 
 export class RandomWalk implements Policy {
   readonly #randomStreams: RandomStreams;
-  readonly #switchOdds: number;
+  /** The logarithm of the probability of staying with a thread. */
+  readonly #logOfStaying: number;
   readonly #monitors: GoMonitors | undefined;
   #lastThread: Thread | undefined;
 
@@ -37,14 +39,18 @@ export class RandomWalk implements Policy {
   constructor(streams: RandomStreams, monitors?: GoMonitors) {
     this.#monitors = monitors;
     this.#randomStreams = streams;
-    this.#switchOdds = SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!;
+    this.#logOfStaying = Math.log(1 - 1 / SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!);
   }
 
   choose(readyThreads: readonly Thread[]): Thread {
-    if (readyThreads.length === 1) return (this.#lastThread = readyThreads[0]!);
-    const [last, random] = [this.#lastThread, this.#randomStreams.threads];
-    if (last !== undefined && readyThreads.includes(last) && random.int(this.#switchOdds) > 0) return last;
-    return (this.#lastThread = readyThreads[random.int(readyThreads.length)]!);
+    const last = this.#lastThread;
+    const random = this.#randomStreams.threads;
+    const isAlone = readyThreads.length === 1;
+    const stays = last !== undefined && last.callsBeforeSwitch > 0 && readyThreads.includes(last);
+    const thread = stays ? last : readyThreads[isAlone ? 0 : random.int(readyThreads.length)]!;
+    const fraction = (random.int(RANDOM_RESOLUTION) + 1) / RANDOM_RESOLUTION;
+    thread.callsBeforeSwitch = Math.floor(Math.log(fraction) / this.#logOfStaying) | 0;
+    return (this.#lastThread = thread);
   }
 
   preempts(thread: Thread): boolean {

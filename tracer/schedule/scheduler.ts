@@ -1,8 +1,10 @@
 /** Runs one step at a time, and advances virtual time when all threads wait. A `Policy` chooses among runnable threads. */
+import { InProcessCalls } from '../calls/in-process/in-process-calls.ts';
 import type { TracerEnd } from '../client/protocol.ts';
-import { syscallName } from '../client/syscall-names.ts';
+import { splitWords, syscallName, syscallNumber } from '../client/syscall-names.ts';
 import { generalRegisters } from '../kernel/registers.ts';
 import { isStop, StalledThreadError } from '../kernel/stops.ts';
+import { STEP_NS } from '../world/clock.ts';
 import { signalName } from '../world/signals.ts';
 import { describeThread, type Thread } from '../world/thread.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
@@ -11,10 +13,12 @@ import type { Policy } from './policy.ts';
 import type { RunQueue } from './run-queue.ts';
 import { takeTurn, type TurnContext } from './turn.ts';
 
-/** The virtual duration of one step, in ns. */
-const STEP_NS = 5000;
 /** How long to wait for input from the harness when nothing else can happen, in real ms. */
 const IDLE_POLL_MS = 100;
+/** A step that only begins the wait of one of these calls changes no descriptor. */
+const WAITING_CALLS = new Set(
+  splitWords('futex epoll_wait epoll_pwait nanosleep clock_nanosleep').map(syscallNumber),
+);
 const MAX_LISTED_THREADS = 8;
 /** No step is possible: all threads wait, and no timer is pending. */
 const IDLE_RESULT = 'idle';
@@ -23,13 +27,17 @@ export class Scheduler implements TurnContext {
   readonly world: World;
   readonly policy: Policy;
   readonly observers: Observer[] = [];
+  readonly inProcessCalls: InProcessCalls;
   readonly #queue: RunQueue;
+  /** Whether a descriptor may have become ready since the last poll. */
+  #mayHaveEvents = true;
 
   /** `queue` must be the one that the world's threads report to. */
   constructor(world: World, queue: RunQueue, policy: Policy) {
     this.world = world;
     this.#queue = queue;
     this.policy = policy;
+    this.inProcessCalls = new InProcessCalls(world, this.observers);
   }
 
   /** Runs until the root process ends, or until the virtual time `limit`. */
@@ -58,9 +66,11 @@ export class Scheduler implements TurnContext {
     const queue = this.#queue;
     while (world.rootStatus === undefined) {
       if (clock.now >= limit) return { kind: 'timeout' };
-      threads.collectKilled();
+      this.#mayHaveEvents = threads.collectKilled() || this.#mayHaveEvents;
+      this.#mayHaveEvents ||= timers.nextDeadline <= clock.now;
       timers.fireUntil(clock.now);
-      queue.poll(0);
+      if (this.#mayHaveEvents) queue.poll(0);
+      this.#mayHaveEvents = false;
       const next = Math.min(timers.nextDeadline, queue.expire(clock.now));
       const thread =
         queue.takePreferred() ??
@@ -75,6 +85,7 @@ export class Scheduler implements TurnContext {
   #runThread(thread: Thread): TracerEnd | undefined {
     const { isDriver, id: tid } = thread;
     const syscall = thread.position === 'elsewhere' ? -1 : thread.syscall;
+    const wasWaiting = thread.task !== undefined;
     const { world } = this;
     if (!isDriver) world.beginStep(thread);
     if (!isDriver) world.clock.now += STEP_NS;
@@ -86,6 +97,9 @@ export class Scheduler implements TurnContext {
         for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
       return { kind: 'unsupported', reason };
     }
+    const hasOnlyParked =
+      !wasWaiting && thread.task !== undefined && WAITING_CALLS.has(syscall) && thread.syscall === syscall;
+    this.#mayHaveEvents = isDriver || !hasOnlyParked;
     if (isDriver) return undefined;
     world.endStep();
     if (world.refusals.fatalReason !== undefined)

@@ -5,6 +5,8 @@
  * registers then go through a fixed cycle, and the point of the cycle at which the thread is left depends only on how
  * often it was stopped before. That point must vary: at a fixed one, the thread might always own the lock that the others need.
  */
+import { processor } from '../arch/processor.ts';
+import { isInDetour } from '../calls/in-process/detours.ts';
 import { signals } from '../kernel/libc.ts';
 import { PTRACE_EVENT, isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
@@ -88,7 +90,14 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
     status = thread.singleStep();
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
     if (!thread.hasStepped()) return status;
+    processor.hideSingleStep(thread);
     const state = thread.snapshotRegisters();
+    if (isInDetour(thread, thread.register(REGISTER.pc))) {
+      // The cycle must be the same with and without detours, so the next check examines it without.
+      thread.memory.code.removeDetours(thread.memory, () => true);
+      thread.release();
+      return undefined;
+    }
     addresses.add(thread.register(REGISTER.pc));
     if (length === undefined && state === cycle[0]) {
       length = steps;

@@ -1,5 +1,7 @@
 /** Runs one thread for one step: serves the system call that it stands at, and lets it run up to its next one. */
 import { syscallName, syscallNumber } from '../client/syscall-names.ts';
+import { leaveDetour } from '../calls/in-process/detours.ts';
+import type { InProcessCalls } from '../calls/in-process/in-process-calls.ts';
 import { handlerOf } from '../calls/index.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { placeMapping } from '../layout/placement.ts';
@@ -41,13 +43,15 @@ const MAX_PLACEMENTS = 500_000;
 export interface TurnContext {
   readonly world: World;
   readonly policy: Policy;
+  readonly inProcessCalls: InProcessCalls;
   readonly observers: readonly Observer[];
 }
 
 export function takeTurn(thread: Thread, context: TurnContext): void {
-  const { world, policy, observers } = context;
+  const { world, policy, observers, inProcessCalls } = context;
   thread.turnCount++;
   world.threads.beginTurn(thread);
+  inProcessCalls.beginTurn(thread);
   try {
     if (!world.breakpoints.beforeTurn(thread)) return;
     for (let calls = 0; ; calls++) {
@@ -66,6 +70,8 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
     if (!(error instanceof ThreadEndedError)) throw error;
     thread.task = undefined;
     world.threads.processEnded(thread, error.status);
+  } finally {
+    inProcessCalls.endTurn(thread);
   }
 }
 
@@ -134,7 +140,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   let counterReadsLeft = thread.timeSlice.callBudget(COUNTER_READ_BUDGET);
   for (let signal = 0; counterReadsLeft > 0;) {
     clock.publish(process.group, world.processors.getCurrentCpu(thread), clockReads);
-    const status = resumeUntilStop(thread, signal, isExiting, world);
+    const status = resumeUntilStop(thread, signal, isExiting, context);
     if (status === undefined) return false;
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);
@@ -190,36 +196,45 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
 }
 
 /**
- * Runs the thread to its next stop, and returns the wait status. Breakpoints do not count as stops, because they must not
- * affect the run. Returns undefined if the thread was parked at one.
+ * Runs the thread to its next stop, and returns the wait status. Breakpoints and in-process calls do not count as stops,
+ * because they must not affect the run. Returns undefined if the thread was parked at a breakpoint.
  */
 function resumeUntilStop(
   thread: Thread,
   signal: number,
   isExiting: boolean,
-  { clock, breakpoints, tool, isolation }: World,
+  { world, inProcessCalls }: TurnContext,
 ): number | undefined {
+  const { clock, breakpoints, tool, isolation } = world;
   const { syscall } = thread;
   let placements = 0;
   for (let pending = signal; ; pending = 0) {
     const mayEnd = pending !== 0 || isExiting;
     tool?.beforeResume?.(thread);
+    inProcessCalls.beforeResume(thread);
     const onBusy = watchForSpin(thread, clock.now);
     const status =
       breakpoints.stepOver(thread) ??
       tool?.resume(thread, pending, mayEnd, onBusy) ??
       thread.resume(pending, mayEnd, onBusy);
+    if (isSignal(status)) leaveDetour(thread);
+    inProcessCalls.afterStop(thread);
     if (clock.syncFromSharedPage()) thread.heldSinceClockRead ??= 0;
     if (breakpoints.onStop(thread, status)) {
       if (thread.wait !== undefined) return undefined;
       continue;
     }
-    if (isolation.fixedAddresses || stopEvent(status) !== PTRACE_EVENT.seccomp || !placeMapping(thread))
-      return status;
-    [thread.syscall, thread.position] = [syscall, 'elsewhere'];
-    if (++placements > MAX_PLACEMENTS) throw new StalledThreadError(true);
+    if (stopEvent(status) !== PTRACE_EVENT.seccomp) return status;
+    if (inProcessCalls.serve(thread)) tool?.beginStretch(thread);
+    else if (isolation.fixedAddresses || !placeMapping(thread)) return status;
+    else if (++placements > MAX_PLACEMENTS) throw new StalledThreadError(true);
+    thread.syscall = syscall;
+    thread.position = 'elsewhere';
   }
 }
+
+const isSignal = (status: number): boolean =>
+  isStop(status) && stopEvent(status) === 0 && stopSignal(status) !== signals.SIGTRAP;
 
 /** The kernel reports the end of a main thread only when its whole process has ended. */
 function endMainThread(thread: Thread, { threads }: World): false {

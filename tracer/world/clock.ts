@@ -3,11 +3,20 @@ import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import { arch } from '../arch/index.ts';
 import type { Skew } from '../../nemesis/host.ts';
 import { EPOCH } from '../client/protocol.ts';
-import { CODE_OFFSET, DATA_OFFSETS, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
+import {
+  CALL_CODE_ADDRESS,
+  CALL_PAGE_OFFSET,
+  CODE_OFFSET,
+  DATA_OFFSETS,
+  SHARED_ADDRESS,
+  SHARED_SIZE,
+} from '../kernel/clock-page.ts';
 import { throwIfError, sys, memoryView } from '../kernel/libc.ts';
-import { encodeInts, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
+import { encodeInts, SECOND, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
+/** The virtual duration of one step, in ns. */
+export const STEP_NS = 5000;
 /** The uptime at the start of a run, in seconds. */
 const INITIAL_UPTIME_SECONDS = 1000;
 /** The uptime of a machine whose power has just returned, in seconds. */
@@ -42,6 +51,8 @@ export class Clock {
   /** The file that processes map. */
   readonly file: string;
   readonly #sharedPage: Buffer;
+  /** The same bytes. Each stop accesses them several times, for which the methods of `Buffer` are too slow. */
+  readonly #words: Int32Array;
   readonly #address: number;
   #publishedSkew = NaN;
   #publishedBootTime = NaN;
@@ -54,15 +65,26 @@ export class Clock {
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
     this.#sharedPage = Buffer.from(memoryView(address, SHARED_SIZE));
+    this.#words = new Int32Array(this.#sharedPage.buffer);
     encodeInts(...CLOCK_READ_DURATIONS).copy(this.#sharedPage, DATA_OFFSETS.durations);
+    arch.inProcess.code.copy(this.#sharedPage, CALL_CODE_ADDRESS - SHARED_ADDRESS);
+  }
+
+  get callPage(): Uint8Array {
+    return this.#sharedPage.subarray(CALL_PAGE_OFFSET);
+  }
+
+  /** Lets `duration` ns pass for the running thread. */
+  advance(duration: number): void {
+    this.#store(DATA_OFFSETS.now, (this.now += duration));
   }
 
   /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
   beginStep(processTime: number, threadTime: number, scale: number): void {
     this.#readDurationScale = scale;
-    writeLong(this.#sharedPage, DATA_OFFSETS.reads, 0);
-    writeLong(this.#sharedPage, DATA_OFFSETS.offsets + PROCESS_CPU * 8, processTime - this.now);
-    writeLong(this.#sharedPage, DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
+    this.#store(DATA_OFFSETS.reads, 0);
+    this.#store(DATA_OFFSETS.offsets + PROCESS_CPU * 8, processTime - this.now);
+    this.#store(DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
   }
 
   /**
@@ -71,12 +93,12 @@ export class Clock {
    */
   publish(owner: ClockOwner, cpu: number, readBudget: number): void {
     this.#sharedPage[DATA_OFFSETS.cpu] = cpu;
-    writeLong(this.#sharedPage, DATA_OFFSETS.now, this.now);
-    writeLong(this.#sharedPage, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#readDurationScale);
-    writeLong(this.#sharedPage, DATA_OFFSETS.budget, readBudget);
+    this.#store(DATA_OFFSETS.now, this.now);
+    this.#store(DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#readDurationScale);
+    this.#store(DATA_OFFSETS.budget, readBudget);
     const boot = bootTimeOf(owner);
     if (boot !== this.#publishedBootTime)
-      for (const id of UPTIME_CLOCKS) writeLong(this.#sharedPage, DATA_OFFSETS.offsets + id * 8, -boot);
+      for (const id of UPTIME_CLOCKS) this.#store(DATA_OFFSETS.offsets + id * 8, -boot);
     this.#publishedBootTime = boot;
     const skew = this.skewOf(owner);
     if (skew === this.#publishedSkew) return;
@@ -93,20 +115,20 @@ export class Clock {
   /** Call after a thread has stopped. Returns whether it has read the clock. */
   syncFromSharedPage(): boolean {
     const before = this.now;
-    this.now = Math.max(before, readLong(this.#sharedPage, DATA_OFFSETS.now));
+    this.now = Math.max(before, this.#load(DATA_OFFSETS.now));
     return this.now > before;
   }
 
   /** Whether the thread that has just stopped has used up its budget of clock reads. */
   get isBudgetSpent(): boolean {
-    return readLong(this.#sharedPage, DATA_OFFSETS.budget) <= 0;
+    return this.#load(DATA_OFFSETS.budget) <= 0;
   }
 
   /** Advances virtual time by the duration of one clock read. */
   tick(owner: ClockOwner): void {
     if (owner.isDriver) return;
-    const reads = readLong(this.#sharedPage, DATA_OFFSETS.reads);
-    writeLong(this.#sharedPage, DATA_OFFSETS.reads, reads + 1);
+    const reads = this.#load(DATA_OFFSETS.reads);
+    this.#store(DATA_OFFSETS.reads, reads + 1);
     this.now +=
       CLOCK_READ_DURATIONS[reads < CLOCK_READ_DURATIONS.length ? reads : reads & 7]! *
       this.#readDurationScale;
@@ -153,6 +175,15 @@ export class Clock {
   /** Returns the address of an expired `timespec` or `timeval`. */
   get zeroTimeoutAddress(): number {
     return SHARED_ADDRESS + DATA_OFFSETS.zero;
+  }
+
+  #load(offset: number): number {
+    return (this.#words[offset >> 2]! >>> 0) + this.#words[(offset >> 2) + 1]! * 2 ** 32;
+  }
+
+  #store(offset: number, value: number): void {
+    this.#words[offset >> 2] = value;
+    this.#words[(offset >> 2) + 1] = Math.floor(value / 2 ** 32);
   }
 
   /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */

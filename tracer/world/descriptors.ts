@@ -151,7 +151,11 @@ export function readLinkTarget(link: string): string {
   }
 }
 
+export const MAX_BUDGETED_DESCRIPTORS = 512;
+
 export class Descriptors {
+  /** Caches the budgets of in-process calls: for each copied descriptor, that of a read and that of a write, or 0. */
+  readonly budgets = new Uint8Array(MAX_BUDGETED_DESCRIPTORS * 2);
   readonly #pid: number;
   #pidfd: number;
   readonly #receive: (number: number) => number;
@@ -190,9 +194,16 @@ export class Descriptors {
     substitute.users++;
   }
 
+  /** Call when calls on some descriptors may have to wait, or to be seen by the tracer, from now on. */
+  clearBudgets(isAffected: (descriptor: Descriptor) => boolean): void {
+    for (const [number, descriptor] of this.#copiesByFd)
+      if (isAffected(descriptor)) this.budgets.fill(0, number * 2, number * 2 + 2);
+  }
+
   forget(number: number): void {
     const descriptor = this.#copiesByFd.get(number);
     if (descriptor === undefined) return;
+    this.budgets.fill(0, number * 2, number * 2 + 2);
     descriptor.isDetached = true;
     descriptor.close();
     this.#copiesByFd.delete(number);
@@ -208,6 +219,7 @@ export class Descriptors {
 
   /** Drops the copies after `exec`, which may have closed the originals. Substitutes that stayed open are kept. */
   afterExec(): void {
+    this.budgets.fill(0);
     for (const [number, descriptor] of [...this.#copiesByFd]) {
       this.#copiesByFd.delete(number);
       this.#keepSubstitute(number, descriptor);

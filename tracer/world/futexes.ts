@@ -21,13 +21,27 @@ export interface Waiter {
 export class Futexes {
   /** Oldest first. */
   readonly #waiters = new Set<Waiter>();
+  /** The same by `Process.memoryId`. A private futex has no others. */
+  readonly #waitersByMemory = new WeakMap<object, Waiter[]>();
 
   add(waiter: Waiter): void {
     this.#waiters.add(waiter);
+    const { memoryId } = waiter.thread.process;
+    const waiters = this.#waitersByMemory.get(memoryId);
+    if (waiters === undefined) this.#waitersByMemory.set(memoryId, [waiter]);
+    else waiters.push(waiter);
   }
 
   remove(waiter: Waiter): void {
     this.#waiters.delete(waiter);
+    const waiters = this.#waitersByMemory.get(waiter.thread.process.memoryId)!;
+    for (let at = waiters.indexOf(waiter) + 1; at < waiters.length; at++) waiters[at - 1] = waiters[at]!;
+    waiters.pop();
+  }
+
+  /** Includes threads that have been woken and have not run yet. */
+  waitersIn({ memoryId }: Process): readonly Waiter[] {
+    return this.#waitersByMemory.get(memoryId) ?? [];
   }
 
   /** Wakes up to `count` waiters, and returns their number. */
@@ -55,7 +69,7 @@ export class Futexes {
 
   #waitingOn(futex: Futex, count: number, bits: number): Waiter[] {
     const waiters: Waiter[] = [];
-    for (const waiter of this.#waiters) {
+    for (const waiter of futex.isPrivate ? this.waitersIn(futex.process) : this.#waiters) {
       if (waiters.length >= count) break;
       if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSameFutex(waiter.futex, futex))
         waiters.push(waiter);

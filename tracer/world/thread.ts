@@ -206,6 +206,8 @@ export class Thread extends Tracee {
   heldSinceClockRead: number | undefined;
   /** How many turns the thread has begun. */
   turnCount = 0;
+  /** How many in-process calls the thread may make before the policy chooses again. */
+  callsBeforeSwitch = 0;
   /** Whether the thread has created another thread of its process. */
   hasCreatedThread = false;
   /** The latest series of polls that did not wait, and the turn of its last poll. */

@@ -1,5 +1,6 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
 import type { Random } from '../../nemesis/random.ts';
+import { ChangedCode } from '../kernel/changed-code.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { ProcessIds, type IdNumbering } from './process-ids.ts';
@@ -95,6 +96,7 @@ export class Threads {
     const child = isThread ? this.addThread(tid, process) : this.addProcess(tid, process.group, process);
     const { sharesMemory, parentTid, childTid } = parent.readCreation(process.memory);
     if (!isThread && sharesMemory) child.process.memoryId = process.memoryId;
+    if (!isThread) child.memory.code = sharesMemory ? process.memory.code : process.memory.code.fork();
     if (child.id !== tid) {
       parent.pendingResult = child.id;
       if (parentTid !== undefined) parent.memory.write(parentTid, encodeInts(child.id));
@@ -135,7 +137,7 @@ export class Threads {
       timer.disarm();
       process.timers.delete(id);
     }
-    process.memory.close();
+    leaveMemory(process);
     process.descriptors.afterExec();
     this.#releaseParent(process);
   }
@@ -165,8 +167,9 @@ export class Threads {
     this.#reap(process, undefined);
   }
 
-  /** Removes processes that the kernel killed, for example for lack of memory. */
-  collectKilled(): void {
+  /** Removes processes that the kernel killed, for example for lack of memory. Returns false if there were none. */
+  collectKilled(): boolean {
+    if (this.#stopWaiter.earlyStatuses.size === 0) return false;
     for (const [tid, status] of this.#stopWaiter.earlyStatuses) {
       if (isStop(status)) continue;
       const thread = this.find(tid);
@@ -174,6 +177,7 @@ export class Threads {
       if (thread === undefined) this.#stopWaiter.earlyStatuses.delete(tid);
       else this.#reap(thread.process, undefined);
     }
+    return true;
   }
 
   #reap(process: Process, leaderStatus: number | undefined): void {
@@ -187,7 +191,7 @@ export class Threads {
     this.#listener.onProcessEnd(process, status);
     for (const timer of process.timers.values()) timer.disarm();
     process.descriptors.close();
-    process.memory.close();
+    leaveMemory(process);
     this.#releaseParent(process);
     this.notify(PROCESS_CHANGED);
   }
@@ -214,4 +218,11 @@ export class Threads {
     process.vforkParent?.wake('ready');
     process.vforkParent = undefined;
   }
+}
+
+/** Call after `exec` or the end of a process. After `vfork`, the parent goes on with the same code. */
+function leaveMemory({ memory, vforkParent }: Process): void {
+  if (vforkParent === undefined) memory.code.stopSharing();
+  memory.code = new ChangedCode();
+  memory.close();
 }

@@ -15,6 +15,7 @@ import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './files/disks.ts';
 import { FileStatus } from './files/file-status.ts';
+import { Outputs } from './files/outputs.ts';
 import { Futexes } from './futexes.ts';
 import { IpcNames } from './ipc-names.ts';
 import { JobControl } from './jobs.ts';
@@ -71,6 +72,7 @@ export class World {
   readonly network: Network;
   readonly disks: Disks;
   readonly fileStatus: FileStatus;
+  readonly outputs: Outputs;
   readonly cpu: CpuTime;
   readonly jobs: JobControl;
   readonly kernelSignals: KernelSignals;
@@ -126,6 +128,7 @@ export class World {
       options.numbering,
     );
     this.disks = new Disks(this.clock, this.timers, this.threads);
+    this.outputs = new Outputs(this.clock, this.timers);
     this.cpu = new CpuTime(this.clock, this.threads);
     this.jobs = new JobControl(this.threads);
     this.kernelSignals = new KernelSignals(this.threads);

@@ -1,6 +1,7 @@
 import type { Architecture } from '../architecture.ts';
 import { clock } from './clock.ts';
 import { encodeRegisters } from './gdb.ts';
+import { inProcess } from './in-process.ts';
 import { decode, isLibraryStub, setsFramePointer } from './instructions.ts';
 import { ARGUMENT_REGISTERS, REGISTERS } from './registers.ts';
 import { skewedClock } from './skewed-clock.ts';
@@ -36,6 +37,7 @@ export const x86_64: Architecture = {
   code: { decode, isLibraryStub, setsFramePointer, findUnrepeatable, trapFor },
   stacks: { dwarf: { sp: 7, fp: 6 }, redZone: 128, interruptedStackPointers, goroutineRegisters },
   clock,
+  inProcess,
   skewedClock,
   gdb: { architecture: 'i386:x86-64', encodeRegisters },
 };

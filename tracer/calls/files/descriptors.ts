@@ -9,7 +9,14 @@ import type { Descriptor } from '../../world/descriptors.ts';
 import { PASS_THROUGH, type Outcome, type Process, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { quietHandler, perOwnerState, type HandlerTable } from '../handler.ts';
-import { FCNTL, INTERFACE_IOCTLS, SET_OWNER_IOCTLS, TIMESTAMP_UNITS_BY_IOCTL } from '../lists.ts';
+import {
+  F_SETFL,
+  FCNTL,
+  FIONBIO,
+  INTERFACE_IOCTLS,
+  SET_OWNER_IOCTLS,
+  TIMESTAMP_UNITS_BY_IOCTL,
+} from '../lists.ts';
 import { describeInterface } from '../network/interfaces.ts';
 import { waitForRecordLock } from './locks.ts';
 
@@ -49,11 +56,12 @@ export const descriptorCalls: HandlerTable = {
       if (fd >= thread.intArg(0) >>> 0 && fd <= thread.intArg(1) >>> 0) close(thread.process, world, fd);
     return PASS_THROUGH;
   }),
-  // The seccomp filter stops these two calls only for a few commands (`STOPPED_FOR`).
+  // The seccomp filter stops these two calls only for a few commands (`CONDITIONAL_STOPS`).
   fcntl: {
     isQuiet: (thread) => !waitsForLock(thread),
     handle(thread, world) {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
+      if (thread.intArg(1) === F_SETFL) return makeBlocking(thread, world);
       const duplicates =
         thread.intArg(1) === FCNTL.duplicate || thread.intArg(1) === FCNTL.duplicateCloseOnExec;
       if (duplicates) return duplicateDescriptor(thread, world);
@@ -63,6 +71,10 @@ export const descriptorCalls: HandlerTable = {
     },
   },
   ioctl: quietHandler((thread, world) => {
+    if (thread.intArg(1) === FIONBIO)
+      return thread.memory.readStruct(thread.arg(2), 4).readInt32LE() === 0
+        ? makeBlocking(thread, world)
+        : PASS_THROUGH;
     if (Object.values<number>(INTERFACE_IOCTLS).includes(thread.intArg(1)))
       return describeInterface(thread, world);
     const unit = TIMESTAMP_UNITS_BY_IOCTL[thread.intArg(1)];
@@ -74,6 +86,14 @@ export const descriptorCalls: HandlerTable = {
     return result;
   }),
 };
+
+/** The flag belongs to the open file, which other descriptors and processes may share. */
+function makeBlocking(thread: Thread, { threads }: World): Outcome {
+  const inode = thread.descriptor(0)?.inode;
+  for (const { descriptors } of threads.processes.values())
+    descriptors.clearBudgets((descriptor) => descriptor.inode === inode);
+  return PASS_THROUGH;
+}
 
 function requestIoSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
   const owner =

@@ -93,8 +93,10 @@ export function writeFile(
   descriptor: Descriptor,
   length: number,
   { offset, isSynced = false }: { readonly offset?: number; readonly isSynced?: boolean },
+  bytes?: Buffer,
 ): Outcome | Task {
   world.fileStatus.onWrite(descriptor.inode);
+  world.outputs.beforeWrite(descriptor, bytes);
   const file = world.disks.openFileOf(descriptor);
   const handle = file?.handle;
   if (file === undefined || handle === undefined || length === 0) return PASS_THROUGH;

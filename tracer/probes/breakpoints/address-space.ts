@@ -135,6 +135,12 @@ export class AddressSpace {
       );
       if (binary === undefined || segment === undefined) continue;
       const base = start - offset + segment.offset - segment.start;
+      const { memory } = this.#process;
+      // A detour would lead threads past a breakpoint.
+      memory.code.removeDetours(
+        memory,
+        (from, to) => binary.firstSiteFrom(from - base) < binary.firstSiteFrom(to - base),
+      );
       if (this.#isInMemory(binary, base))
         return new LoadedFile({ binary, path: isExecutable ? this.executable : path, source, base });
     }

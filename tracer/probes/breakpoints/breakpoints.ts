@@ -23,6 +23,10 @@ export class Breakpoints {
     this.#binaries = binaries;
   }
 
+  get hasProbes(): boolean {
+    return this.#probes.length > 0;
+  }
+
   add(probe: Probe): void {
     this.#probes.push(probe);
   }
@@ -73,7 +77,10 @@ export class Breakpoints {
     const { file, site } = hit;
     const owners = file.ownersOf(site);
     // A program that patches its own code can write back a breakpoint that it has saved.
-    if (owners === 0) file.restore(thread.memory, site);
+    if (owners === 0) {
+      thread.memory.code.stopSharing();
+      file.restore(thread.memory, site);
+    }
     this.#threadsAtSite.set(thread, hit);
     if (!this.#isProbed(thread)) return true;
     this.#probes.forEach((probe, index) => {

@@ -58,10 +58,10 @@ export class LoadedFile {
       this.#ownersBySite[site]! |= owner;
     }
     this.#sitesByOwner.set(owner, [...sites.keys()]);
-    this.#patch(memory, Uint32Array.from(changed).sort());
+    this.#patch(memory, new Uint32Array(changed));
   }
 
-  /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
+  /** Instead of `set`, for very many breakpoints. */
   add(memory: Memory, owner: number, sites: Uint32Array): void {
     this.#ownerBits |= owner;
     for (let index = 0; index < sites.length; index++) this.#ownersBySite[sites[index]!]! |= owner;
@@ -74,7 +74,7 @@ export class LoadedFile {
 
   /** Undoes `add` for some sites. The file must still be mapped. */
   removeAll(memory: Memory, owner: number, sites: readonly number[]): void {
-    this.#patch(memory, Uint32Array.from(sites.filter((site) => this.#removeOwner(site, owner))).sort());
+    this.#patch(memory, new Uint32Array(sites.filter((site) => this.#removeOwner(site, owner))));
   }
 
   /** Removes a breakpoint that a thread has just hit, unless another probe wants it. */
@@ -103,23 +103,33 @@ export class LoadedFile {
     return owners === owner;
   }
 
-  /** Leaves alone an instruction that the program has changed itself. */
   #patch(memory: Memory, sites: Uint32Array): void {
-    const { addresses, bytes } = this.binary.sites;
+    const { addresses } = this.binary.sites;
+    const { shared } = memory.code;
+    if (sites.length === 0) return;
+    if (shared?.contains(this.addressOf(0), this.addressOf(addresses.length - 1) + SIZE) === true)
+      return this.#patchBytes(shared.bytes, shared.start - this.base, sites);
+    sites.sort();
     for (let first = 0, end = 1; first < sites.length; first = end++) {
       while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP_BYTES)
         end++;
       const start = addresses[sites[first]!]!;
       const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + SIZE);
-      for (let index = first; index < end; index++) {
-        const site = sites[index]!;
-        const at = addresses[site]! - start;
-        if (isSameCode(code, at, BREAKPOINT, 0) || isSameCode(code, at, bytes, site * SIZE))
-          for (let byte = 0; byte < SIZE; byte++)
-            code[at + byte] = this.#ownersBySite[site] === 0 ? bytes[site * SIZE + byte]! : BREAKPOINT[byte]!;
-        else this.#ownersBySite[site] = 0;
-      }
+      this.#patchBytes(code, start, sites.subarray(first, end));
       memory.write(this.base + start, code);
+    }
+  }
+
+  /** `code` begins at the address `start` of the file. Leaves alone an instruction that the program has changed itself. */
+  #patchBytes(code: Uint8Array, start: number, sites: Uint32Array): void {
+    const { addresses, bytes } = this.binary.sites;
+    for (let index = 0; index < sites.length; index++) {
+      const site = sites[index]!;
+      const at = addresses[site]! - start;
+      if (isSameCode(code, at, BREAKPOINT, 0) || isSameCode(code, at, bytes, site * SIZE))
+        for (let byte = 0; byte < SIZE; byte++)
+          code[at + byte] = this.#ownersBySite[site] === 0 ? bytes[site * SIZE + byte]! : BREAKPOINT[byte]!;
+      else this.#ownersBySite[site] = 0;
     }
   }
 }

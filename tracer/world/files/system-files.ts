@@ -6,6 +6,7 @@ import { bootTimeOf, firstUptimeOf } from '../clock.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
 import { LOOPBACK_IPV6 } from '../network/endpoints.ts';
+import { withReplacedFiles } from '../../kernel/file-names.ts';
 import type { Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 
@@ -133,8 +134,10 @@ function stateLetterOf({ path, world }: SystemFileRequest, realState: string): s
 
 /** The path and the inode of a file in a view's store differ in every run, and sanitizers print the path. */
 function processMaps({ path, world: { view } }: SystemFileRequest): FileContents {
-  const maps = view === undefined ? '' : readRealFile(path);
-  if (view === undefined || !maps.includes(view.store)) return USE_REAL_FILE;
+  const maps = readRealFile(path);
+  // Also where nothing was replaced, because the number of reads must not depend on that.
+  if (view === undefined) return withReplacedFiles(maps);
+  if (!maps.includes(view.store)) return USE_REAL_FILE;
   return maps.replace(/\w+:\w+ \d+ +(\/.*)$/gm, (text, real: string) => {
     const shown = view.shownPathOf(real);
     return shown === undefined ? text : `00:01 1 ${shown}`;

@@ -3,6 +3,7 @@
  * real time. The tracer holds data back before the kernel sees it.
  */
 import {
+  CLIENTS,
   LATE_DELAY_MS,
   type CutMode,
   type Link,
@@ -20,7 +21,7 @@ import { Outbox } from './outbox.ts';
 import { encodeEndpoint } from './endpoints.ts';
 import { LocalNames } from './local-names.ts';
 import { Router, type Path } from './router.ts';
-import { disconnect, send, socketTypeOf } from './sockets.ts';
+import { awaitDelivery, disconnect, send, socketTypeOf } from './sockets.ts';
 import type { Timers } from '../timers.ts';
 
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
@@ -121,6 +122,22 @@ export class Network {
     link.offeredBytes += Math.max(0, sent);
     link.deliveredBytes += Math.max(0, sent);
     return sent;
+  }
+
+  /** Returns whether the socket is a TCP connection to another node on which no fault holds data back. */
+  leadsDirectlyToNode(socket: Descriptor): boolean {
+    const { isInternet, isStream } = socketTypeOf(socket);
+    const link = isInternet && isStream ? this.links.linkOfConnection(socket) : undefined;
+    if (link === undefined || link.to === CLIENTS) return false;
+    return link.cutMode === undefined && link.shape === null && !this.#outboxes.has(socket.inode);
+  }
+
+  /** Call after a thread has sent on such a connection by itself. */
+  onSentDirectly(socket: Descriptor, length: number): void {
+    const link = this.links.linkOfConnection(socket)!;
+    link.offeredBytes += length;
+    link.deliveredBytes += length;
+    awaitDelivery(socket, length);
   }
 
   /** Returns a negative error number on failure. Each machine of a group gets its copy over its own link. */

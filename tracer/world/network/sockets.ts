@@ -124,7 +124,7 @@ export function send(socket: Descriptor, bytes: Buffer, to?: Buffer, flags = 0):
 }
 
 /** Waits in real time until the bytes have arrived. They stay queued only if the receiver's buffer is full. */
-function awaitDelivery(socket: Socket, length: number): void {
+export function awaitDelivery(socket: Socket, length: number): void {
   const count = (request: number): number =>
     sys.ioctl(socket.fd, request, queuedBytes) < 0 ? 0 : queuedBytes[0]!;
   for (let yields = 0; length > LARGE_WRITE_BYTES && yields < MAX_YIELDS && count(SIOCOUTQ) > 0; yields++)

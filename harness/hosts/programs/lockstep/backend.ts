@@ -1,6 +1,6 @@
 /** The backend of host `lockstep`. The tracer gives the nodes their addresses and host names, and injects the faults. */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
@@ -59,6 +59,11 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
       processes: new Processes(() => request('processesOf', node)),
       commandPrefix: [],
       onSpawned: () => undefined,
+      batchOutput: (name, fd, patterns) => {
+        const bell = join(this.folder, `.${node}-${basename(name)}`);
+        const id = request('followOutput', fd, bell, patterns);
+        return { bell, takeWrites: () => request('takeOutputWrites', id) };
+      },
       env: { [NODE_VARIABLE]: node },
       clock: {
         set: async (skew) => request('skew', node, skew),

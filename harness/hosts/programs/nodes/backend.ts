@@ -1,4 +1,5 @@
 /** Backend interface for running programs. The backend is the only difference between the hosts that run them. */
+import type { OutputBatches } from '../../../../platform/os/output-log.ts';
 import type { NemesisHost, Skew } from '../../../../nemesis/host.ts';
 import type { Moment } from '../../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
@@ -55,6 +56,8 @@ export interface NodeSandbox {
   /** Arguments to put before a command to run it in this environment. */
   readonly commandPrefix: readonly string[];
   readonly env: { readonly [name: string]: string };
+  /** Lets the output file `name`, which is open as `fd`, be read in batches. A line that matches a pattern ends a batch. */
+  batchOutput?(name: string, fd: number, patterns: readonly string[]): OutputBatches;
   /** Call with the PID of the node's main process as soon as it is spawned. */
   onSpawned(pid: number): void;
 }

@@ -67,6 +67,10 @@ export async function createNodes(
       sdkOutput: new SdkOutput(logs, (folder) => backend.linkTo?.(folder, `.${id}-assertions`)),
       awaitTurn,
       onLine: (line, incarnation) => onLine(id, line, incarnation),
+      urgentLines:
+        nodeProgram.statusIn === undefined
+          ? [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat()
+          : undefined,
       onEnd,
       redact: hostOptions.redact,
     });

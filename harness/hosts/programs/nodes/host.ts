@@ -328,6 +328,7 @@ class ProgramHost implements Host {
   }
 
   #outputPosition(id: NodeId): Pick<HostStatus, 'lines'> {
+    this.#node(id).readOutputBatch();
     const lines = this.#lineCounts.get(id);
     return lines === undefined ? {} : { lines };
   }

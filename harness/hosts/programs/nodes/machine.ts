@@ -5,7 +5,7 @@ import { runCommand, type CommandOptions } from '../../../../platform/sandbox/ru
 import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
 
 /** The interface of a node's process, local or remote. */
-export type NodeProcess = Pick<ProgramProcess, keyof ProgramProcess>;
+export type NodeProcess = Omit<ProgramProcess, 'readOutputBatch'> & { readOutputBatch?(): void };
 
 /** Paths are those of the harness. Another machine translates them to its own. */
 export interface NodeMachine {

@@ -46,6 +46,10 @@ export class ProcessSet {
     return [...this.#members.values()].toReversed().flatMap(({ process }) => process.recentOutput);
   }
 
+  readOutputBatch(): void {
+    for (const { process } of this.#members.values()) process.readOutputBatch?.();
+  }
+
   /**
    * Returns the combined state of the node's processes, ignoring those that a fault has killed or paused individually.
    */

@@ -52,6 +52,8 @@ export interface ProgramNodeOptions {
   readonly awaitTurn?: (() => Promise<void>) | undefined;
   /** `incarnation` is undefined if no status should be read from the line. */
   readonly onLine: (line: string, incarnation: number | undefined) => void;
+  /** The patterns of the lines that `onLine` must get at once. Undefined if that holds for all. */
+  readonly urgentLines?: readonly string[] | undefined;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
   /** Hides the plan's secrets in the output that explains an exit. */
@@ -125,6 +127,11 @@ export class ProgramNode {
 
   get recentOutput(): readonly string[] {
     return this.#lifecycle.process?.recentOutput ?? [];
+  }
+
+  /** Passes the lines that wait in a batch to `onLine`. */
+  readOutputBatch(): void {
+    this.#lifecycle.process?.readOutputBatch?.();
   }
 
   /** The information from which the node's next start is built. */
@@ -365,7 +372,7 @@ export class ProgramNode {
       readonly sandbox: NodeSandbox;
     },
   ): NodeProcess {
-    const { description, logs, disk, onLine } = this.#options;
+    const { description, logs, disk, onLine, sandbox, urgentLines } = this.#options;
     const { argv, env } = this.#commandInNode(givenCommand, options.sandbox);
     this.#spawnCount++;
     return (options.sandbox.machine ?? localMachine).spawn({
@@ -375,6 +382,8 @@ export class ProgramNode {
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: description.data,
       logs,
+      batchOutput: (fd) =>
+        urgentLines && sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
       onLine: (line, isCut) => {
         this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
         onLine(line, isCut === true ? undefined : this.incarnation);

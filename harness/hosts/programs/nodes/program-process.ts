@@ -10,7 +10,7 @@ import { OutputPipe } from '../containers/output-pipe.ts';
 import { readProcessState } from '../../../../platform/os/process-table.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
-import { OutputLog, type LineListener } from '../../../../platform/os/output-log.ts';
+import { OutputLog, type LineListener, type OutputBatches } from '../../../../platform/os/output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;
@@ -27,6 +27,8 @@ export interface ProgramProcessOptions {
   readonly fifo?: string | undefined;
   readonly sandbox: { readonly processes: NodeProcesses; onSpawned(pid: number): void };
   readonly onLine: LineListener;
+  /** Takes the descriptor of the output file. Returns undefined if each line must be read at once. */
+  readonly batchOutput?: (fd: number) => OutputBatches | undefined;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
 }
@@ -48,7 +50,8 @@ export class ProgramProcess {
     this.#processes = processes;
     const file = `${logs}/${options.output ?? 'output.log'}`;
     const fd = openSync(file, 'a');
-    const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation };
+    const batches = options.fifo === undefined ? options.batchOutput?.(fd) : undefined;
+    const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation, batches };
     const pipe = options.fifo === undefined ? undefined : new OutputPipe(options.fifo, file);
     const outputFd = pipe?.writer ?? fd;
     const [program = '', ...args] = command.argv;
@@ -83,6 +86,10 @@ export class ProgramProcess {
   get recentOutput(): readonly string[] {
     this.#output.read();
     return this.#output.recentLines;
+  }
+
+  readOutputBatch(): void {
+    this.#output.readBatch();
   }
 
   /** Returns the state of the main process, from `/proc`. */
