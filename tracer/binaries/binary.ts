@@ -17,8 +17,14 @@ export class Binary {
   readonly isGo: boolean;
   readonly segments: readonly Segment[];
   readonly sites: Sites;
+  /** Set for Java's classes, whose functions are in no ELF file. */
+  readonly methods: readonly FunctionRange[] | undefined;
 
-  constructor(file: ElfFile, cacheFolder: string) {
+  constructor(file: ElfFile | Pick<Binary, 'id' | 'sites'>, cacheFolder = siteCacheFolder()) {
+    if ('sites' in file) {
+      [this.id, this.sites, this.isGo, this.segments] = [file.id, file.sites, false, []];
+      return;
+    }
     this.id = computeBinaryId(file);
     this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
     this.segments = file.segments;

@@ -9,7 +9,7 @@ const ET_EXEC = 2;
 const [PT_LOAD, PT_GNU_EH_FRAME, PT_GNU_RELRO] = [1, 0x6474e550, 0x6474e552];
 const [PF_X, PF_W] = [1, 2];
 const SHT_NOBITS = 8;
-const STT_FUNC = 2;
+const [STT_OBJECT, STT_FUNC] = [1, 2];
 const SYMBOL_SIZE = 24;
 
 /** A range of link-time addresses, as `objdump` and `addr2line` show them. */
@@ -130,14 +130,19 @@ export class ElfFile {
     return [...this.#readSymbols('.symtab', '.strtab'), ...this.#readSymbols('.dynsym', '.dynstr')];
   }
 
-  #readSymbols(tableName: string, stringsName: string): FunctionRange[] {
+  /** Returns the functions and the variables that the file exports. */
+  exports(): FunctionRange[] {
+    return this.#readSymbols('.dynsym', '.dynstr', [STT_FUNC, STT_OBJECT]);
+  }
+
+  #readSymbols(tableName: string, stringsName: string, types = [STT_FUNC]): FunctionRange[] {
     const [table, strings] = [this.section(tableName), this.section(stringsName)];
     if (table === undefined || strings === undefined) return [];
     const [bytes, names] = [this.bytesOf(table), this.bytesOf(strings)];
     const functions: FunctionRange[] = [];
     for (let at = 0; at + SYMBOL_SIZE <= bytes.length; at += SYMBOL_SIZE) {
       const isDefined = bytes.readUInt16LE(at + 6) !== 0;
-      if ((bytes[at + 4]! & 15) !== STT_FUNC || !isDefined) continue;
+      if (!types.includes(bytes[at + 4]! & 15) || !isDefined) continue;
       const start = readUint64(bytes, at + 8);
       functions.push({
         name: stringAt(names, bytes.readUInt32LE(at)),

@@ -8,6 +8,7 @@ import { STEP_NS } from '../world/clock.ts';
 import { signalName } from '../world/signals.ts';
 import { describeThread, type Thread } from '../world/thread.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
+import { JavaDeadlocks } from '../java/deadlocks.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
 import type { RunQueue } from './run-queue.ts';
@@ -31,6 +32,7 @@ export class Scheduler implements TurnContext {
   readonly #queue: RunQueue;
   /** Whether a descriptor may have become ready since the last poll. */
   #mayHaveEvents = true;
+  readonly #javaDeadlocks: JavaDeadlocks;
 
   /** `queue` must be the one that the world's threads report to. */
   constructor(world: World, queue: RunQueue, policy: Policy) {
@@ -38,6 +40,7 @@ export class Scheduler implements TurnContext {
     this.#queue = queue;
     this.policy = policy;
     this.inProcessCalls = new InProcessCalls(world, this.observers);
+    this.#javaDeadlocks = new JavaDeadlocks(world);
   }
 
   /** Runs until the root process ends, or until the virtual time `limit`. */
@@ -76,6 +79,8 @@ export class Scheduler implements TurnContext {
         queue.takePreferred() ??
         (queue.readyThreads.length > 0 ? this.policy.choose(queue.readyThreads) : undefined);
       if (thread !== undefined) return this.#runThread(thread);
+      const reason = world.control === undefined ? this.#javaDeadlocks.find() : undefined;
+      if (reason !== undefined) return { kind: 'deadlock', reason };
       if (next < Infinity) clock.now = Math.min(next, limit);
       else if (world.rootStatus === undefined) return IDLE_RESULT;
     }
@@ -104,6 +109,7 @@ export class Scheduler implements TurnContext {
     world.endStep();
     if (world.refusals.fatalReason !== undefined)
       return { kind: 'unsupported', reason: world.refusals.fatalReason };
+    world.jvms.afterStep(thread);
     const step = { thread, tid, syscall };
     for (const observer of this.observers) observer.onStep?.(step);
     return undefined;

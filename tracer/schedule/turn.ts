@@ -127,6 +127,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const { clock, threads, breakpoints } = world;
   const { process } = thread;
   trapInLibrary(thread);
+  world.jvms.beforeRun(thread);
   breakpoints.beforeRun(thread);
   const isExiting =
     thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
@@ -205,7 +206,7 @@ function resumeUntilStop(
   isExiting: boolean,
   { world, inProcessCalls }: TurnContext,
 ): number | undefined {
-  const { clock, breakpoints, tool, isolation } = world;
+  const { clock, breakpoints, jvms, tool, isolation } = world;
   const { syscall } = thread;
   let placements = 0;
   for (let pending = signal; ; pending = 0) {
@@ -220,7 +221,7 @@ function resumeUntilStop(
     if (isSignal(status)) leaveDetour(thread);
     inProcessCalls.afterStop(thread);
     if (clock.syncFromSharedPage()) thread.heldSinceClockRead ??= 0;
-    if (breakpoints.onStop(thread, status)) {
+    if (jvms.onStop(thread, status) || breakpoints.onStop(thread, status)) {
       if (thread.wait !== undefined) return undefined;
       continue;
     }

@@ -210,6 +210,8 @@ export class Thread extends Tracee {
   callsBeforeSwitch = 0;
   /** Whether the thread has created another thread of its process. */
   hasCreatedThread = false;
+  /** Whether the thread works for the JVM, as its compilers and collectors do. Its timed waits are no timeouts. */
+  isRuntimeService = false;
   /** The latest series of polls that did not wait, and the turn of its last poll. */
   polls = { length: 0, turn: 0 };
   /** The processors that the thread has been restricted to. */

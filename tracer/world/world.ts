@@ -27,6 +27,7 @@ import { Processors } from './processors.ts';
 import { Refusals } from './refusals.ts';
 import { onSignalSent } from './signals.ts';
 import type { ThreadStopWaiter } from '../kernel/stops.ts';
+import { Jvms } from '../java/jvms.ts';
 import { createRandomStreams, type RandomStreams } from './streams.ts';
 import type { Process, Thread, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
@@ -48,6 +49,7 @@ export interface WorldOptions {
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
   readonly referenceTime: number;
+  readonly spinLimit?: number;
   readonly isolation: Isolation;
   readonly numbering: IdNumbering;
   readonly mounts: Mounts;
@@ -84,6 +86,7 @@ export class World {
   readonly branching: Branching | undefined;
   readonly processors: Processors;
   readonly breakpoints = new Breakpoints(binaryCache);
+  readonly jvms: Jvms;
   /** Undefined if programs work on the machine's own files. */
   view: FileView | undefined;
   /** Undefined if threads are not held. */
@@ -130,6 +133,7 @@ export class World {
     this.disks = new Disks(this.clock, this.timers, this.threads);
     this.outputs = new Outputs(this.clock, this.timers);
     this.cpu = new CpuTime(this.clock, this.threads);
+    this.jvms = new Jvms(this, options.spinLimit);
     this.jobs = new JobControl(this.threads);
     this.kernelSignals = new KernelSignals(this.threads);
   }

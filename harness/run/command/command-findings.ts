@@ -124,8 +124,8 @@ export function describeEnd(end: TracerEnd, timeout: number): string {
   }
 }
 
-/** Returns the system calls that the threads of a deadlock wait in. Their number and order vary between seeds. */
+/** Returns the system calls or Java methods that the threads of a deadlock wait in. Their number and order vary between seeds. */
 function deadlockedCalls(reason: string): string {
-  const calls = [...reason.matchAll(/ in (\w+)(?:,|$)/g)].map(([, call]) => call!);
+  const calls = [...reason.matchAll(/ in ([\w.$<>]+)(?:,|$)/g)].map(([, call]) => call!);
   return calls.length === 0 ? anomalyKindFromOutput(reason) : [...new Set(calls)].sort().join(', ');
 }

@@ -11,6 +11,7 @@ export interface HoldNote {
   readonly isSlowedFailure?: true;
   readonly dropReason?: HoldDropReason | undefined;
   readonly compilers?: readonly string[] | undefined;
+  readonly withoutSites?: readonly string[] | undefined;
   readonly unmatched?: readonly string[] | undefined;
 }
 
@@ -19,6 +20,7 @@ export class HoldNotes {
   readonly #undrained: HoldNote[] = [];
   readonly #droppedCounts = new Map<HoldDropReason, number>();
   readonly #compilers = new Set<string>();
+  readonly #withoutSites = new Set<string>();
   readonly #failedSeeds = new Set<string>();
   readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
@@ -42,6 +44,7 @@ export class HoldNotes {
       ...(summary?.hasSlowedLoops === true && !run.hasPassed && { isSlowedFailure: true }),
       dropReason: holdDropReason,
       compilers: summary?.compilers,
+      withoutSites: summary?.withoutSites,
       unmatched: summary?.unmatched,
     };
     this.#undrained.push(note);
@@ -58,12 +61,21 @@ export class HoldNotes {
     return new HoldNotes(this.#options);
   }
 
-  addNote({ hasHeld, isPreempted, isSlowedFailure, dropReason, compilers = [], unmatched }: HoldNote): void {
+  addNote({
+    hasHeld,
+    isPreempted,
+    isSlowedFailure,
+    dropReason,
+    compilers = [],
+    withoutSites = [],
+    unmatched,
+  }: HoldNote): void {
     if (isPreempted) this.#preemptedSeeds++;
     if (isSlowedFailure) this.#slowedFailureCount++;
     if (dropReason !== undefined)
       this.#droppedCounts.set(dropReason, (this.#droppedCounts.get(dropReason) ?? 0) + 1);
     for (const compiler of compilers) this.#compilers.add(compiler);
+    for (const line of withoutSites) this.#withoutSites.add(line);
     this.#hasHeld ||= hasHeld;
     if (unmatched !== undefined)
       this.#unmatchedNames = unmatched.filter((name) => this.#unmatchedNames?.includes(name) ?? true);
@@ -91,6 +103,7 @@ export class HoldNotes {
         : [
             `In ${plural(this.#slowedFailureCount, 'failing seed')}, a busy loop was slowed down, because it outlasted --limit at full speed. Raise --limit if it may end later.`,
           ]),
+      ...this.#withoutSites,
       ...(compilers === ''
         ? []
         : [`The seeds also ran ${compilers}. Build first and run only the tests, which is faster.`]),

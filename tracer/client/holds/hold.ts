@@ -53,6 +53,8 @@ export interface HoldSummary {
   readonly unmatched?: readonly string[] | undefined;
   /** The compilers and linkers that ran. */
   readonly compilers: readonly string[];
+  /** Sentences about Java code that had no sites. */
+  readonly withoutSites?: readonly string[] | undefined;
 }
 
 /** Returns undefined if `folder` holds no run with holds. */

@@ -26,6 +26,10 @@ export interface DumpedThread {
   readonly isInvolved: boolean;
   /** Innermost first. Absent until the dump has been unwound. */
   readonly frames?: readonly Frame[] | undefined;
+  /** The Java frames that have called the native `frames`. */
+  readonly callers?: readonly Frame[] | undefined;
+  /** The Java monitor that the thread waits to enter. `owner` is the number of the thread that has it. */
+  readonly monitor?: { readonly className?: string | undefined; readonly owner: number } | undefined;
 }
 
 /** Code that a process has mapped. */

@@ -47,7 +47,7 @@ function gdbLine(dump: Dump, folder: string): string {
 function dumpLines(dump: Dump, folder: string): readonly string[] {
   const stacks = new Map<string, DumpedThread[]>();
   for (const thread of dump.threads.filter(({ isInvolved }) => isInvolved)) {
-    const key = JSON.stringify([thread.call, thread.frames]);
+    const key = JSON.stringify([thread.call, thread.frames, thread.callers, thread.monitor]);
     stacks.set(key, [...(stacks.get(key) ?? []), thread]);
   }
   const omittedCount = stacks.size - DISPLAY_LIMITS.stacks;
@@ -61,17 +61,25 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
 
 /** `threads` have the same stack. */
 function threadLines(threads: readonly DumpedThread[]): readonly string[] {
-  const { call, frames: allFrames = [] } = threads[0]!;
+  const { frames: allFrames = [], callers = [] } = threads[0]!;
   // Rust marks where the frames of its panic handler end. They would fill the screen.
   const frames = allFrames.slice(
     allFrames.findIndex((frame) => frame.function?.includes('__rust_end_short_backtrace')) + 1,
   );
   const threadText = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
   const programFrames = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
-  const omittedCount = programFrames.length - DISPLAY_LIMITS.frames;
+  return [`  ${threadText}${waitText(threads[0]!)}`, ...frameLines(programFrames), ...frameLines(callers)];
+}
+
+function waitText({ call, monitor }: DumpedThread): string {
+  if (monitor === undefined) return call === undefined ? '' : `, waiting in ${call}`;
+  return `, waiting for a monitor${monitor.className === undefined ? '' : ` (${monitor.className})`} that thread ${monitor.owner} has`;
+}
+
+function frameLines(frames: readonly Frame[]): readonly string[] {
+  const omittedCount = frames.length - DISPLAY_LIMITS.frames;
   return [
-    `  ${threadText}${call === undefined ? '' : `, waiting in ${call}`}`,
-    ...programFrames.slice(0, DISPLAY_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
+    ...frames.slice(0, DISPLAY_LIMITS.frames).map((frame) => `    ${frameText(frame)}`),
     ...(omittedCount > 0 ? [`    and ${plural(omittedCount, 'more frame')}`] : []),
   ];
 }

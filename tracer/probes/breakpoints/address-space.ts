@@ -27,6 +27,8 @@ export class AddressSpace {
   readonly program: object;
   /** Increases whenever the process maps code or shared memory. */
   version = 0;
+  /** The jars and folders from which a JVM has loaded classes. They are never unloaded. */
+  readonly javaLibraries: LoadedFile[] = [];
   readonly #memoryId: object;
   /** Several after `clone` with CLONE_VM. Some may have ended or called `exec` since. */
   #processes: readonly Process[];
@@ -60,6 +62,11 @@ export class AddressSpace {
   addProcess(process: Process): void {
     this.#processes = [...this.#processes.filter((candidate) => this.#isUsedBy(candidate)), process];
     this.#sharesMemory = true;
+    this.version++;
+  }
+
+  addLibrary(library: LoadedFile): void {
+    this.javaLibraries.push(library);
     this.version++;
   }
 
@@ -99,11 +106,14 @@ export class AddressSpace {
     // Code that is writable for the moment keeps its breakpoints, so they must stay known.
     for (const [key, mapping] of this.#mappings) if (!mappings.has(key)) mappings.set(key, mapping);
     this.#mappings = mappings;
-    return files;
+    return [...files, ...this.javaLibraries.filter(({ path }) => isWanted(path))];
   }
 
   /** Returns the site at an address of the process. */
   siteAt(address: number): { readonly file: LoadedFile; readonly site: number } | undefined {
+    const library = this.javaLibraries.findLast(({ base }) => base <= address);
+    const javaSite = library?.binary.siteAt(address - library.base);
+    if (javaSite !== undefined) return { file: library!, site: javaSite };
     for (const { file } of this.#mappings.values()) {
       const site = file?.binary.siteAt(address - file.base);
       if (site !== undefined) return { file: file!, site };

@@ -51,10 +51,10 @@ export class Coverage implements Probe {
       const path = (isIncluded && invokedPathOf(process.pid)) || space.executable;
       this.#stateByAddressSpace.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
-    if (!state.isIncluded || this.#clock.now < this.#startTime) return;
+    if ((!state.isIncluded && space.javaLibraries.length === 0) || this.#clock.now < this.#startTime) return;
     if (state.version === space.version && this.#hits - state.hits < MIN_REMOVAL_BATCH) return;
     [state.version, state.hits] = [space.version, this.#hits];
-    for (const file of space.scan(coversFile)) {
+    for (const file of state.isIncluded ? space.scan(coversFile) : space.javaLibraries) {
       const path = file.path === space.executable ? state.path : file.path;
       const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, path, this.#options);
       this.#binaries.set(file.binary.id, binary);

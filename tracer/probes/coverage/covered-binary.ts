@@ -6,6 +6,7 @@ import { readNamedFunctions, type NamedFunction } from '../../client/coverage/na
 import { readPackedMap } from '../../client/coverage/read-code-map.ts';
 import type { BinaryCoverage, CoverageOptions, EnteredFunction } from '../../client/coverage/run-coverage.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { LoadedLibrary } from '../../java/loaded-library.ts';
 
 /** Kept for as long as the tracer keeps the binary. */
 const functionsByBinary = new WeakMap<Binary, readonly NamedFunction[]>();
@@ -21,10 +22,14 @@ export class CoveredBinary {
   readonly #hitTimes: number[] = [];
   readonly #enteredFunctions: EnteredFunction[] = [];
 
-  constructor({ binary, source }: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
+  constructor(file: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
+    const { binary, source } = file;
     [this.#binary, this.#path] = [binary, path];
-    if (!functionsByBinary.has(binary)) functionsByBinary.set(binary, readNamedFunctions(source));
-    if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);
+    const java = file instanceof LoadedLibrary ? file : undefined;
+    if (java !== undefined) functionsByBinary.set(binary, java.namedFunctions());
+    else if (!functionsByBinary.has(binary)) functionsByBinary.set(binary, readNamedFunctions(source));
+    if (hasMaps === true && skipped?.[binary.id] === undefined)
+      this.#map = java?.packedMap() ?? readPackedMap(source, binary);
     const { addresses, flags } = binary.sites;
     const requiredFlags = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
     const skippedSites = skipped?.[binary.id] ?? [];

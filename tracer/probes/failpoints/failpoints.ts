@@ -96,10 +96,16 @@ export class Failpoints implements Probe {
     return [...this.#watches.values()].filter((watch) => watch.group === group && watch.remainingCalls > 0);
   }
 
-  #functionsOf({ pid }: Process, path: string): readonly FunctionRange[] {
+  #functionsOf(process: Process, path: string): readonly FunctionRange[] {
+    const java = this.#breakpoints
+      .getAddressSpace(process)
+      .javaLibraries.filter((file) => file.path === path);
+    // A folder of classes is one library for each outermost package.
+    if (java.length > 0)
+      return java.map(({ binary }) => binary.methods!).reduce((all, more) => all.concat(more));
     let functions = this.#functionsByPath.get(path);
     if (functions === undefined) {
-      const inRoot = readFunctions(`/proc/${pid}/root${path}`);
+      const inRoot = readFunctions(`/proc/${process.pid}/root${path}`);
       functions = (inRoot.length > 0 ? inRoot : readFunctions(path)).filter(({ name }) => name !== undefined);
       this.#functionsByPath.set(path, functions);
     }
@@ -110,7 +116,7 @@ export class Failpoints implements Probe {
     const key = `${binary.id} ${name}`;
     let entries = this.#entrySites.get(key);
     if (entries === undefined) {
-      entries = functionsMatching(readFunctions(source), name).flatMap(
+      entries = functionsMatching(binary.methods ?? readFunctions(source), name).flatMap(
         (func) => binary.findFunctionEntrySite(func) ?? [],
       );
       this.#entrySites.set(key, entries);

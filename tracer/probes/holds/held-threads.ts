@@ -89,6 +89,7 @@ export class HeldThreads {
 
   /** Call after each step of a thread of the group. */
   afterStep(thread: Thread): void {
+    if (thread.isRuntimeService) return;
     const { now } = this.#clock;
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.deadline;

@@ -6,6 +6,7 @@ import type { HeldThread } from '../../client/holds/hold.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
+import { JavaLibrary } from '../../java/classes/library.ts';
 import type { HeldThreadRecord } from './held-threads.ts';
 
 /** Enough for the frames of the standard library, in bytes. */
@@ -24,6 +25,7 @@ export class HoldLog {
   add(held: HeldThreadRecord, thread: Thread): void {
     this.#heldRecords.push(held);
     const { binary, source, base } = held.file;
+    if (binary instanceof JavaLibrary) return;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
       const [sp, fp] = [thread.register(REGISTER.sp), thread.register(REGISTER.fp)];
       this.#stacks.set(held, { sp, fp, base, bytes: thread.memory.read(sp, STACK_SIZE) });
@@ -51,7 +53,9 @@ export class HoldLog {
     return this.#heldRecords.map((record) => {
       const { file, start, end, ...rest } = record;
       const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
-      return { ...rest, path: file.path, location: locations.get(record), time, lasted };
+      const location =
+        file.binary instanceof JavaLibrary ? file.binary.locate(Number(rest.hold.at)) : locations.get(record);
+      return { ...rest, path: file.path, location, time, lasted };
     });
   }
 }

@@ -22,13 +22,14 @@ import type { RandomStreams } from '../../world/streams.ts';
 import type { Group, Thread } from '../../world/thread.ts';
 import type { Threads } from '../../world/threads.ts';
 import type { Timers } from '../../world/timers.ts';
+import { hasProgramThreads, type Jvms } from '../../java/jvms.ts';
 import { BusyLoops } from './busy-loops.ts';
-import { RandomHolds } from './drawn-holds.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import { RandomHoldsWithJava } from './java-holds.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { isCompiler, Scope } from './scope.ts';
 
@@ -44,6 +45,7 @@ const MAX_DRY_RUN_PASSES = 1000;
 interface HoldsWorld {
   readonly clock: Clock;
   readonly breakpoints: Breakpoints;
+  readonly jvms: Jvms;
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: RandomStreams;
@@ -110,7 +112,7 @@ export class Holds implements Probe, Observer {
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined)
-      this.#holdSource = new RandomHolds(policy, scope, world.streams.holds, world.branching);
+      this.#holdSource = new RandomHoldsWithJava(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
   }
@@ -228,6 +230,7 @@ export class Holds implements Probe, Observer {
       stalledLoop: this.#stalledLoop,
       unmatched: this.#holdSource?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
       compilers: [...this.#compilers],
+      withoutSites: this.#world.jvms.describeOmissions(),
     };
   }
 
@@ -265,7 +268,9 @@ export class Holds implements Probe, Observer {
   /** A hold during which nothing else happens would only use up the limits. */
   #canAnotherRun(thread: Thread, until: number): boolean {
     const { threads, timers } = this.#world;
-    const others = threads.allThreads.filter((other) => other !== thread && !other.process.isStopped);
+    const others = threads.allThreads.filter(
+      (other) => other !== thread && !other.process.isStopped && !other.isRuntimeService,
+    );
     return (
       timers.nextDeadline < until ||
       others.some(({ wait, deadline, isUrgent }) => wait === undefined || deadline < until || isUrgent) ||
@@ -277,7 +282,9 @@ export class Holds implements Probe, Observer {
   #isConcurrent(thread: Thread, space: AddressSpace): boolean {
     return (
       this.#getAddressSpaceState(space, thread).isIncluded &&
-      (thread.process.threads.size > 1 || space.sharesMemory)
+      (space.javaLibraries.length > 0
+        ? hasProgramThreads(thread.process)
+        : thread.process.threads.size > 1 || space.sharesMemory)
     );
   }
 

@@ -7,7 +7,7 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
 const COMPILER_PATH =
-  /\/(?:cc1(?:plus)?|clang(?:\+\+)?(?:-\d+)?|rustc|(?:rust-|ld\.)?lld|ld(?:\.\w+)?|mold)$|\/pkg\/tool\/\w+\/(?:compile|link)$/;
+  /\/(?:cc1(?:plus)?|clang(?:\+\+)?(?:-\d+)?|rustc|javac|(?:rust-|ld\.)?lld|ld(?:\.\w+)?|mold)$|\/pkg\/tool\/\w+\/(?:compile|link)$/;
 const BUILD_TOOLS =
   /\/(?:go|cargo(?:-\w+)?|rustup|rustdoc|g?make|ninja|cmake|ctest|ccache|sccache|bazel)$|\/pkg\/tool\/\w+\/\w+$/;
 /** Language runtimes and system libraries. A hold before or after a call into them has nearly the same effect. */
@@ -15,10 +15,14 @@ const RUNTIME_LIBRARIES = new RegExp(
   `^(?:ld-[\\w.-]+|lib(?:c|m|dl|rt|pthread|resolv|nss_\\w+|gcc_s|stdc\\+\\+|c\\+\\+(?:abi)?|unwind|[altm]san|ubsan|` +
     `clang_rt[\\w.-]*|std-\\w+|LLVM[\\w.-]*|node|jvm|coreclr|clrjit)(?:-[\\d.]+)?)\\.so|^(?:node(?:js)?|deno|bun)$`,
 );
+/** The launchers and the native libraries of a JDK. */
+const JDK_FILE =
+  /\/bin\/(?:javac?|jar)$|\/lib\/(?:jli\/)?lib(?:jli|java|jimage|jsvml|zip|nio|net|extnet|verify|instrument|management\w*)\.so$/;
 
 export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
 export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
-export const isRuntimeLibrary = (path: string): boolean => RUNTIME_LIBRARIES.test(basename(path));
+export const isRuntimeLibrary = (path: string): boolean =>
+  RUNTIME_LIBRARIES.test(basename(path)) || JDK_FILE.test(path);
 
 export class Scope {
   readonly #matchedPatterns = new Set<string>();
@@ -58,7 +62,9 @@ export class Scope {
     const isNamed = new Uint8Array(flags.length);
     for (const pattern of names) this.#matchedPatterns.add(pattern);
     const matchers = this.#patterns?.map((pattern) => ({ pattern, matches: functionMatcher(pattern) })) ?? [];
-    for (const { name, start, end } of matchers.length === 0 ? [] : readFunctions(source)) {
+    for (const { name, start, end } of matchers.length === 0
+      ? []
+      : (binary.methods ?? readFunctions(source))) {
       for (const { pattern, matches } of matchers) {
         if (name === undefined || !matches(name)) continue;
         const [first, after] = [binary.firstSiteFrom(start), binary.firstSiteFrom(end)];

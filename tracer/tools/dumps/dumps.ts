@@ -12,6 +12,7 @@ import { MILLISECOND } from '../../world/clock.ts';
 import { CRASH_SIGNALS, readSignalMasks, signalBit, signalName } from '../../world/signals.ts';
 import type { Process, Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
+import { withJavaStacks } from '../../java/stacks.ts';
 import { copyIfTransient } from './copies.ts';
 import { writeCore, type CoreCause } from './core-file.ts';
 
@@ -121,7 +122,8 @@ export class Dumps implements Observer {
 
   #takeDump(process: Process, reason: DumpReason, culprit?: Thread): void {
     try {
-      this.#dumps.push(this.#createProcessDump(process, reason, culprit));
+      const dump = this.#createProcessDump(process, reason, culprit);
+      this.#dumps.push(withJavaStacks(dump, this.#world.jvms.hotSpotOf(process), process));
     } catch (error) {
       // A full disk, for example, must not change the result of the run.
       if (!(error instanceof Error && 'syscall' in error)) throw error;
