@@ -44,10 +44,36 @@ export {
 } from './client/files/protocol.ts';
 export { readChanges, readObservations, removeStore, Scratch } from './client/files/scratch.ts';
 export { holdSchema } from './client/holds/hold-schema.ts';
-export { formatHoldLocation, holdLines, holdText, unmatchedText } from './client/holds/hold-text.ts';
-export { type EndlessLoop, HOLDS_FILE, type Hold, readHolds, type HeldThread } from './client/holds/hold.ts';
+export {
+  formatFrame,
+  formatHoldDuration,
+  formatHoldLocation,
+  holdLines,
+  holdText,
+  unmatchedText,
+} from './client/holds/hold-text.ts';
+export {
+  type EndlessLoop,
+  HOLDS_FILE,
+  type Hold,
+  readHolds,
+  type HeldThread,
+  type ThreadName,
+} from './client/holds/hold.ts';
 export { INPUTS_FILE, hashOfFile, type Input } from './client/inputs.ts';
 export { isLauncher } from './client/launchers.ts';
+export {
+  readOrder,
+  type Actor,
+  type CodePlace,
+  type Operation,
+  type OrderOptions,
+  type OrderRecord,
+  type OrderWindow,
+  type Pause,
+  type SharedObject,
+  type TimerRecord,
+} from './client/order/protocol.ts';
 export { Lease, enableTracerReuse } from './client/pool.ts';
 export {
   ASSERTIONS_FILE,

@@ -39,23 +39,43 @@ const CFA_OPCODES = {
   restored: 0xc0,
 } as const;
 
+export type FrameRegisters = Readonly<Record<'pc' | 'sp' | 'fp', number>>;
+
+/** Returns the registers of the caller. `pc` is an address in the file, and becomes the return address in the process. */
+export type FrameStepper = (
+  registers: FrameRegisters,
+  load: (address: number) => number,
+) => FrameRegisters | undefined;
+
+export function createFrameStepper(file: ElfFile): FrameStepper {
+  const frames = frameRanges(file).sort((one, other) => one.start - other.start);
+  return ({ pc, sp, fp }, load) => {
+    const frame = frames[findRangeIndex(frames, pc)];
+    const rule = frame && findCfaRule(frame, pc);
+    if (rule === undefined || (rule.register !== SP && rule.register !== FP)) return undefined;
+    const cfa = (rule.register === SP ? sp : fp) + rule.offset;
+    return {
+      pc: load(cfa - WORD_BYTES),
+      sp: cfa,
+      fp: rule.savedFp === undefined ? fp : load(cfa - rule.savedFp),
+    };
+  };
+}
+
 /** Returns a function that gives an address within each call, innermost first. It stops at what it cannot follow. */
 export function createCallerUnwinder(file: ElfFile): (address: number, stack: StackCopy) => number[] {
-  const frames = frameRanges(file).sort((one, other) => one.start - other.start);
-  return (address, { sp: top, fp: firstFp, bytes, base }) => {
+  const stepFrame = createFrameStepper(file);
+  return (address, { sp: top, fp, bytes, base }) => {
     const callers: number[] = [];
     const load = (at: number): number =>
       at >= top && at + WORD_BYTES <= top + bytes.length ? readUint64(bytes, at - top) : NaN;
-    for (let [pc, sp, fp] = [address, top, firstFp]; callers.length < MAX_CALLERS;) {
-      const frame = frames[findRangeIndex(frames, pc)];
-      const rule = frame && findCfaRule(frame, pc);
-      if (rule === undefined || (rule.register !== SP && rule.register !== FP)) break;
-      sp = (rule.register === SP ? sp : fp) + rule.offset;
-      if (rule.savedFp !== undefined) fp = load(sp - rule.savedFp);
+    for (let registers: FrameRegisters = { pc: address, sp: top, fp }; callers.length < MAX_CALLERS;) {
+      const caller = stepFrame(registers, load);
+      if (caller === undefined) break;
       // A return address follows its call, and may belong to the next line.
-      pc = load(sp - WORD_BYTES) - base - 1;
-      if (findRangeIndex(frames, pc) < 0) break;
-      callers.push(pc);
+      registers = { ...caller, pc: caller.pc - base - 1 };
+      if (file.segmentAt(registers.pc)?.isExecutable !== true) break;
+      callers.push(registers.pc);
     }
     return callers;
   };

@@ -31,10 +31,15 @@ export function packageOf(name: string): string {
   return baseName.slice(0, Math.max(0, baseName.indexOf('.', baseName.lastIndexOf('/') + 1)));
 }
 
+/** Returns the packages that have tests among the functions of a binary. */
+export function testedPackages(names: readonly string[]): ReadonlySet<string> {
+  const tests = names.filter((name) => /^[^(]*\.Test[A-Z]\w*$/.test(name));
+  return new Set(tests.flatMap((name) => [packageOf(name), packageOf(name).replace(/_test$/, '')]));
+}
+
 /** Returns a classifier for the functions of one binary. A standard package counts as own code in its own tests. */
 export function createGoOriginClassifier(names: readonly string[]): (name: string) => GoOrigin {
-  const tests = names.filter((name) => /^[^(]*\.Test[A-Z]\w*$/.test(name));
-  const tested = new Set(tests.flatMap((name) => [packageOf(name), packageOf(name).replace(/_test$/, '')]));
+  const tested = testedPackages(names);
   return (name) => {
     const path = packageOf(name);
     if (RUNTIME_PACKAGE.test(path)) return 'runtime';

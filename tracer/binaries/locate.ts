@@ -62,11 +62,11 @@ export function resolveSourceLocations(
   return locations ?? addresses.map(() => ({}));
 }
 
-const isOwnPosition = ({ file, function: name }: SourcePosition): boolean =>
+export const isOwnPosition = ({ file, function: name }: SourcePosition): boolean =>
   !LIBRARY_SOURCE.test(file) && !C_LIBRARY_FUNCTION.test(name);
 
 /** Returns the position of each address, followed by the calls through which it was inlined. */
-function debugPositions(
+export function debugPositions(
   path: string,
   addresses: readonly number[],
 ): ReadonlyMap<number, readonly SourcePosition[]> {
@@ -115,7 +115,7 @@ function correctLtoFiles(path: string, positions: ReadonlyMap<number, SourcePosi
  * Debug information has no qualified name for a lambda, so `addr2line` gives `operator()`, or the symbol of the template
  * into which it was inlined, such as `std::thread`'s. `symbol` names it, if it is the outermost of the program's own frames.
  */
-function withLambdaName(positions: readonly SourcePosition[], symbol = ''): readonly SourcePosition[] {
+export function withLambdaName(positions: readonly SourcePosition[], symbol = ''): readonly SourcePosition[] {
   const index = positions.findLastIndex(({ file }) => !LIBRARY_SOURCE.test(file));
   const outermost = positions[index];
   if (outermost === undefined || (outermost.function !== 'operator()' && !isStandardName(outermost.function)))

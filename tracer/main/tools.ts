@@ -1,5 +1,6 @@
 /** Attaches the tools that a run asks for. */
 import type { TracerOptions } from '../client/protocol.ts';
+import { OrderExperiment } from '../probes/order/order-experiment.ts';
 import { Debuggee } from '../tools/debug/debuggee.ts';
 import { Dumps } from '../tools/dumps/dumps.ts';
 import type { Observer } from '../schedule/observer.ts';
@@ -11,5 +12,6 @@ export function attachTools(world: World, { tools = {}, folder, isDriver }: Trac
   if (tools.dumps === true) world.dumps = new Dumps(world, folder, isDriver, tools.cores === true);
   if (tools.debugSocket !== undefined) world.tool = new Debuggee(world, tools.debugSocket);
   else if (tools.timeline !== undefined) world.tool = new Timeline(world, folder, tools.timeline, isDriver);
-  return [world.dumps ?? [], world.tool ?? []].flat();
+  const order = tools.order && new OrderExperiment(world, folder, tools.order);
+  return [world.dumps ?? [], order ?? [], world.tool ?? []].flat();
 }

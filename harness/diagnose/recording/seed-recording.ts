@@ -1,7 +1,7 @@
 /** What the recordings of `exec` and `go-test` have in common, whether they ran under the tracer or as WebAssembly. */
 import { rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { HoldOptions } from '../../../tracer/index.ts';
+import type { HoldOptions, OrderOptions, OrderRecord } from '../../../tracer/index.ts';
 import { commandFolder } from '../../run/command/command-engine.ts';
 import { digestOfSources } from '../../run/command/sources.ts';
 import type { StoredSeed } from '../../run/stored-seed.ts';
@@ -13,6 +13,7 @@ import type {
   RecordedRerun,
   Recording,
   RecordRequest,
+  Rerun,
 } from './recording.ts';
 
 export interface SeedCase extends BranchableCase {
@@ -22,6 +23,8 @@ export interface SeedCase extends BranchableCase {
 export interface SeedRecording extends Recording<SeedCase> {
   readonly kind: 'seed';
   readonly seed: StoredSeed;
+  /** Runs an order experiment. Absent unless the seed ran under the tracer. */
+  reorder?(candidate: SeedCase, order: OrderOptions, signal: AbortSignal): Promise<Rerun & OrderRecord>;
   /** Builds the present sources, and lets later runs use that build. For a seed that `hasChangedSources`. */
   rebuild(out: string, signal: AbortSignal): Promise<void>;
 }

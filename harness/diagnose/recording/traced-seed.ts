@@ -8,6 +8,7 @@ import {
   compareRuns,
   readCoverage,
   readHolds,
+  readOrder,
   unwindDumps,
   type TracerSummary,
 } from '../../../tracer/index.ts';
@@ -133,6 +134,12 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
       withRuns(candidate, {}, (runs) =>
         runCase(runs, candidate, signal, (run) => observe(run, candidate), {
           coverage: wantsFunctions === true ? { level: 'functions' } : undefined,
+        }),
+      ),
+    reorder: (candidate, order, signal) =>
+      withRuns(candidate, {}, (runs) =>
+        runCase(runs, candidate, signal, (run) => ({ ...judge(run), ...readOrder(run.folder) }), {
+          tools: { order },
         }),
       ),
     record(candidate, request) {

@@ -1,11 +1,12 @@
-/** Examines a seed that has just failed: whether it repeats, where its threads were, and which holds it needs. */
+/** Examines a seed that has just failed: whether it repeats, where its threads were, and what causes it. */
 import { unwindDumps, type Comparison, type Dump } from '../../../tracer/index.ts';
 import { readStoredSeed } from '../../run/stored-seed.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
+import { explainSeed, type ExplainedSeed } from '../cause/explain-seed.ts';
 import { openSeed } from '../recording/open.ts';
-import { shrinkSeed, type SeedShrinkOptions, type ShrunkSeed } from '../shrink/seed-holds.ts';
+import type { SeedShrinkOptions } from '../shrink/seed-holds.ts';
 
-export interface ExaminedFailure {
+export interface ExaminedFailure extends ExplainedSeed {
   /**
    * `exactly`: a second run was identical. `finding`: it differed, but had the same findings. `no`: it lacked one.
    * `untested`: there was no second run.
@@ -15,7 +16,6 @@ export interface ExaminedFailure {
   readonly comparison?: Comparison | undefined;
   readonly changed: readonly ChangedInput[];
   readonly dumps: readonly Dump[];
-  readonly shrunk?: ShrunkSeed | undefined;
 }
 
 export interface ExamineOptions extends Omit<SeedShrinkOptions, 'findings'> {
@@ -39,12 +39,12 @@ export async function examineFailure(folder: string, options: ExamineOptions): P
     const run = await recording.experiment(recording.recordedCase, { signal });
     const recurs = findings.every((finding) => run.outcomeOf(finding) === 'failed');
     const repeats = !recurs ? 'no' : run.isExact() ? 'exactly' : 'finding';
-    const isShrunk = shrinks && repeats === 'exactly' && seed.held.length > 0;
+    const isShrunk = shrinks && repeats === 'exactly';
     return {
       ...untested,
       repeats,
       ...(repeats !== 'exactly' && { comparison: run.comparison, changed: recording.changedInputs() }),
-      ...(isShrunk && { shrunk: await shrinkSeed(recording, { ...options, findings }) }),
+      ...(isShrunk && (await explainSeed(recording, { ...options, findings }))),
     };
   } catch (error) {
     if (signal.aborted) return untested;

@@ -1,5 +1,6 @@
 /** Finds the few thread holds that a failure needs, and how short they can be. Serves both plans and commands. */
 import type { Hold } from '../../../tracer/index.ts';
+import { findBoundary } from './boundary.ts';
 import { ddmin } from './ddmin.ts';
 
 /** Runs with these holds. Resolves with those that took place if the failure recurs, and otherwise with undefined. */
@@ -14,19 +15,43 @@ const SITE_SEARCH_HOLD_THRESHOLD = 3;
 /** Holds are not shortened below this, in ms. */
 const MIN_HOLD_MS = 0.05;
 
-/** `holds` must make the run fail. The last list for which `trial` succeeds with fewer or shorter holds is the result. */
-export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Promise<readonly Hold[]> {
+/**
+ * `holds` must make the run fail. The last list for which `trial` succeeds with fewer or shorter holds is the result.
+ * With `lineOf`, whole source lines are removed first.
+ */
+export async function fewestHolds(
+  holds: readonly Hold[],
+  trial: HoldTrial,
+  lineOf?: (hold: Hold) => string,
+): Promise<readonly Hold[]> {
   const trialCache = new Map<string, readonly Hold[] | undefined>();
   const attempt: HoldTrial = async (list) => {
     const key = JSON.stringify(list);
     if (!trialCache.has(key)) trialCache.set(key, await trial(list));
     return trialCache.get(key);
   };
-  const reducedHolds = await removeHolds(holds, attempt);
+  const reducedHolds = await removeHolds(lineOf ? await removeLines(holds, attempt, lineOf) : holds, attempt);
   const moved =
     reducedHolds.length > SITE_SEARCH_HOLD_THRESHOLD ? await moveToOneSite(reducedHolds, attempt) : undefined;
   // Shorter holds disturb each other less, so more of them may have become removable.
   return removeHolds(await shortenHolds(moved ?? reducedHolds, attempt), attempt);
+}
+
+/** A test that repeats one race has hundreds of holds on a few lines, and removing any one of them moves the later ones. */
+async function removeLines(
+  holds: readonly Hold[],
+  attempt: HoldTrial,
+  lineOf: (hold: Hold) => string,
+): Promise<readonly Hold[]> {
+  const fails = async (list: readonly Hold[]): Promise<boolean> => (await attempt(list)) !== undefined;
+  if (holds.length <= MAX_SINGLE_HOLD_TRIALS || (await fails([]))) return holds;
+  // Removing holds from the end moves no other, so the last that must stay is probably at the race.
+  const last = await findBoundary(0, holds.length, (count) => fails(holds.slice(0, count)));
+  const [needed, decisive] = [holds.slice(0, last + 1), holds[last]!];
+  const onLines = (lines: readonly string[]): readonly Hold[] =>
+    needed.filter((hold) => lines.includes(lineOf(hold)));
+  for (const list of [[decisive], onLines([lineOf(decisive)])]) if (await fails(list)) return list;
+  return onLines(await ddmin([...new Set(needed.map(lineOf))], (lines) => fails(onLines(lines))));
 }
 
 async function removeHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {

@@ -1,10 +1,10 @@
 /** Shrinks the holds of a failing seed of `exec` or `go-test`, and names those that remain. */
 import { join } from 'node:path';
-import { HOLDS_FILE, type HeldThread, type Hold } from '../../../tracer/index.ts';
+import { HOLDS_FILE, formatHoldLocation, type HeldThread, type Hold } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import { untilExact, type Rerun } from '../recording/recording.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
-import { fewestHolds } from './fewest-holds.ts';
+import { fewestHolds, type HoldTrial } from './fewest-holds.ts';
 
 export interface ShrunkSeed {
   /** The number of holds in the seed. */
@@ -40,19 +40,22 @@ export async function shrinkSeed(
   const deadline = performance.now() + budget;
   const { recordedCase, holds } = recording;
   const recurs = (run: Rerun): boolean => findings.every((finding) => run.outcomeOf(finding) === 'failed');
-  const original = await untilExact(recording, () => recording.experiment(recordedCase, { signal }), recurs);
+  const located = { ...recordedCase, holds: recordedCase.holds && { ...recordedCase.holds, locates: true } };
+  const original = await untilExact(recording, () => recording.experiment(located, { signal }), recurs);
   if (!recurs(original)) return undefined;
   let [best, runs, isMinimal] = [holdsOf(original), 0, true];
+  const lines = new Map(original.held.map((held) => [held.hold, formatHoldLocation(held)]));
+  const trial: HoldTrial = async (list) => {
+    if (performance.now() > deadline) throw new OutOfTimeError();
+    runs++;
+    onProgress?.(best.length, runs);
+    const run = await recording.experiment({ ...recordedCase, holds: { list } }, { signal });
+    if (!recurs(run)) return undefined;
+    if (run.held.length <= best.length) best = holdsOf(run);
+    return holdsOf(run);
+  };
   try {
-    best = await fewestHolds(best, async (list) => {
-      if (performance.now() > deadline) throw new OutOfTimeError();
-      runs++;
-      onProgress?.(best.length, runs);
-      const run = await recording.experiment({ ...recordedCase, holds: { list } }, { signal });
-      if (!recurs(run)) return undefined;
-      if (run.held.length <= best.length) best = holdsOf(run);
-      return holdsOf(run);
-    });
+    best = await fewestHolds(best, trial, (hold) => lines.get(hold)!);
   } catch (error) {
     if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
     isMinimal = false;

@@ -19,6 +19,8 @@ import {
   note,
   numberColumn,
 } from './components.ts';
+import { readCause } from '../../store/cause.ts';
+import { causeLines } from '../terminal/cause-lines.ts';
 import { pageHtml, type Section, type Status } from './document.ts';
 import { filesSection } from './files-section.ts';
 import type { Links } from './links.ts';
@@ -35,7 +37,7 @@ function seedStatus({ status }: Pick<StoredSeed, 'status'>): Status {
 export function seedPageHtml(seed: StoredSeed, links: Links): string {
   const { folder, findings, reason, outputFile } = seed;
   const [status, why, stacks] = [seedStatus(seed), readWhy(folder), readStackLines(folder)];
-  const chart = whyChart(why);
+  const [chart, cause] = [whyChart(why), readCause(folder)];
   return pageHtml({
     kind: `${seed.isShrunk ? 'Shrunk seed' : 'Seed'} of ${seed.madeBy}`,
     title: seed.title,
@@ -60,6 +62,7 @@ export function seedPageHtml(seed: StoredSeed, links: Links): string {
             ]),
           ),
     sections: [
+      cause && { id: 'cause', title: 'Cause', body: codeBlock(causeLines({ cause })) },
       why && whySection(why),
       holdsSection(seed),
       stacks.length > 0 ? { id: 'stacks', title: 'Stacks', body: codeBlock(stacks) } : undefined,

@@ -9,15 +9,17 @@ import {
   formatWithCommas,
   plural,
 } from '../../../platform/text/text.ts';
-import { holdLines, readHolds, stackLines } from '../../../tracer/index.ts';
+import { holdLines, readHolds, stackLines, type HeldThread } from '../../../tracer/index.ts';
 import type { ExaminedFailure } from '../../diagnose/replay/confirm.ts';
-import type { ShrunkSeed } from '../../diagnose/shrink/seed-holds.ts';
+import type { ExplainedSeed } from '../../diagnose/cause/explain-seed.ts';
 import { quotedSignature } from '../../judge/findings/finding.ts';
 import { lastLines } from '../../run/command/output-file.ts';
 import { shrunkHoldsOf, type StoredSeed } from '../../run/stored-seed.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import { seedCommands } from '../report/run-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
+import { readCause } from '../../store/cause.ts';
+import { causeLines } from './cause-lines.ts';
 import { changedInputLines } from './change-lines.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { dirname } from 'node:path';
@@ -52,18 +54,37 @@ export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): re
   ];
 }
 
-/** Returns the stacks and the holds. */
+/** Returns the stacks, the holds and the cause. */
 export function seedDetailLines({ folder, held, isShrunk }: StoredSeed): readonly string[] {
   const shrunk = isShrunk ? held : shrunkHoldsOf(folder);
   const holds =
     shrunk === undefined
       ? holdLines(held, false)
       : [`${plural(shrunk.length, 'hold')} remained after shrinking`, ...holdLines(shrunk, false).slice(1)];
-  return [...readStackLines(folder), ...holds.map(printableLine)];
+  return [
+    ...readStackLines(folder),
+    ...holds.map(printableLine),
+    ...causeLines({ cause: readCause(folder) }),
+  ];
 }
 
-export function shrunkHoldLines({ held, isMinimal }: ShrunkSeed): readonly string[] {
-  return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
+/** A proven cause replaces the holds, except those on its own lines: the others only delay a bystander. */
+export function explanationLines({ shrunk, ...result }: ExplainedSeed): readonly string[] {
+  const { cause } = result;
+  const frames = cause?.kind === 'race' ? cause.steps.flatMap(({ stack }) => stack.slice(0, 1)) : [];
+  const isAtRace = ({ location }: HeldThread): boolean =>
+    frames.some(({ file, line }) => file === location?.file && line === location?.line);
+  if (
+    shrunk === undefined ||
+    (cause !== undefined && !(shrunk.held.length > 0 && shrunk.held.every(isAtRace)))
+  )
+    return causeLines(result);
+  return [
+    ...(shrunk.held.length === 0
+      ? ['The failure needs no holds.']
+      : holdLines(shrunk.held, shrunk.isMinimal)),
+    ...causeLines(result),
+  ];
 }
 
 export const shrinkProgressText = (name: string, holds: number, runs: number): string =>
@@ -83,7 +104,8 @@ export function failedSeedLines(
   const differs = repeats === 'no' || repeats === 'finding';
   return [
     ...stackLines(dumps, folder),
-    ...(shrunk === undefined ? unshrunk : shrunkHoldLines(shrunk)),
+    ...(shrunk === undefined ? unshrunk : []),
+    ...explanationLines(examined),
     ...(status === 'failed' ? repetitionLines(examined, `seed ${seed}`) : []),
     `output:        ${output}`,
     `${repeats === 'exactly' ? 'to reproduce: ' : 'to run again: '} ${repeat}`,

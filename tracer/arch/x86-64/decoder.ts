@@ -31,7 +31,7 @@ const FORMS_BY_OPCODE_MAP: Readonly<Record<number, string>> = {
 };
 const FIXED_SIZES: Readonly<Record<string, number>> = { b: 1, B: 1, w: 2, e: 3, d: 4, D: 4 };
 const MAX_INSTRUCTION_BYTES = 15;
-const [REX_B, REX_W] = [1, 8];
+const [REX_B, REX_X, REX_W] = [1, 2, 8];
 
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
 export const BASE_REGISTER_CODES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
@@ -53,6 +53,9 @@ export class Decoder {
   displacement = 0;
   /** The immediate operand or the distance of a branch, if it has 8 or 32 bits. */
   immediate = 0;
+  /** Where the ModRM byte is in the code, and whether its index register is one of r8 to r15. */
+  operandOffset = 0;
+  hasHighIndex = false;
   hasLock = false;
   /** Whether the instruction has the prefix `fs` or `gs`, which address thread-local storage. */
   isThreadLocal = false;
@@ -92,7 +95,7 @@ export class Decoder {
     if (this.isVector) {
       map = first === 0xc5 ? 1 : second & (first === 0x62 ? 7 : 31);
       if (map === 0 || map >= 8 !== (first === 0x8f)) return false;
-      rex = first !== 0xc5 && (second & 0x20) === 0 ? REX_B : 0;
+      rex = first === 0xc5 ? 0 : (~second >> 5) & (REX_B | REX_X);
       at += first === 0xc5 ? 2 : first === 0x62 ? 4 : 3;
     } else if (first === 0x0f) {
       map = second === 0x38 ? 2 : second === 0x3a ? 3 : 1;
@@ -125,7 +128,8 @@ export class Decoder {
 
   /** Reads the ModRM byte, the SIB byte and the displacement. Returns the position after them. */
   #readOperand(code: Buffer, from: number, rex: number): number {
-    let at = from;
+    let at = (this.operandOffset = from);
+    this.hasHighIndex = (rex & REX_X) !== 0;
     const modrm = code[at++]!;
     const mode = modrm >> 6;
     this.extension = (modrm >> 3) & 7;

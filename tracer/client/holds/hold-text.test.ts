@@ -25,11 +25,15 @@ test('an injected thread delay is described by its source line, or else by its f
   ]);
 });
 
-test('the report says that a failure needs its thread delays, or a long one, only if shrinking completed', () => {
-  const long = [{ ...heldThread, lasted: 30 }];
-  expect(holdLines(long, true).join('\n')).toMatch(
-    /^The failure needs 1 hold:.*It needs a long hold \(30 ms\)/s,
-  );
-  expect(holdLines([heldThread], true).join('\n')).not.toContain('It needs');
-  expect(holdLines(long, false).join('\n')).not.toContain('needs');
+test('the report says that a failure needs its thread delays only if shrinking completed', () => {
+  expect(holdLines([heldThread], true)[0]).toBe('The failure needs 1 hold:');
+  expect(holdLines([heldThread], false).join('\n')).not.toContain('needs');
+});
+
+test('thread delays at several instructions of one line are listed once', () => {
+  const location = { function: 'add', file: 'account.c', line: 17 };
+  const held = [1, 2, 3].map((at) => ({ ...heldThread, location, hold: { ...heldThread.hold, at } }));
+  expect(holdLines(held, true).slice(1)).toEqual([
+    expect.stringMatching(/account\.c:17.*the last of 3 holds there/),
+  ]);
 });

@@ -2,11 +2,10 @@
 import { basename } from 'node:path';
 import { plural } from '../../../platform/text/text.ts';
 import { shortName } from '../../binaries/function-names.ts';
+import type { CodeFrame } from '../order/protocol.ts';
 import { MAX_CONCURRENT_THREADS, type HeldThread } from './hold.ts';
 
-/** A busy machine often preempts a thread for less than this, in ms. */
-const LONG_HOLD_MS = 10;
-const MAX_SHOWN_HOLDS = 5;
+const MAX_SHOWN_LINES = 5;
 
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
 export function holdText(heldThread: HeldThread): string {
@@ -16,27 +15,29 @@ export function holdText(heldThread: HeldThread): string {
 }
 
 /**
- * Lists the holds of a failing run, or its last few. `isMinimal` says that none can be removed or made much shorter, so
- * that the failure needs them.
+ * Lists the holds of a failing run by line, or those of the last few lines. `isMinimal` says that none can be removed or
+ * made much shorter, so that the failure needs them.
  */
 export function holdLines(heldThreads: readonly HeldThread[], isMinimal: boolean): string[] {
   if (heldThreads.length === 0) return [];
-  const shownHolds = heldThreads.slice(-MAX_SHOWN_HOLDS);
+  const byLine = new Map<string, HeldThread[]>();
+  for (const held of heldThreads) {
+    const line = `${held.hold.node} ${formatHoldLocation(held)}`;
+    const earlier = byLine.get(line) ?? [];
+    byLine.delete(line);
+    byLine.set(line, [...earlier, held]);
+  }
+  const shown = [...byLine.values()].slice(-MAX_SHOWN_LINES);
   const counted = plural(heldThreads.length, 'hold');
   const head = isMinimal
     ? `The failure needs ${counted}`
     : `The run has ${counted}, which may not all matter`;
-  const longest = Math.max(...heldThreads.map(({ lasted }) => lasted));
-  const total = heldThreads.reduce((sum, { lasted }) => sum + lasted, 0);
-  const durationText =
-    longest >= LONG_HOLD_MS
-      ? `a long hold (${formatHoldDuration(longest)})`
-      : `holds of ${formatHoldDuration(total)} in all`;
-  const warning = `It needs ${durationText}, so either the other threads have much to do meanwhile, or a timeout or a sleep is too short for a busy machine.`;
   return [
-    `${head}${shownHolds.length < heldThreads.length ? `. The last ${shownHolds.length}` : ''}:`,
-    ...shownHolds.map((heldThread) => `  ${holdText(heldThread)}`),
-    ...(isMinimal && total >= LONG_HOLD_MS ? [warning] : []),
+    `${head}${shown.length < byLine.size ? `. The last ${shown.length} of ${byLine.size} places` : ''}:`,
+    ...shown.map(
+      (group) =>
+        `  ${holdText(group.at(-1)!)}${group.length > 1 ? ` (the last of ${group.length} holds there)` : ''}`,
+    ),
   ];
 }
 
@@ -53,12 +54,17 @@ export function formatHoldLocation({ hold: { at }, path, location = {} }: HeldTh
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;
-  if (location.function === undefined) return `at ${address}`;
+  return `${location.function === undefined ? 'at' : 'in'} ${formatFrame({ ...location, address })}`;
+}
+
+/** Returns `add (account.c:17)`, or as much as is known. */
+export function formatFrame({ address, ...location }: Omit<CodeFrame, 'isOwn'>): string {
+  if (location.function === undefined) return address;
   const name = shortName(location.function)
     .replace(/(.*)\.deferwrap\d+$/, 'a deferred call of $1')
     .replace(/(.*?)(?:::\{lambda\})+$/, 'a lambda of $1')
     .replace(/(.*?)(?:::\{\{closure\}\})+$/, 'a closure of $1');
-  return `in ${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
+  return `${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
 }
 
 function describeConcurrentThreads({ pid, meanwhile }: HeldThread): string {
@@ -76,6 +82,6 @@ function listNumbers(numbers: readonly number[]): string {
   return sorted.length === 1 ? String(sorted[0]) : `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
 }
 
-function formatHoldDuration(ms: number): string {
+export function formatHoldDuration(ms: number): string {
   return `${ms >= 100 ? Math.round(ms) : Number(ms.toPrecision(2))} ms`;
 }

@@ -1,4 +1,6 @@
-/** The tools that examine a run under the tracer. None of them changes the run. */
+import type { OrderOptions } from '../order/protocol.ts';
+
+/** The tools that examine a run under the tracer. Only `order` can change the run. */
 export interface ToolOptions {
   /** Takes a dump when a program crashes, deadlocks, spins or stalls. */
   readonly dumps?: boolean | undefined;
@@ -8,6 +10,8 @@ export interface ToolOptions {
   readonly debugSocket?: string | undefined;
   /** Writes `TIMELINE_FILE`. Cannot be combined with `debugSocket`. */
   readonly timeline?: TimelineOptions | undefined;
+  /** Writes `ORDER_FILE`. Cannot be combined with `debugSocket` or `timeline`. */
+  readonly order?: OrderOptions | undefined;
 }
 
 export interface TimelineOptions {

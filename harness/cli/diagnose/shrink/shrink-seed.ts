@@ -3,9 +3,11 @@ import { relative, resolve } from 'node:path';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { statusLine } from '../../../../platform/text/status-line.ts';
 import { plural } from '../../../../platform/text/text.ts';
+import { findCause } from '../../../diagnose/cause/find-cause.ts';
 import { chosenFinding } from '../../../diagnose/recording/open.ts';
 import type { SeedRecording } from '../../../diagnose/recording/seed-recording.ts';
 import { shrinkSeed, type ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
+import { saveCause } from '../../../store/cause.ts';
 import { formatPathArgument, replayCommandFor } from '../../../store/follow-up-commands.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
 import { updateLatestLink } from '../../../store/run-folder.ts';
@@ -14,7 +16,7 @@ import {
   otherBuildLines,
   recordedBuildLines,
 } from '../../../views/terminal/change-lines.ts';
-import { shrinkProgressText, shrunkHoldLines } from '../../../views/terminal/seed-lines.ts';
+import { explanationLines, shrinkProgressText } from '../../../views/terminal/seed-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { formatExecCommand } from '../../search/exec/rerun-command.ts';
@@ -40,6 +42,7 @@ export function shrinkStoredSeed(
         ...recordedBuildLines(recording),
       ]);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
+      const deadline = performance.now() + budget;
       const shrunk = await shrinkSeed(recording, {
         findings: options.finding === undefined ? recording.findings : [finding],
         budget,
@@ -57,16 +60,23 @@ export function shrinkStoredSeed(
         stderr.lines(otherBuildLines(recording));
         return EXIT.unknown;
       }
+      const holds = shrunk.held.map(({ hold }) => hold);
+      const onRun = (): void => status.show(() => `finding the cause of seed ${seed}`);
+      const result = await findCause(recording, finding, { holds, deadline, signal, onRun }).finally(
+        status.clear,
+      );
+      if (result.cause !== undefined) saveCause(shrunk.folder, result.cause);
       makeFolder(options.out);
       updateLatestLink(resolve(options.out), shrunk.folder);
       const repeat = repeatCommandOf(recording, shrunk, options.out);
       humanOutput(options.json).lines([
         `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
-        ...shrunkHoldLines(shrunk),
+        ...explanationLines({ shrunk, ...result }),
         `to reproduce:  ${repeat}`,
         `to explain:    faultline why ${formatPathArgument(shrunk.folder)}`,
       ]);
-      if (options.json === true) stdout.json({ command: command.argv, seed, ...shrunk, repeat });
+      if (options.json === true)
+        stdout.json({ command: command.argv, seed, ...shrunk, cause: result.cause, repeat });
       return EXIT.met;
     }),
   );

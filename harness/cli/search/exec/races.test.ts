@@ -15,7 +15,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
     const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
-      /The failure needs 1 hold:\n {2}thread [23] was held for [\d.]+ ms in increment \(counter\.c:7\), while thread/,
+      /Race between thread [23] and thread [23] [^]* writes .* in increment \(counter\.c:7\)/,
     );
     const [{ seed, output, shrunk }] = JSON.parse(found.stdout).failures;
 
@@ -125,7 +125,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
         './...',
       );
       expect(stdout).toMatch(
-        /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
+        /sold twice[^]*FAIL ticket.test in ticket[^]*Race between[^]* in .*ticket\..*\(ticket_test\.go:\d+\)/,
       );
       expect([exitCode, stdout.includes('FAIL other')]).toEqual([1, false]);
 
@@ -146,7 +146,9 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
       '1',
       ...SEARCH_ARGS,
     );
-    expect(stdout).toMatch(/sold twice[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/);
+    expect(stdout).toMatch(
+      /sold twice[^]*Race between[^]* in .*ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/,
+    );
     expect(exitCode).toBe(1);
   });
 
@@ -155,7 +157,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
     async (level) => {
       const cwd = await buildFixtures(`c++ ${level} -g -pthread -o lambda lambda.cc`);
       const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './lambda');
-      expect(stdout).toMatch(/The failure needs[^]* ms in a lambda of main \(lambda\.cc:1[01]\)/);
+      expect(stdout).toMatch(/Race between[^]* in a lambda of main \(lambda\.cc:1[01]\)/);
     },
   );
 
@@ -173,7 +175,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
         '--offline',
         '--lib',
       );
-      expect(stdout).toMatch(/The failure needs[^]* ms in .* \(lib\.rs:\d+\)/);
+      expect(stdout).toMatch(/Race between[^]* in .* \(lib\.rs:\d+\)/);
     },
   );
 });

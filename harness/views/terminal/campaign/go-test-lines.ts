@@ -29,6 +29,7 @@ interface FailureGroup extends Failure {
   readonly reproduced: boolean | undefined;
   /** With `--holds`, those that the failure needs. */
   readonly shrunk: ShrunkSeed | undefined;
+  readonly cause: ExaminedFailure['cause'];
 }
 
 export interface Summary {
@@ -85,6 +86,7 @@ export function summaryOf(
       folder: group.failures[0]!.folder!,
       reproduced: isReproduced(examined.get(group.failures[0]!.folder!)),
       shrunk: examined.get(group.failures[0]!.folder!)?.shrunk,
+      cause: examined.get(group.failures[0]!.folder!)?.cause,
     }));
   return {
     package: report.file,

@@ -14,7 +14,7 @@ import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts
 import { MAX_UNKNOWN_FRACTION } from '../../../judge/findings/gate.ts';
 import type { ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
 import { formatPathArgument } from '../../../store/follow-up-commands.ts';
-import { repetitionLines, shrunkHoldLines } from '../seed-lines.ts';
+import { explanationLines, repetitionLines } from '../seed-lines.ts';
 import { earlierLines } from './earlier-lines.ts';
 
 const SHOWN_SEEDS = 8;
@@ -62,10 +62,7 @@ export function findingGroupLines(
   const details =
     examined === undefined
       ? []
-      : [
-          ...(examined.shrunk ? shrunkHoldLines(examined.shrunk) : []),
-          ...repetitionLines(examined, `seed ${first?.seed}`),
-        ];
+      : [...explanationLines(examined), ...repetitionLines(examined, `seed ${first?.seed}`)];
   const isExplainable =
     first?.folder !== undefined && (examined === undefined || examined.repeats === 'exactly');
   return [

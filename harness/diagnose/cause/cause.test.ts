@@ -1,0 +1,114 @@
+/** Planted races and timeouts, from `exec` to the lines of their explanations. */
+import { execa } from 'execa';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isInstalled } from '../../../tracer/client/holds/testing/compile.ts';
+import { faultlineIn } from '../../cli/testing/in-process.ts';
+import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
+import { readCause, type Cause } from '../../store/cause.ts';
+
+const canRun = (await lockstepAvailability()).available;
+
+const LANGUAGES = [
+  {
+    tool: 'cc',
+    source: 'races.c',
+    build: 'cc -g -O1 -pthread -o program races.c',
+    args: (name: string) => [name],
+    races: ['update', 'sleeper', 'check', 'deadlock', 'wakeup', 'descriptor --no-holds'],
+    timeouts: ['sleep'],
+  },
+  {
+    tool: 'go',
+    source: 'go/races_test.go',
+    build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
+    args: (name: string) => ['-test.v', `-test.run=Test${name}`],
+    races: ['Lazy', 'Closed', 'Publish', 'Folder'],
+    timeouts: ['Prompt'],
+  },
+  {
+    tool: 'rustc',
+    source: 'races.rs',
+    build: 'rustc -g -o program races.rs',
+    args: (name: string) => [name],
+    races: ['ids', 'queue'],
+    timeouts: ['reply'],
+  },
+];
+
+for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
+  describe.runIf(canRun && isInstalled(tool))(
+    `the cause of a failure in ${source}`,
+    { tags: ['deep'] },
+    () => {
+      let cwd: string;
+      beforeAll(async () => {
+        cwd = mkdtempSync(join(tmpdir(), 'faultline-cause-'));
+        cpSync(new URL('fixtures', import.meta.url), cwd, { recursive: true });
+        await execa('sh', ['-c', build], { cwd });
+      }, 300_000);
+      afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+      /** `words` has the name of a case, and options. */
+      async function explain(
+        words: string,
+      ): Promise<{ cause: Cause | undefined; text: string; folder: string }> {
+        const [name, ...options] = words.split(' ');
+        const search = ['--seeds', '1000', '--fail-fast', '--jobs', '1', '--cpus', '4', '--json', ...options];
+        const { stdout, stderr, exitCode } = await faultlineIn(
+          cwd,
+          'exec',
+          ...search,
+          '--',
+          './program',
+          ...args(name!),
+        );
+        expect(exitCode, stderr).toBe(1);
+        const folder = join(cwd, dirname(JSON.parse(stdout).findings[0].output));
+        return { cause: readCause(folder), text: stderr, folder };
+      }
+
+      function markedLines(words: string, mark = ''): number[] {
+        const pattern = new RegExp(`\\S.*//.* ${words.split(' ')[0]}\\b${mark}`);
+        const lines = readFileSync(join(cwd, source), 'utf8').split('\n');
+        return lines.flatMap((line, index) => (pattern.test(line) ? [index + 1] : []));
+      }
+
+      test.each(races)(
+        'exec explains the race "%s" with its planted lines, and with no others',
+        async (words) => {
+          const { cause, text } = await explain(words);
+          const lines = cause?.kind === 'race' ? cause.steps.map(({ stack }) => stack[0]?.line) : [];
+          expect(lines, text).toEqual(expect.arrayContaining(markedLines(words, '!')));
+          expect(markedLines(words), text).toEqual(expect.arrayContaining(lines));
+          expect(text).toMatch(/^Race between .* on .*:$[^]*^Proof: /m);
+          expect(text).not.toMatch(/Timing|secret/);
+        },
+      );
+
+      test.each(timeouts)(
+        'exec reports the correct program "%s" as a matter of timing, with the line of its timer',
+        async (words) => {
+          const { cause, text } = await explain(words);
+          expect([cause?.kind === 'timing' && cause.timer.stack[0]?.line], text).toEqual(
+            markedLines(words, '!'),
+          );
+          expect(text).not.toMatch(/Race between|The failure needs/);
+        },
+      );
+
+      if (tool !== 'cc') return;
+
+      test.each(['always', 'chance'])(
+        'exec names no cause for the failure "%s", which the race beside it does not affect',
+        async (words) => {
+          const { cause, text } = await explain(words);
+          expect(cause, text).toBeUndefined();
+          expect(text).toMatch(/every other schedule|No two operations/);
+        },
+      );
+    },
+  );
+}

@@ -1,0 +1,140 @@
+/** Finds by experiment why a seed of `exec` or `go-test` fails: a timer that is too short, or a race. See README.md. */
+import type { HeldThread, Hold } from '../../../tracer/index.ts';
+import type { Finding } from '../../judge/findings/finding.ts';
+import { saveCause, type Cause, type RaceCause } from '../../store/cause.ts';
+import type { SeedRecording } from '../recording/seed-recording.ts';
+import { findDecisiveStep, suspectPoints } from './decisive-step.ts';
+import { explainSwap } from './race.ts';
+import { findSwap, type SwapSearch } from './swap.ts';
+import { findTiming } from './timing.ts';
+import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './trials.ts';
+
+/** Values of `Pause.quiet`: enough for a thread to wake another, and then for short sleeps. */
+const QUIET_TIMES = [0.4, 12] as const;
+/** How many holds are examined, and how many suspects of each kind. */
+const [MAX_HOLDS, MAX_SUSPECTS] = [4, 8];
+/** The steps that are listed before a window, and those of the window around a decisive step. */
+const STEPS = { listed: 60, before: 40, after: 160 } as const;
+/** A thread may have to wait this long for its turn after its hold, in ms. */
+const TURN_MS = 2;
+
+export interface CauseOptions extends TrialLimits {
+  /** The fewest holds with which the seed shows the finding. */
+  readonly holds: readonly Hold[];
+  readonly isTimingOnly?: boolean;
+}
+
+export interface CauseResult {
+  readonly cause?: Cause | undefined;
+  /** Why there is no cause. Undefined if the seed has one thread, or is beyond these experiments. */
+  readonly lack?: 'every schedule' | 'unproved' | 'unfinished' | 'error' | undefined;
+  readonly error?: string;
+}
+
+/** Saves a cause in the folder of the recording. */
+export async function findCause(
+  recording: SeedRecording,
+  finding: Finding,
+  options: CauseOptions,
+): Promise<CauseResult> {
+  if (recording.reorder === undefined) return {};
+  const trials = new Trials(recording, finding, options.holds, options);
+  try {
+    // A program must not hang however late a thread is.
+    const result = await search(trials, { timing: !isHang(finding), races: options.isTimingOnly !== true });
+    if (result.cause !== undefined) saveCause(recording.folder, result.cause);
+    return result;
+  } catch (error) {
+    if (error instanceof OutOfTimeError || options.signal.aborted) return { lack: 'unfinished' };
+    // The failure itself must still be reported.
+    return { lack: 'error', error: (error as Error).message };
+  }
+}
+
+const isHang = ({ checker, summary }: Finding): boolean =>
+  checker === 'stall' || /all goroutines are asleep|test timed out after/.test(summary);
+
+async function search(
+  trials: Trials,
+  wanted: Readonly<Record<'timing' | 'races', boolean>>,
+): Promise<CauseResult> {
+  const failing = await trials.run({ listsSteps: true });
+  const { held, stepTimes, outcome, threadCount } = failing;
+  if (outcome !== 'failed' || threadCount < 2 || failing.hasManagedThreads) return {};
+  if (held.length > 0) {
+    const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
+    const cause =
+      (wanted.timing ? await findTiming(trials, failing, span) : undefined) ??
+      (wanted.races ? await findRaceAtHolds(trials, failing) : undefined);
+    if (cause !== undefined) return { cause };
+  }
+  const step = await findDecisiveStep(trials, stepTimes);
+  if (step === undefined) return { lack: held.length === 0 ? 'every schedule' : 'unproved' };
+  const span = { from: stepTimes[step - STEPS.before] ?? 0, until: stepTimes[step]! };
+  const cause =
+    (wanted.timing ? await findTiming(trials, failing, span) : undefined) ??
+    (wanted.races ? await findRaceAtStep(trials, failing, step) : undefined);
+  return cause === undefined ? { lack: 'unproved' } : { cause };
+}
+
+async function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
+  const lastOfEachSite = new Map(failing.held.map((held) => [`${held.hold.binary} ${held.hold.at}`, held]));
+  const holds = new Set([...[...lastOfEachSite.values()].reverse(), ...failing.held.toReversed()]);
+  const searches = [];
+  for (const held of [...holds].slice(0, MAX_HOLDS)) searches.push(await searchDuring(trials, held));
+  return firstRace(trials, failing, searches);
+}
+
+async function searchDuring(
+  trials: Trials,
+  { time, lasted, pid, thread }: HeldThread,
+): Promise<Omit<SwapSearch, 'quiet'>> {
+  const window = { from: time, until: time + lasted + TURN_MS };
+  const { operations, pointCount } = await trials.run({
+    window: { ...window, endsWith: { pid, thread } },
+    listsFrom: time,
+  });
+  const resumed = operations.find(
+    ({ actor, point }) => actor.pid === pid && actor.thread === thread && point >= 0,
+  );
+  const points = Array.from({ length: resumed?.point ?? pointCount }, (_, point) => point);
+  return { window, points, held: { thread: { pid, thread }, until: resumed?.time ?? time + lasted } };
+}
+
+async function findRaceAtStep(
+  trials: Trials,
+  failing: TrialResult,
+  step: number,
+): Promise<RaceCause | undefined> {
+  const { stepTimes } = failing;
+  const window = {
+    from: stepTimes[step - STEPS.before] ?? 0,
+    until: stepTimes[step + STEPS.after] ?? stepTimes.at(-1)!,
+  };
+  const { operations } = await trials.run({ window, listsFrom: window.from });
+  return firstRace(
+    trials,
+    failing,
+    suspectPoints(operations, step, MAX_SUSPECTS).map((points) => ({ window, points })),
+  );
+}
+
+async function firstRace(
+  trials: Trials,
+  { stepTimes }: TrialResult,
+  searches: readonly Omit<SwapSearch, 'quiet'>[],
+): Promise<RaceCause | undefined> {
+  const rejected = new Set<string>();
+  for (const quiet of QUIET_TIMES) {
+    for (const place of searches) {
+      const swap = await findSwap(trials, { ...place, quiet });
+      if (swap === undefined || rejected.has(JSON.stringify(swap))) continue;
+      const listsFrom =
+        stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? 0;
+      const cause = await explainSwap(trials, swap, listsFrom);
+      if (cause !== undefined) return cause;
+      rejected.add(JSON.stringify(swap));
+    }
+  }
+  return undefined;
+}

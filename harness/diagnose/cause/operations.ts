@@ -1,0 +1,49 @@
+/** Compares and names the operations of an order experiment. */
+import {
+  shortName,
+  type Actor,
+  type CodePlace,
+  type Operation,
+  type SharedObject,
+} from '../../../tracer/index.ts';
+import type { CauseFrame } from '../../store/cause.ts';
+
+const MAX_FRAMES = 8;
+
+export const actorKey = ({ pid, thread, goroutine }: Actor): string =>
+  goroutine === undefined ? `${pid} ${thread}` : `${pid} g${goroutine}`;
+
+export const isBy =
+  (actor: Actor) =>
+  (operation: Pick<Operation, 'actor'>): boolean =>
+    actorKey(operation.actor) === actorKey(actor);
+
+export const uses =
+  ({ key }: SharedObject) =>
+  ({ objects }: Operation): boolean =>
+    objects.some((object) => object.key === key);
+
+/** Returns an object that both use, and that at least one of them may change. */
+export function conflictOf(one: Operation, other: Operation): SharedObject | undefined {
+  return one.isReadOnly && other.isReadOnly ? undefined : one.objects.find((object) => uses(object)(other));
+}
+
+/** Names the process only if `other` is in another one. */
+export function actorName({ pid, thread, goroutine }: Actor, other: Actor): string {
+  const name = goroutine === undefined ? `thread ${thread}` : `goroutine ${goroutine}`;
+  return pid === other.pid ? name : name === 'thread 1' ? `process ${pid}` : `${name} of process ${pid}`;
+}
+
+export function ownStack(place: CodePlace | undefined): CauseFrame[] {
+  return (place?.stack ?? [])
+    .filter(({ isOwn }) => isOwn)
+    .slice(0, MAX_FRAMES)
+    .map(({ isOwn: _, ...frame }) => frame);
+}
+
+/** Returns the function of a library that the program's own code has called, or is about to call. */
+export function libraryCallOf(place: CodePlace | undefined): string | undefined {
+  const own = place?.stack.findIndex(({ isOwn }) => isOwn) ?? -1;
+  const name = own === 0 ? place!.callee : place?.stack[Math.max(0, own - 1)]?.function;
+  return name && shortName(name);
+}

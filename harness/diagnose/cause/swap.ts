@@ -1,0 +1,81 @@
+/**
+ * Finds two operations whose order decides a failure. The *early* one comes first in the failing run, and the *late* one
+ * belongs to the thread that was overtaken.
+ *
+ * A pause before the early operation lets the late thread go first, and the failure disappears; a pause after it comes too
+ * late. A second pause then stops the late thread, to find how far it must get. See README.md.
+ */
+import type { OrderWindow, Pause, ThreadName } from '../../../tracer/index.ts';
+import type { Proof } from '../../store/cause.ts';
+import { findBoundary } from '../shrink/boundary.ts';
+import { type Trial, type Trials } from './trials.ts';
+
+const PROOF_RUNS = 5;
+/** How many more schedules must fail in one order than in the other. */
+const MIN_DIFFERENCE = 3;
+
+export interface SwapSearch {
+  readonly window: OrderWindow;
+  /** The points among which the early operation is, in order. */
+  readonly points: readonly number[];
+  /** See `Pause.quiet`. */
+  readonly quiet: number;
+  /** The thread that is held during these points, and the time at which it continues. */
+  readonly held?: { readonly thread: ThreadName; readonly until: number };
+}
+
+/** Two runs that are the same until the early and the late operation are both next. */
+export interface Swap {
+  readonly failing: Trial;
+  readonly passing: Trial;
+  /** A failing run in which the late thread goes on right after the early operation. Undefined if no point follows that. */
+  readonly tooLate: Trial | undefined;
+}
+
+export async function findSwap(
+  trials: Trials,
+  { window, points, quiet, held }: SwapSearch,
+): Promise<Swap | undefined> {
+  const pauseAt = (index: number): Pause => ({ point: points[index]!, quiet, releases: held?.thread });
+  const withPauses = (...pauses: Pause[]): Trial => ({ window, pauses });
+  if (points.length === 0 || (await trials.fails(withPauses(pauseAt(0))))) return undefined;
+  const early = await findBoundary(0, points.length, (index) => trials.fails(withPauses(pauseAt(index))));
+  const first = pauseAt(early);
+  const { pauses, pointCount } = await trials.run(withPauses(first));
+  const end = pauses[0]?.resumedAt ?? pointCount;
+  const stoppedAt = (point: number): Trial =>
+    point === end ? withPauses(first) : withPauses(first, { point, quiet, until: held?.until });
+  if (first.point + 1 >= end) return undefined;
+  const late = await findBoundary(
+    first.point + 1,
+    end,
+    async (point) => !(await trials.fails(stoppedAt(point))),
+    true,
+  );
+  if (!(await trials.fails(stoppedAt(late)))) return undefined;
+  return {
+    failing: stoppedAt(late),
+    passing: stoppedAt(late + 1),
+    tooLate: early + 1 < points.length ? withPauses(pauseAt(early + 1)) : undefined,
+  };
+}
+
+/**
+ * Any pause changes the rest of the schedule, so one passing run may be chance. Runs both orders with several schedules.
+ * Unless the operations are seen to use the same object, every run must agree.
+ */
+export async function proveSwap(
+  trials: Trials,
+  { failing, passing, tooLate }: Swap,
+  hasObject: boolean,
+): Promise<Proof | undefined> {
+  const count = async (trial: Trial): Promise<number> =>
+    trials.countFailures(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
+  const needed = hasObject ? MIN_DIFFERENCE : PROOF_RUNS;
+  const failed = await count(failing);
+  if (failed < needed) return undefined;
+  const failedWithChange = await count(passing);
+  if (failed - failedWithChange < needed) return undefined;
+  if (!hasObject && tooLate !== undefined && (await count(tooLate)) < PROOF_RUNS) return undefined;
+  return { runs: PROOF_RUNS, failed, failedWithChange };
+}

@@ -1,0 +1,171 @@
+/**
+ * Decides whether a failure is one of timing: a timeout or a sleep ended while another thread was merely late.
+ *
+ * That a longer timer cures the failure is not enough, because a thread that wakes from a sleep can also run into a race.
+ * A race needs the other thread at one place, so it disappears if that thread is delayed earlier instead.
+ */
+import type { Actor, HeldThread, OrderWindow, TimerRecord } from '../../../tracer/index.ts';
+import type { Proof, TimingCause } from '../../store/cause.ts';
+import { actorKey, actorName, isBy, libraryCallOf, ownStack } from './operations.ts';
+import { findBoundary } from '../shrink/boundary.ts';
+import { type Trial, type TrialResult, type Trials } from './trials.ts';
+
+const [MAX_TIMERS, MAX_LATE_ACTORS] = [4, 3];
+const PROOF_RUNS = 4;
+/** Covers the slack of timers and the steps that follow their expiry, in ms. */
+const MARGIN_MS = 2;
+/** How many steps before the timer or the hold the late thread may be delayed. */
+const EARLIER_STEPS = 12;
+
+const deadlineOf = ({ time, duration }: TimerRecord): number => time + duration;
+const endOf = ({ time, lasted }: HeldThread): number => time + lasted;
+
+/** Examines the timers that were pending during `span`. `failing` must have its step times. */
+export async function findTiming(
+  trials: Trials,
+  failing: TrialResult,
+  span: OrderWindow,
+): Promise<TimingCause | undefined> {
+  const { timers } = await trials.run({ timers: span });
+  const heldTime = failing.held.reduce((sum, { lasted }) => sum + lasted, 0);
+  const ends = [span.until, ...failing.held.map(endOf)];
+  const distance = (timer: TimerRecord): number =>
+    Math.min(...ends.map((end) => Math.abs(deadlineOf(timer) - end)));
+  // A thread that wakes all the time must not crowd out the others.
+  const nearestOfKind = new Map(
+    timers
+      .toSorted((one, other) => distance(other) - distance(one))
+      .map((timer) => [`${actorKey(timer.actor)} ${timer.duration.toPrecision(1)}`, timer]),
+  );
+  for (const timer of [...nearestOfKind.values()]
+    .sort((one, other) => distance(one) - distance(other))
+    .slice(0, MAX_TIMERS)) {
+    const by = Math.ceil(heldTime + 2 * MARGIN_MS);
+    const lengthened = { lengthens: { timer: timer.number, by } };
+    if (await trials.fails(lengthened)) continue;
+    const late = await findLateActor(trials, failing, timer, heldTime);
+    if (late === undefined) continue;
+    const { place } =
+      (await trials.run({ timers: span, locates: { timer: timer.number } })).timers.find(
+        ({ number }) => number === timer.number,
+      ) ?? {};
+    const { duration, actor } = timer;
+    return {
+      kind: 'timing',
+      signature: trials.signature,
+      timer: {
+        actor: actorName(actor, late.actor),
+        call: libraryCallOf(place),
+        duration,
+        lengthened: duration + late.lengthenedBy,
+        stack: ownStack(place),
+      },
+      late: { actor: actorName(late.actor, actor), stack: late.stack },
+      proof: late.proof,
+    };
+  }
+  return undefined;
+}
+
+interface LateActor {
+  readonly actor: Actor;
+  readonly stack: TimingCause['late']['stack'];
+  readonly proof: Proof;
+  readonly lengthenedBy: number;
+}
+
+/** Replaces the holds during `timer` by one pause, as early as possible, and returns its thread if the failure remains. */
+async function findLateActor(
+  trials: Trials,
+  { held, stepTimes }: TrialResult,
+  timer: TimerRecord,
+  heldTime: number,
+): Promise<LateActor | undefined> {
+  const during = held.filter((one) => endOf(one) >= timer.time && one.time <= deadlineOf(timer));
+  const start = Math.min(timer.time, ...during.map(({ time }) => time));
+  const holds = held.filter((one) => endOf(one) < start).map(({ hold }) => hold);
+  const until = Math.max(deadlineOf(timer), ...during.map(endOf)) + MARGIN_MS;
+  const window = {
+    from: stepTimes[stepTimes.findIndex((time) => time >= start) - EARLIER_STEPS] ?? 0,
+    until,
+  };
+  // With a longer timer, the run also shows a thread that had not started when the failure ended it.
+  const listing = {
+    holds,
+    window,
+    listsFrom: window.from,
+    ...(during.length === 0 && { lengthens: { timer: timer.number, by: MARGIN_MS } }),
+  };
+  const { operations } = await trials.run(listing);
+  const wasHeld = during.flatMap(({ pid, thread, time }) => {
+    const own = operations.filter(({ actor }) => actor.pid === pid && actor.thread === thread);
+    return own.findLast((operation) => operation.time <= time) ?? own[0] ?? [];
+  });
+  const others = operations.filter((operation) => operation.time >= start && !isBy(timer.actor)(operation));
+  const actors = new Map([...wasHeld, ...others].map(({ actor }) => [actorKey(actor), actor]));
+  for (const actor of [...actors.values()].slice(0, MAX_LATE_ACTORS)) {
+    const own = operations.filter((operation) => operation.point >= 0 && isBy(actor)(operation));
+    const delayedAt = (index: number): Trial => ({
+      holds,
+      window,
+      pauses: [{ point: own[index]!.point, quiet: 0, until }],
+    });
+    /** A delay that is too early only postpones the timer. */
+    const expiredTimer = async (index: number): Promise<TimerRecord | undefined> => {
+      const { timers } = await trials.run({ ...delayedAt(index), timers: { from: own[index]!.time, until } });
+      return timers
+        .filter((other) => deadlineOf(other) < until && isAlike(other, timer, heldTime))
+        .sort((one, other) => Math.abs(one.time - timer.time) - Math.abs(other.time - timer.time))[0];
+    };
+    const earliest =
+      1 +
+      (await findBoundary(
+        -1,
+        own.length,
+        async (index) => own[index]!.time > timer.time || (await expiredTimer(index)) !== undefined,
+        true,
+      ));
+    if (earliest === own.length || !(await trials.fails(delayedAt(earliest)))) continue;
+    const expired = await expiredTimer(earliest);
+    if (expired === undefined) continue;
+    const lengthenedBy = Math.ceil(until - start + 2 * MARGIN_MS);
+    const proof = await proveTiming(
+      trials,
+      delayedAt(earliest),
+      Math.max(expired.time, own[earliest]!.time),
+      { timer: expired.number, by: lengthenedBy },
+    );
+    if (proof === undefined) continue;
+    // A new thread starts in library code.
+    const indices = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512]
+      .flatMap((offset) => own[earliest + offset] ?? [])
+      .map((one) => operations.indexOf(one));
+    const located = (await trials.run({ ...listing, locates: { operations: indices } })).operations;
+    const stack =
+      indices.map((index) => ownStack(located[index]?.place)).find(({ length }) => length > 0) ?? [];
+    return { actor, stack, proof, lengthenedBy };
+  }
+  return undefined;
+}
+
+/** A hold between reading the clock and waiting shortens the wait. The id of a goroutine depends on the schedule. */
+function isAlike(one: TimerRecord, other: TimerRecord, heldTime: number): boolean {
+  const difference = Math.abs(one.duration - other.duration);
+  return isBy(one.actor)(other)
+    ? difference <= other.duration / 4 + heldTime
+    : one.actor.goroutine !== undefined && difference <= other.duration / 4;
+}
+
+async function proveTiming(
+  trials: Trials,
+  delayed: Trial,
+  after: number,
+  lengthens: Trial['lengthens'],
+): Promise<Proof | undefined> {
+  const failed = await trials.countFailures(delayed, after, PROOF_RUNS);
+  if (failed < PROOF_RUNS - 1) return undefined;
+  const failedWithChange = await trials.countFailures({ ...delayed, lengthens }, after, PROOF_RUNS);
+  return failed - failedWithChange >= PROOF_RUNS - 1
+    ? { runs: PROOF_RUNS, failed, failedWithChange }
+    : undefined;
+}

@@ -1,0 +1,112 @@
+/** An open executable or library, for unwinding stacks that lead through several files and naming what is on them. */
+import { basename } from 'node:path';
+import { arch, operands } from '../arch/index.ts';
+import type { CodeFrame } from '../client/order/protocol.ts';
+import { createFrameStepper, type FrameRegisters, type FrameStepper } from './callers.ts';
+import { importAt, stubSections } from './data-symbols.ts';
+import { separateDebugFile } from './debug-file.ts';
+import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
+import { plainName } from './function-names.ts';
+import { isGoFunction, listFunctions } from './functions.ts';
+import { isStandard, packageOf, testedPackages } from './go-names.ts';
+import { GoTable, type SourcePosition } from './go-table.ts';
+import { debugPositions, isOwnPosition, withLambdaName } from './locate.ts';
+import { isSupportCode } from './native-names.ts';
+
+const WORD_BYTES = 8;
+/** The longest stub through which a library is called. */
+const STUB_BYTES = 11;
+/** These only wrap system calls, so their callers tell more. */
+const GO_SYSTEM_PACKAGE = /^(?:golang\.org\/x\/sys\/|$)/;
+const GENERATED_GO_FUNCTION = /\.gowrap\d+$|-fm$/;
+
+export class CodeFile {
+  readonly elf: ElfFile;
+  readonly #path: string;
+  readonly #source: string;
+  readonly #goTable: GoTable | undefined;
+  readonly #functions: readonly FunctionRange[];
+  readonly #stepFrame: FrameStepper;
+
+  /** `path` is the file's name in the program, and `source` one at which other processes can read it. */
+  constructor(elf: ElfFile, path: string, source: string) {
+    [this.elf, this.#path, this.#source] = [elf, path, source];
+    this.#goTable = GoTable.fromElf(elf);
+    this.#functions = listFunctions(elf, this.#goTable);
+    this.#stepFrame = createFrameStepper(elf);
+  }
+
+  /** Takes `pc` as an address in the file, and returns it as the return address in the process. */
+  callerOf(registers: FrameRegisters, load: (address: number) => number): FrameRegisters | undefined {
+    const { pc, sp, fp } = registers;
+    const func = this.#functionAt(pc);
+    if (func === undefined || !isGoFunction(func)) return this.#stepFrame(registers, load);
+    if (/^runtime\.(?:goexit|mstart|mcall|systemstack)/.test(func.name)) return undefined;
+    for (const [size, end] of this.#goTable!.frameSizes(func))
+      if (pc - func.start < end) return { pc: load(sp + size), sp: sp + size + WORD_BYTES, fp };
+    return undefined;
+  }
+
+  /** Returns the frames of each address, with those of inlined calls. A runtime library is named only by its symbols. */
+  framesAt(addresses: readonly number[], isRuntime: boolean): Map<number, CodeFrame[]> {
+    const native = addresses.filter((address) => {
+      const func = this.#functionAt(address);
+      return !isRuntime && (func === undefined || !isGoFunction(func));
+    });
+    const lines = debugPositions(separateDebugFile(this.elf, this.#source) ?? this.#source, native);
+    const tested = testedPackages(this.#goTable?.functions.map(({ name }) => name) ?? []);
+    const isOwnGo = ({ function: name }: SourcePosition): boolean =>
+      !GENERATED_GO_FUNCTION.test(name) &&
+      (tested.has(packageOf(name)) ||
+        !(isStandard(packageOf(name)) || GO_SYSTEM_PACKAGE.test(packageOf(name))));
+    const framesOf = (at: number): CodeFrame[] => {
+      if (stubSections(this.elf).some(({ start, size }) => start <= at && at < start + size)) return [];
+      const [func, address] = [this.#functionAt(at), `${basename(this.#path)}+0x${at.toString(16)}`];
+      const isGo = func !== undefined && isGoFunction(func);
+      const positions = isGo
+        ? this.#goTable!.positionsAt(func, at)
+        : withLambdaName(lines.get(at) ?? [], func?.name);
+      if (positions.length > 0)
+        return positions.map((position) => ({
+          ...position,
+          address,
+          isOwn: (isGo ? isOwnGo : isOwnPosition)(position),
+        }));
+      const symbol = func?.name;
+      const name = symbol && plainName(symbol);
+      const isOwn =
+        !isRuntime &&
+        !isGo &&
+        name !== '_start' &&
+        !isSupportCode(symbol ?? '') &&
+        isOwnPosition({ function: name ?? '', file: '', line: 0 });
+      return [{ function: name, address, isOwn }];
+    };
+    return new Map(addresses.map((address) => [address, framesOf(address)]));
+  }
+
+  /** Returns the name of the function that the instruction at `address` calls. */
+  calleeAt(address: number): string | undefined {
+    const { flow, target, operand } =
+      operands.accessOf(this.elf.bytesAt(address), address, () => 0)?.instruction ?? {};
+    if (flow !== 'call' && flow !== 'jump') return undefined;
+    const func = target === undefined ? undefined : this.#functionAt(target);
+    const slot = target === undefined ? operand : this.#slotOfStub(target);
+    const symbol =
+      slot === undefined ? (func?.start === target ? func?.name : undefined) : importAt(this.elf, slot);
+    return symbol && plainName(symbol);
+  }
+
+  #slotOfStub(address: number): number | undefined {
+    const bytes = this.elf.bytesAt(address);
+    for (let size = 1; size <= STUB_BYTES && arch.code.isLibraryStub(bytes); size++) {
+      const last = arch.code.decode(bytes, address, size, false)?.at(-1);
+      if (last?.flow === 'jump') return last.operand;
+    }
+    return undefined;
+  }
+
+  #functionAt(address: number): FunctionRange | undefined {
+    return this.#functions[findRangeIndex(this.#functions, address)];
+  }
+}

@@ -1,0 +1,73 @@
+/** Tells what a thread that stands at a site is about to do. */
+import { arch, operands } from '../../arch/index.ts';
+import { SITE_FLAGS } from '../../binaries/sites.ts';
+import type { Effect, SharedObject } from '../../client/order/protocol.ts';
+import { mappingsOf, type Mapping } from '../../kernel/maps.ts';
+import type { Thread } from '../../world/thread.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { BreakpointHit } from '../breakpoints/probe.ts';
+import { goFunctionsOf, selectedChannels } from './go-runtime.ts';
+
+const INSTRUCTION_BYTES = 32;
+/** A smaller argument is a number. */
+const LOWEST_ADDRESS = 0x10000;
+export const NO_EFFECT: Effect = { kind: 'other', objects: [], isReadOnly: true };
+
+const sharedMappings = new WeakMap<AddressSpace, readonly Mapping[]>();
+
+/** The thread's registers must be loaded. */
+export function instructionEffect(thread: Thread, { space, file, site }: BreakpointHit): Effect {
+  const { binary, base } = file;
+  const [pc, flags] = [file.addressOf(site), binary.sites.flags[site]!];
+  const bytes = thread.memory.readStruct(pc, INSTRUCTION_BYTES);
+  const { length } = arch.breakpoint.instruction;
+  bytes.set(binary.sites.bytes.subarray(site * length, (site + 1) * length));
+  const access = operands.accessOf(bytes, pc, (index) => thread.register(index));
+  if (access === undefined) return NO_EFFECT;
+  const { instruction, address, isWrite } = access;
+  const isVariable = (at: number): boolean =>
+    at >= LOWEST_ADDRESS &&
+    Number.isSafeInteger(at) &&
+    !binary.segments.some(
+      ({ start, end, isWritable }) => !isWritable && start <= at - base && at - base < end,
+    );
+  const objectsAt = (addresses: readonly number[]): SharedObject[] =>
+    addresses.filter(isVariable).map((at) => memoryObject(thread, space, at));
+  const isTailCall =
+    instruction.flow === 'jump' &&
+    instruction.target !== undefined &&
+    arch.code.isLibraryStub(thread.memory.read(instruction.target, INSTRUCTION_BYTES));
+  if (instruction.flow === 'call' || isTailCall) {
+    const callee = (instruction.target ?? NaN) - base;
+    // Only Go's runtime has no sites that show what it uses.
+    if (binary.isGo && !(binary.sites.addresses[binary.firstSiteFrom(callee)]! - callee > INSTRUCTION_BYTES))
+      return NO_EFFECT;
+    // Functions of locks, channels and streams take their object first.
+    const first = thread.register(binary.isGo ? operands.goArguments[0]! : operands.firstArgument);
+    const isSelect = callee === goFunctionsOf(file).select;
+    const candidates = isSelect ? selectedChannels(thread) : [first];
+    const isMapped = (at: number): boolean => isVariable(at) && thread.memory.read(at, 1).length === 1;
+    return { kind: 'call', objects: objectsAt(candidates.filter(isMapped)), isReadOnly: false };
+  }
+  if (address === undefined || !(instruction.isAtomic || (flags & SITE_FLAGS.memory) !== 0)) return NO_EFFECT;
+  const kind = instruction.isAtomic ? 'atomic' : isWrite ? 'write' : 'read';
+  return { kind, objects: objectsAt([address]), isReadOnly: kind === 'read' };
+}
+
+function memoryObject({ tid, process }: Thread, space: AddressSpace, address: number): SharedObject {
+  if (space.sharesMemory && !sharedMappings.has(space))
+    sharedMappings.set(
+      space,
+      mappingsOf(tid).filter(({ permissions }) => permissions.endsWith('s')),
+    );
+  const shared = sharedMappings.get(space)?.find(({ start, end }) => start <= address && address < end);
+  const name = `0x${address.toString(16)}`;
+  if (shared === undefined) return { kind: 'memory', name, key: `${process.id} ${name}` };
+  // Anonymous mappings all have this name. They are inherited, so their addresses tell them apart.
+  const isAnonymous = shared.path.startsWith('/dev/zero');
+  return {
+    kind: 'memory',
+    name,
+    key: isAnonymous ? name : `${shared.path} ${address - shared.start + shared.offset}`,
+  };
+}
