@@ -5,6 +5,7 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Group, Thread } from '../../world/thread.ts';
 import { FrequentSites } from './frequent-sites.ts';
+import { HoldBursts, SHORT_HOLDS } from './hold-bursts.ts';
 import {
   drawDuration,
   randomFraction,
@@ -30,6 +31,14 @@ const PROCESSES_PER_IDLE_EXTENSION = 3;
 const SITES_PER_STEP = 32;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
 const MIN_PERIOD_FRACTION = 1 / 32;
+/** The share of seeds that spread their holds in bursts, among those with these policies. */
+const BURST_SEED_FRACTION = 1 / 2;
+const BURST_POLICIES: readonly string[] = ['counted', 'dense', 'sparse'];
+const MIN_BURST_SITES = 64;
+/** In such a seed, threads after this many are delayed briefly, and ever more rarely. */
+const EARLY_THREADS = 8;
+/** No step takes less virtual time, in ns. */
+const MIN_STEP_NS = 5000;
 
 export class RandomHolds implements HoldSource {
   readonly description: string;
@@ -41,11 +50,13 @@ export class RandomHolds implements HoldSource {
   readonly #random: Random;
   /** The times of the run's branches, in ns. */
   readonly #branchTimes: readonly number[];
+  readonly #hasBursts: boolean;
 
   constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
     this.#branchTimes = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
     [this.#policy, this.#scope, this.#random] = [policy, scope, random];
-    this.description = policyText(policy);
+    this.#hasBursts = BURST_POLICIES.includes(policy.name) && randomFraction(random) < BURST_SEED_FRACTION;
+    this.description = `${policyText(policy)}${this.#hasBursts ? ', in bursts' : ''}`;
     this.pause = policy.pause;
   }
 
@@ -69,15 +80,23 @@ export class RandomHolds implements HoldSource {
       file.binary.isGo,
     );
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
-    return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes);
+    const bursts = this.#hasBursts ? new HoldBursts(this.#random) : undefined;
+    return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes, bursts);
   }
 
-  delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
+  delay(at: 'start' | 'exit', executable: LoadedFile, _group: Group, pass: number): number | undefined {
     // The threads of a Go program are not its goroutines.
     if (!this.#policy.delaysThreads || executable.binary.isGo || this.#scope.isLimited) return undefined;
+    if (this.#hasBursts && at === 'start' && pass > EARLY_THREADS)
+      return this.#random.int(pass) < EARLY_THREADS
+        ? drawShortDuration(this.#policy, this.#random)
+        : undefined;
     return at === 'exit' || this.#random.int(2) === 0 ? drawDuration(this.#policy, this.#random) : undefined;
   }
 }
+
+const drawShortDuration = (policy: HoldPolicy, random: Random): number =>
+  drawDuration({ ...policy, ...SHORT_HOLDS }, random);
 
 interface ArmedSite {
   passCount: number;
@@ -94,6 +113,8 @@ class RandomSites implements ArmedSites {
   readonly #policy: HoldPolicy;
   readonly #random: Random;
   readonly #branchTimes: readonly number[];
+  readonly #bursts: HoldBursts | undefined;
+  #drawnCount = 0;
   #intervalStart = 0;
   #passCount = 0;
   /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
@@ -105,8 +126,9 @@ class RandomSites implements ArmedSites {
     random: Random,
     now: number,
     branches: readonly number[],
+    bursts: HoldBursts | undefined,
   ) {
-    this.#branchTimes = branches;
+    [this.#branchTimes, this.#bursts] = [branches, bursts];
     [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
@@ -122,13 +144,20 @@ class RandomSites implements ArmedSites {
     const idleTime =
       period * IDLE_PERIODS_BEFORE_REDRAW * Math.ceil(processes / PROCESSES_PER_IDLE_EXTENSION);
     const cost = this.#policy.awaitsWork ? this.#passCount + this.sites.size / SITES_PER_STEP : 0;
-    const isIdle = this.#passCount === 0 || steps - this.#lastDraw.steps < cost;
+    const untilBurst = this.#bursts?.advance(steps, (this.#passCount + this.#drawnCount) / SITES_PER_STEP);
+    if (untilBurst !== undefined)
+      this.nextChange = Math.min(branch, now + Math.max(1, Math.ceil(untilBurst)) * MIN_STEP_NS);
+    const isIdle =
+      untilBurst === undefined
+        ? this.#passCount === 0 || steps - this.#lastDraw.steps < cost
+        : untilBurst > 0;
     if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
     // No thread has run in this file since `nextChange`, so counting from then gives the same passes.
     [this.#intervalStart, this.#passCount, this.#lastDraw] = [nextChange, 0, { at: now, branch, steps }];
     this.version++;
     this.sites.clear();
     this.#draw();
+    this.#drawnCount = this.sites.size;
   }
 
   onPass(site: number, hold: (request: HoldRequest) => boolean): void {
@@ -138,10 +167,14 @@ class RandomSites implements ArmedSites {
     const pass = ++armed.passCount;
     let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.firstPass);
     if (pass >= armed.firstPass && (policy.firing !== 'half' || random.int(2) === 0)) {
-      const duration = armed.duration ?? drawDuration(policy, random);
+      const duration =
+        this.#bursts?.allowsLongHolds === false
+          ? drawShortDuration(policy, random)
+          : (armed.duration ?? drawDuration(policy, random));
       if (policy.hasSiteDurations) armed.duration = duration;
       const isHeld = hold({ from: this.#intervalStart, pass, duration });
       isSpent ||= isHeld && policy.firing !== 'half' && policy.firing !== 'every';
+      if (isHeld && this.#bursts?.addHold(duration) === true) this.sites.clear();
     }
     if (isSpent) this.sites.delete(site);
     if (++this.#passCount === MAX_PASSES) this.sites.clear();
@@ -150,6 +183,9 @@ class RandomSites implements ArmedSites {
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
     const share = Math.min(armedSiteFraction(this.#policy, count), MAX_ARMED_SITES / count);
+    // A burst is too brief for late passes, and if it armed every site, it would end at the first few.
+    if (this.#bursts !== undefined && this.version > 1 && random.int(4) > 0)
+      return this.#drawFrom(0, count, Math.min(1 / 2, Math.max(share, MIN_BURST_SITES / count)), 'first');
     const runs = this.#policy.patchedPages;
     const covered = runs * ADJACENT_SITE_COUNT;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
@@ -161,8 +197,8 @@ class RandomSites implements ArmedSites {
   }
 
   /** Arms each candidate in a range with probability `share`, by drawing the gaps between them. */
-  #drawFrom(start: number, end: number, share: number): void {
-    const [{ firing }, random] = [this.#policy, this.#random];
+  #drawFrom(start: number, end: number, share: number, firing = this.#policy.firing): void {
+    const random = this.#random;
     const gap = (): number =>
       share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
     for (let index = start + gap(); index < end; index += 1 + gap()) {
