@@ -49,7 +49,9 @@ export class ReservedPort {
       sys.socket(AF_INET, STREAM | CLOSE_ON_EXEC, 0),
       encodeEndpoint(endpoint, AF_INET),
     ];
-    throwIfError('connect', sys.connect(filler, address, address.length));
+    const result = sys.connect(filler, address, address.length);
+    // If a signal interrupts the call, the kernel still completes the connection.
+    if (result !== -errno.EINTR) throwIfError('connect', result);
     return endpoint;
   }
 }
