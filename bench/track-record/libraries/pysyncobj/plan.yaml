@@ -1,0 +1,25 @@
+# Needs Debian's python3-pysyncobj, or another release in PYTHONPATH.
+name: pysyncobj
+system:
+  nodes: 3
+  command: python3 server.py {host} {peers} {data}
+  lists: { peers: { of: others, each: '{host}:7000' } }
+  ready: { port: 8080 }
+  status:
+    log: '^STATUS '
+    role: role
+    term: term
+    vote: vote
+    commit: commit
+    commitTerm: commitTerm
+    applied: applied
+    logEnd: logEnd
+    lastTerm: lastTerm
+    matchIndex: matchIndex
+    nextIndex: nextIndex
+  client:
+    http: 8080
+    get: { do: 'POST /get?key={key}', ok: { 200: json.result } }
+    put: { do: 'POST /put?key={key}&value={value}', ok: 200 }
+workload: { name: kv, clients: 3 }
+time: 15s
