@@ -12,6 +12,7 @@ import { folderOf, type Judged, type Outcome, type Subject } from '../run/subjec
 import type { Journal } from './folder/journal.ts';
 import { runInOrder } from './loop.ts';
 import { Failures, type Failure, type GroupLimits } from './report/failures.ts';
+import type { RestartKind } from './report/history/disruptions.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
 import { triage, type Finished, type Triage } from './triage.ts';
 
@@ -61,8 +62,8 @@ export interface CampaignOptions<Case, Result extends Judged> {
   readonly documentedFindings?: (testCase: Case) => Expectation | undefined;
   /** Returns what the groups list about a case. */
   readonly describe: (counted: CountedCase<Case, Result>) => Failure & { readonly test?: string };
-  /** Returns whether a node restarted in a run; see `Failure.withoutRestart`. */
-  readonly hasRestart?: (outcome: Result) => boolean;
+  /** Returns how nodes restarted in a run; see `Failure.withoutRestart`. */
+  readonly restartOf?: (outcome: Result) => RestartKind | undefined;
   /** Returns whether the campaign ends at a case with these findings. */
   readonly endsAt?: (triaged: Triage) => boolean;
   /** Returns whether the campaign ends with these results. */
@@ -110,7 +111,7 @@ export async function runCampaign<Case, Result extends Judged>(
     const { plan, ...seed } = { ...options.describe(counted), folder: folderOf(outcome) };
     const reasons = status === 'unknown' ? [judged?.undecided[0] ?? UNKNOWN_VERDICT_FINDING] : [];
     const isKept = [
-      results.failures.add(failures, { ...seed, plan }, judged && options.hasRestart?.(judged)),
+      results.failures.add(failures, { ...seed, plan }, judged && options.restartOf?.(judged)),
       results.knownFailures.add(knownFindings, seed),
       results.unknownSeeds.add(reasons, seed),
     ];

@@ -13,9 +13,11 @@ import type { Journal } from './folder/journal.ts';
 import type { JudgedSeed, PlanSubject } from './outcome.ts';
 import { Coverage } from './report/coverage.ts';
 import type { EarlierFinding, EarlierReport } from './report/report.ts';
+import { SituationCoverage, type CoveredSituation } from './report/situation-coverage.ts';
 import { TraitCounts } from './report/traits/trait-counts.ts';
 import { createTraitExtractor } from './report/traits/traits-of.ts';
 import { VariationCoverage } from './report/variation-coverage.ts';
+import type { PaceReport } from './search/pace.ts';
 import { Search, type MutatorResult } from './search/search.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { placeInCampaign, seedAt, WHOLE_CAMPAIGN, type Shard } from './shards/shard.ts';
@@ -88,6 +90,8 @@ export interface ExplorationResult extends CampaignResults {
 
 export interface FinishedExploration extends ExplorationResult {
   readonly mutators: readonly MutatorResult[];
+  readonly pace: PaceReport | undefined;
+  readonly situations: readonly CoveredSituation[];
   readonly earlier: EarlierReport | undefined;
   readonly corpus: Omit<SavedCorpus, 'command' | 'subject'>;
 }
@@ -98,6 +102,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
   const { knownSignatures = new Set() } = options;
   const variationCoverage = new VariationCoverage(space);
   const traits = new TraitCounts(await createTraitExtractor(space, variationCoverage), firstSeed, shard.of);
+  const situations = new SituationCoverage(space);
   const observed = {
     coverage: new Coverage(options.marks),
     code: new ReachedCode(),
@@ -136,7 +141,8 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     if (outcome.fallback !== undefined) options.onFallback?.(outcome.fallback);
     if (outcome.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, outcome.omitted.why);
     observed.coverage.add(outcome.marks);
-    traits.addBlocks(observed.code.add(outcome.code ?? []));
+    if (outcome.observed !== undefined) situations.add(outcome.observed);
+    traits.addBlocks(observed.code.add(outcome.code ?? [], outcome.observed?.firstDisruption));
     variationCoverage.add(plan, outcome.faults ?? [], candidate.space.variants);
     traits.add(candidate, outcome, counted);
   }
@@ -167,7 +173,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
         plan: options.save(outcome.kind === 'judged' ? planAsExecuted(plan, outcome) : plan),
       }),
     }),
-    hasRestart: (outcome) => outcome.observed?.hasRestart === true,
+    restartOf: (outcome) => outcome.observed?.restart,
     endsAt: (triaged) => !keepGoing && endsSearch(triaged, space.base),
     isOver: ({ tally, failures }) =>
       failures.count >= MAX_FAILURES ||
@@ -181,6 +187,8 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     ...results,
     ...observed,
     mutators: search.results,
+    pace: search.pace.reportFor(space),
+    situations: situations.items,
     earlier: earlier && { findings: carryOver.earlierFindings, parents: search.earlierParents },
     corpus: {
       isShard: shard.of > 1,

@@ -169,7 +169,7 @@ async function reportOf(
   context: Context,
 ): Promise<CampaignReport> {
   const { file, plan, catalogue, settings, listener, executor, folder, signal } = context;
-  const { coverage, variationCoverage, mutators, traits, earlier } = explored;
+  const { coverage, variationCoverage, mutators, traits, earlier, pace, situations } = explored;
   const recorded = await recordFailures(explored.failures.groups, {
     resultsFolder: settings.out,
     signal,
@@ -203,6 +203,8 @@ async function reportOf(
     marks: coverage.marks,
     met: variationCoverage.items,
     ...(mutators.length > 0 && { mutators }),
+    ...(situations.length > 0 && { situations }),
+    ...(pace && { pace }),
     traits: traits.report,
     earlier,
   });

@@ -1,20 +1,21 @@
 import { expect, test } from 'vitest';
 import { Failures } from './failures.ts';
+import type { RestartKind } from './history/disruptions.ts';
 
-function buildFailureGroup(restarts: readonly boolean[]) {
+function buildFailureGroup(restarts: readonly RestartKind[]) {
   const failures = new Failures();
-  const kept = restarts.map((hasRestart, seed) =>
+  const kept = restarts.map((restart, seed) =>
     failures.add(
       [{ checker: 'set-full', kind: 'lost element', summary: `lost ${seed}` }],
       { seed, folder: `run-${seed}` },
-      hasRestart,
+      restart,
     ),
   );
   return { kept, listed: failures.groups[0]!.failures };
 }
 
 test('if every saved run of a finding had a node restart, explore also saves the first run without one', () => {
-  const { kept, listed } = buildFailureGroup([true, true, false, false]);
+  const { kept, listed } = buildFailureGroup(['process', 'power-loss', 'none', 'none']);
   expect(kept).toEqual([true, false, true, false]);
   expect(listed.slice(1)).toEqual([
     { seed: 1 },
@@ -23,6 +24,12 @@ test('if every saved run of a finding had a node restart, explore also saves the
   ]);
 });
 
+test('if every saved run of a finding had a power loss, explore also saves the first run that only restarts processes', () => {
+  const { kept, listed } = buildFailureGroup(['power-loss', 'power-loss', 'process', 'process', 'none']);
+  expect(kept).toEqual([true, false, true, false, true]);
+  expect(listed[2]).toMatchObject({ folder: 'run-2', withoutPowerLoss: 'lost 2' });
+});
+
 test('if the first run with a finding had no node restart, explore saves only that run', () => {
-  expect(buildFailureGroup([false, true, false]).kept).toEqual([true, false, false]);
+  expect(buildFailureGroup(['none', 'process', 'none']).kept).toEqual([true, false, false]);
 });

@@ -1,12 +1,13 @@
 /** Groups seeds by the signatures of their findings, or by the reason why they have no verdict. */
 import { deriveFindingKind, type Finding } from '../../judge/findings/finding.ts';
 import type { LocatedFinding, Outcome } from '../../run/subject.ts';
+import { RESTART_KINDS, type RestartKind } from './history/disruptions.ts';
 
 export interface Failure {
   readonly seed: number;
   /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
-  /** The run folder. Only a group's first seed and one with `withoutRestart` have one, unless they were simulated. */
+  /** The run folder. Only a group's first seed and its milder seeds have one, unless they were simulated. */
   readonly folder?: string | undefined;
   /** The file with the output of a test. */
   readonly output?: string | undefined;
@@ -17,6 +18,34 @@ export interface Failure {
    * restart. A shallow bug of durability often has the signature of a deeper one in the protocol.
    */
   readonly withoutRestart?: string | undefined;
+  /** The same for the first seed that had restarts, but no power loss. */
+  readonly withoutPowerLoss?: string | undefined;
+  /** Present if the seed has a folder, and a node restarted in it. */
+  readonly restart?: RestartKind | undefined;
+}
+
+/** Returns what a seed lacked that all earlier ones of its group had, and its own summary. */
+export function milderCaseOf({
+  withoutRestart,
+  withoutPowerLoss,
+}: Failure): { readonly label: string; readonly summary: string } | undefined {
+  if (withoutRestart !== undefined) return { label: 'without a restart', summary: withoutRestart };
+  return withoutPowerLoss === undefined
+    ? undefined
+    : { label: 'without a power loss', summary: withoutPowerLoss };
+}
+
+/** Returns the field that marks a seed as milder than the examples among `earlier`, if it is. */
+export function milderField(
+  earlier: readonly Failure[],
+  restart: RestartKind,
+  summary: string,
+): Pick<Failure, 'withoutRestart' | 'withoutPowerLoss'> | undefined {
+  const isAsMild = (other: Failure, place: number): boolean =>
+    (place === 0 || milderCaseOf(other) !== undefined) &&
+    RESTART_KINDS.indexOf(other.restart ?? 'none') <= RESTART_KINDS.indexOf(restart);
+  if (earlier.length === 0 || earlier.some(isAsMild)) return undefined;
+  return restart === 'none' ? { withoutRestart: summary } : { withoutPowerLoss: summary };
 }
 
 export interface FailureGroup {
@@ -69,8 +98,6 @@ interface MutableFailureGroup extends FailureGroup {
 
 export class Failures {
   readonly #groups = new Map<string, MutableFailureGroup>();
-  /** The groups in which every seed so far had a restart. */
-  readonly #groupsWithRestarts = new Set<MutableFailureGroup>();
   readonly #maxKept: number;
   readonly #maxGroups: number;
   #count = 0;
@@ -94,21 +121,21 @@ export class Failures {
   add(
     causes: readonly LocatedFinding[],
     { folder, test, ...failure }: Failure & { readonly test?: string },
-    hasRestart = false,
+    restart: RestartKind = 'none',
   ): boolean {
     if (causes.length === 0) return false;
     this.#count++;
     let isKept = false;
     for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause, test), cause]))) {
-      if (group.count === 0 && hasRestart) this.#groupsWithRestarts.add(group);
-      const isMilder = !hasRestart && this.#groupsWithRestarts.delete(group);
-      const isExample = group.count === 0 || isMilder;
+      const milder = milderField(group.failures, restart, summary);
+      const isExample = group.count === 0 || milder !== undefined;
       isKept ||= isExample;
       if (isExample || group.failures.length < this.#maxKept)
         group.failures.push({
           ...failure,
           ...(isExample && folder && { folder }),
-          ...(isMilder && { withoutRestart: summary }),
+          ...(isExample && restart !== 'none' && { restart }),
+          ...milder,
         });
       group.count++;
     }

@@ -1,6 +1,6 @@
 /** Merges the reports of campaigns with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
-import { groupKey, type FailureGroup } from './failures.ts';
+import { groupKey, milderField, type FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
 import {
@@ -23,6 +23,7 @@ export function mergedReport(
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
   const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
+  const situations = mergeCoveredItems(reports.flatMap((report) => report.situations ?? []));
   return {
     ...reports[0]!,
     interrupted: reports.some(({ interrupted }) => interrupted),
@@ -34,6 +35,8 @@ export function mergedReport(
     marks,
     reach: mergeMarkSearches(reports, marks),
     met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
+    situations: situations.length > 0 ? situations : undefined,
+    pace: reports.find(({ pace }) => pace !== undefined)?.pace,
     mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
@@ -104,8 +107,10 @@ function mergeMarkSearches(
   return reach.length > 0 ? reach : undefined;
 }
 
-function mergeCoveredItems(coveredItems: readonly CoveredItem[]): readonly CoveredItem[] {
-  const sums = new Map<string, CoveredItem>();
+function mergeCoveredItems<Item extends Pick<CoveredItem, 'name' | 'seeds'>>(
+  coveredItems: readonly Item[],
+): readonly Item[] {
+  const sums = new Map<string, Item>();
   for (const coveredItem of coveredItems)
     sums.set(coveredItem.name, {
       ...coveredItem,
@@ -131,8 +136,13 @@ function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] 
   for (const group of groups.toSorted((a, b) => firstSeed(a) - firstSeed(b))) {
     const name = groupKey(group);
     const existing = merged.get(name);
+    const earlier = existing?.failures ?? [];
+    const added = group.failures.map((failure, place) => ({
+      ...failure,
+      ...(place === 0 && milderField(earlier, failure.restart ?? 'none', group.summary)),
+    }));
     // Keep the first seed in front, because the group's summary describes that seed.
-    const all = [...(existing?.failures ?? []), ...group.failures];
+    const all = [...earlier, ...added];
     const failures = [...all.slice(0, 1), ...all.slice(1).sort((a, b) => a.seed - b.seed)];
     merged.set(name, { ...(existing ?? group), count: group.count + (existing?.count ?? 0), failures });
   }

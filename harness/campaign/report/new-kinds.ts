@@ -1,9 +1,9 @@
 /** Detects the kinds of failure that appear while an exploration runs. */
-import type { Failure, FailureGroup, Failures } from './failures.ts';
+import { milderCaseOf, type Failure, type FailureGroup, type Failures } from './failures.ts';
 
 /**
  * Returns a function that calls `onKind` for the first seed of each group of the failures that it is given, and again
- * for a seed that is the group's first without a restart.
+ * for a seed that is the group's first without a power loss, or without any restart.
  */
 export function createFailureKindListener(
   onKind: (group: FailureGroup, failure: Failure) => void,
@@ -16,7 +16,7 @@ export function createFailureKindListener(
     count = failures.count;
     for (const group of failures.groups) {
       for (const [place, failure] of group.failures.entries()) {
-        if ((place > 0 && failure.withoutRestart === undefined) || seen.has(failure)) continue;
+        if ((place > 0 && milderCaseOf(failure) === undefined) || seen.has(failure)) continue;
         seen.add(failure);
         onKind(group, failure);
       }

@@ -2,10 +2,10 @@
  * What a run of a program reveals about the states that it reached. The search uses this beside code coverage,
  * which interpreted programs lack.
  */
+import { parseNodeSample } from '../../../checkers/invariants/samples.ts';
 import { templateOf } from '../../../checkers/run/crashes/log-template.ts';
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
 import { readSummary } from '../../../tracer/index.ts';
@@ -13,6 +13,10 @@ import { readFileOperations } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines } from '../../run/plan/trial/marks.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
+import { findDisruptions, harshestRestart, type RestartKind } from './history/disruptions.ts';
+import { findTakeovers } from './history/leaders.ts';
+import { measureReactions, type ReactionTimes } from './history/reaction-times.ts';
+import { findSituations, type Situations } from './history/situations.ts';
 
 export interface RunObservations {
   /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
@@ -25,8 +29,11 @@ export interface RunObservations {
   readonly writes?: readonly string[];
   /** The indexes of the nemesis entries whose fault started at a file operation. */
   readonly fileTriggeredEntries?: readonly number[];
-  /** Whether a fault stopped a node and started it again, during start-up or later. */
-  readonly hasRestart?: boolean;
+  readonly restart?: RestartKind;
+  /** When the first node or link was taken away, in ms of the history. */
+  readonly firstDisruption?: number | undefined;
+  readonly reactions?: ReactionTimes;
+  readonly situations?: Situations;
   /** When the first operation was invoked, in ms of the history. */
   readonly start?: number;
   /** The number of steps, if the run was in lockstep. */
@@ -41,13 +48,13 @@ const MAX_TEMPLATES = 300;
 const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
-const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'rejoin'];
-const RESTART_OPERATIONS = new Set(RESTART_FAULTS.map((fault) => `${fault}.start`));
 
 /** `time` is the planned length of the workload, in ms. */
 export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
   const traces = readFileOperations(folder);
+  const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
+  const [disruptions, takeovers] = [findDisruptions(history), findTakeovers(samples)];
   return {
     features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
     ...findOperationSequences(traces, time),
@@ -57,15 +64,13 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     fileTriggeredEntries: [
       ...new Set(schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && lane !== 'hand' ? lane : []))),
     ],
-    hasRestart: history.some(isRestartFault),
+    restart: harshestRestart(disruptions),
+    firstDisruption: disruptions[0]?.from,
+    reactions: measureReactions(history, disruptions, takeovers),
+    situations: findSituations(history, samples, takeovers),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: readSummary(path)?.steps,
   };
-}
-
-/** The history is used because the schedule omits the faults of `startup`. */
-function isRestartFault({ type, f, value }: Op): boolean {
-  return type !== 'invoke' && RESTART_OPERATIONS.has(f) && getOwnProperty(value, 'skipped') === undefined;
 }
 
 function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {

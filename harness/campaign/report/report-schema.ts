@@ -1,6 +1,7 @@
 /** Schema for reading the report of a campaign from a file. */
 import { z } from 'zod';
 import { codeReportSchema } from '../../store/coverage/code-report.ts';
+import { RESTART_KINDS } from './history/disruptions.ts';
 import type { CampaignReport } from './report.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 
@@ -24,6 +25,8 @@ const groupSchema = z.object({
         output: z.string().optional(),
         variants: z.array(z.string()).readonly().optional(),
         withoutRestart: z.string().optional(),
+        withoutPowerLoss: z.string().optional(),
+        restart: z.enum(RESTART_KINDS).optional(),
       }),
     )
     .readonly(),
@@ -81,6 +84,18 @@ export const campaignReportSchema = z.object({
       }),
     )
     .readonly(),
+  situations: z
+    .array(z.object({ name: z.string(), seeds: wholeNumber, gap: z.string(), advice: z.string() }))
+    .readonly()
+    .optional(),
+  pace: z
+    .object({
+      election: z.number().optional(),
+      recovery: z.number().optional(),
+      scale: z.number(),
+      times: z.array(z.number()).readonly().optional(),
+    })
+    .optional(),
   mutators: z
     .array(z.object({ name: z.string(), seeds: wholeNumber, gain: z.number(), cost: z.number() }))
     .readonly()

@@ -7,6 +7,8 @@ import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
 import type { MutatorResult } from '../search/search.ts';
+import type { PaceReport } from '../search/pace.ts';
+import type { CoveredSituation } from './situation-coverage.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
 
@@ -87,6 +89,10 @@ export interface CampaignReport {
   readonly code?: CodeReport | undefined;
   /** Coverage of faults, fault pairs and plan values, rarest first. */
   readonly met: readonly CoveredItem[];
+  /** For a program: how many seeds had a new leader, a snapshot and so on. */
+  readonly situations?: readonly CoveredSituation[] | undefined;
+  /** What the search measured of a program, and how it fitted the seeds. After `merge`, that of one shard. */
+  readonly pace?: PaceReport | undefined;
   /** The seeds of each mutator of the search. Absent without steering, and in reports of earlier releases. */
   readonly mutators?: readonly MutatorResult[] | undefined;
   /** Options that reach the marks that no seed reached. Present only if that search ran. */

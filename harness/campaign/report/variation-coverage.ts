@@ -29,6 +29,13 @@ export function faultsAndOverlaps(schedule: readonly RecordedFault[]): readonly 
   return [...found].sort();
 }
 
+/** Pairs of faults come last, because they are many and each matters little. */
+export function unreachedCases(items: readonly CoveredItem[]): readonly CoveredItem[] {
+  return items
+    .filter(({ seeds }) => seeds === 0)
+    .sort((a, b) => Number(a.kind === 'faults') - Number(b.kind === 'faults'));
+}
+
 interface ValueBucket {
   readonly name: string;
   readonly reach: string;

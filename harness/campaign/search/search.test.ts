@@ -453,3 +453,38 @@ test(
     expect(100 - fresh()).toBe(15);
   },
 );
+
+describe('the pace', () => {
+  const laterPlans = (election: number, text = ''): Plan[] =>
+    searchedPlans(text, 25, () => ({ observed: { reactions: { election, recovery: election } } })).slice(1);
+  const timesOf = (plans: readonly Plan[]): number[] =>
+    [...new Set(plans.map(({ time }) => time))].sort((a, b) => a - b);
+
+  test('a system that elects slowly gets longer seeds, and every system some short ones', () => {
+    expect(timesOf(laterPlans(1000))).toEqual([4000, 10_000]);
+    expect(timesOf(laterPlans(6000))).toEqual([24_000, 40_000]);
+  });
+
+  test('with `explore.time`, seeds keep their length, and only the faults of a slow system get longer', () => {
+    const [usual, slow] = [1000, 6000].map((election) => laterPlans(election, 'explore: { time: 60s }'));
+    const shortestPeriod = (plans: readonly Plan[]): number =>
+      Math.min(
+        ...plans.flatMap(({ nemesis }) =>
+          nemesis.flatMap(({ timing }) => (timing.kind === 'clock' ? timing.every.min : [])),
+        ),
+      );
+    expect(timesOf(slow!)).toEqual([60_000]);
+    expect(shortestPeriod(slow!) / shortestPeriod(usual!)).toBeCloseTo(4, 1);
+  });
+
+  test('if the leader never changes, two seeds take it away for long, and no more', () => {
+    const search = new Search(buildTestSpace(), new Set());
+    const plans = collectSearchPlans(search, 8, () => ({
+      observed: { situations: { 'new leader': false } },
+    }));
+    expect(plans.slice(1, 3)).toMatchObject(
+      [10_000, 30_000].map((time) => ({ time, nemesis: [{ fault: 'pause', target: 'leader' }] })),
+    );
+    expect(search.results.find(({ name }) => name === 'failover')?.seeds).toBe(2);
+  });
+});

@@ -20,6 +20,7 @@ import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
+import { Pace } from './pace.ts';
 import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
@@ -55,6 +56,7 @@ export class Search implements Strategy {
   readonly #mutators: readonly Mutator[];
   readonly #mutatorWeights: MutatorWeights;
   readonly corpus: Corpus;
+  readonly pace = new Pace();
   /** How many parents of an earlier campaign have run again, and how many were kept. */
   readonly earlierParents = { rerun: 0, kept: 0 };
   readonly #reachedCode = new ReachedCode();
@@ -87,7 +89,8 @@ export class Search implements Strategy {
   candidateFor(seed: number): Candidate {
     const random = randomStream(seed, 'explore', 'steer');
     const { hasRoom } = this.#lineages;
-    const request = { space: this.#space, corpus: this.corpus, hasRoom, seed, source: seed, random };
+    const space = this.pace.fit(this.#space);
+    const request = { space, corpus: this.corpus, hasRoom, seed, source: seed, random };
     const first = this.#firstProposal(request);
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
@@ -119,6 +122,7 @@ export class Search implements Strategy {
       (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined,
     );
     this.#stepLimits.add(candidate, outcome);
+    this.pace.add(outcome);
 
     const features = featuresOf(outcome);
     const novelty = this.corpus.recordFeatures(features);

@@ -34,7 +34,9 @@ export class StepLimits {
     const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
     if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: INITIAL_STEP_LIMIT } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
-    const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * plan.time));
+    // A short seed needs as many steps to start as any other.
+    const time = space.isTimeFree === true ? Math.max(plan.time, space.base.time) : plan.time;
+    const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
 }

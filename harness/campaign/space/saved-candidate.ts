@@ -24,6 +24,7 @@ const CHANGEABLE_FIELDS = [
   'traceStatus',
   'maxSteps',
   'fromCopy',
+  'unsyncedStartup',
 ] as const satisfies readonly (keyof Plan)[];
 
 /** JSON cannot represent an unlimited rate. */

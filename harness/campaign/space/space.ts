@@ -36,6 +36,8 @@ export interface SearchSpace {
   readonly keys: Choice<number>;
   readonly opTimeout: Choice<number>;
   readonly time: Choice<number>;
+  /** Whether the search may replace `time` with lengths that suit the system. */
+  readonly isTimeFree?: boolean;
   readonly options: { readonly [option: string]: Choice<OptionValue> };
   /** Names of the integer options. Other numeric options are durations. */
   readonly counts: readonly string[];
@@ -118,6 +120,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     keys: explore.keys ?? { min: 1, max: 2 * workload.keys },
     opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
     time,
+    isTimeFree: isProgram && explore.time === undefined,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
     ops: explore.ops ?? operationWeightChoices(plan, system, planWorkloadEntry(workload, catalogue)),

@@ -13,6 +13,7 @@ export function loadSwarmSpace(
   pinnedChoices: SwarmOptions['pinnedChoices'] = {},
 ): SearchSpace | { readonly problem: string } {
   const { host, seed } = plan;
+  const fixedPaths = set.map((setting) => setting.split('=', 1)[0]!.trim());
   try {
     return buildSwarmSpace(plan, {
       catalogue,
@@ -22,7 +23,8 @@ export function loadSwarmSpace(
         isBuiltInSwarm(file) && lackedFaults(neededFaults(plan), catalogue.hosts[host]).length > 0,
       resolve: (settings) =>
         loadPlan(file, { ...overrides, host, seed, set: [...set, ...settings] }, catalogue),
-      fixedPaths: set.map((setting) => setting.split('=', 1)[0]!.trim()),
+      fixedPaths,
+      isTimeFixed: overrides.time !== undefined || fixedPaths.includes('time'),
     });
   } catch (error) {
     if (error instanceof UnexplorableError) return { problem: error.message };

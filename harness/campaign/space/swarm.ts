@@ -20,6 +20,8 @@ export interface SwarmOptions {
   readonly skipsInvalidChoices?: boolean;
   /** The paths that the user set. Choices that would change them are left out. */
   readonly fixedPaths?: readonly string[];
+  /** Whether the command line sets the length of a run. */
+  readonly isTimeFixed?: boolean;
 }
 
 type PinnedChoices = { readonly [dimension: string]: string };
@@ -37,7 +39,7 @@ export function hasChoices({ explore = {} }: Plan): boolean {
 
 /** Returns the parameter space of a plan. Throws `UnexplorableError` if a choice never gives a valid plan. */
 export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace {
-  const root = buildSpace(plan, options.catalogue, options.host);
+  const root = spaceOf(plan, options);
   const { variants = {} } = plan.explore ?? {};
   const { pinnedChoices = {} } = options;
   checkPinnedChoices(pinnedChoices, variants);
@@ -72,6 +74,10 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
     configure: (source) => ({ ...spaceFor(source), source }),
     ...(allVariants.length > 0 && { variantsFor }),
   };
+}
+
+function spaceOf(plan: Plan, { catalogue, host, isTimeFixed }: SwarmOptions): SearchSpace {
+  return { ...buildSpace(plan, catalogue, host), ...(isTimeFixed === true && { isTimeFree: false }) };
 }
 
 class Swarm {
@@ -135,14 +141,13 @@ class Swarm {
     if ('problems' in resolved) return invalid(firstProblem(resolved));
     const { expectedFindings, ...chosenPlan } = resolved.plan;
     const { nemesis, expect } = chosenPlan;
-    const { catalogue, host } = this.#options;
     const isDocumented = expect === 'invalid' && this.#plan.expect === 'valid';
     // A run must not stop at a documented finding, which would hide the others.
     const base: Plan = isDocumented
       ? { ...chosenPlan, expect: 'valid', onViolation: 'continue' }
       : resolved.plan;
     return {
-      ...buildSpace({ ...base, nemesis: nemesis.slice(0, ownFaultCount) }, catalogue, host),
+      ...spaceOf({ ...base, nemesis: nemesis.slice(0, ownFaultCount) }, this.#options),
       ...(isDocumented && { documentedFindings: { expect, expectedFindings } }),
       extraFaults: nemesis.slice(ownFaultCount),
       ...(chosen.size > 0 && { variants: variants() }),

@@ -26,6 +26,8 @@ export interface FaultSpace {
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */
   readonly triggers: readonly string[];
+  /** The factor on the length of dense faults and on the time between them. Defaults to 1. */
+  readonly scale?: number;
   /** Present for an external program. */
   readonly program?: {
     /** False if no fault can find the leader. */

@@ -67,7 +67,7 @@ export const exploreSchema = strictObjectSchema({
   time: choiceSchema(
     duration({ positive: true }),
     'duration',
-    "Duration of a run. Defaults to the plan's `time`.",
+    "Duration of a run. Defaults to the plan's `time`, which steering fits to a program.",
   ).optional(),
   sim: strictObjectSchema({
     latency: durationRangeSchema().optional().describe('Bounds on message latency across all seeds.'),

@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { z } from 'zod';
 import { shortName } from '../../../tracer/index.ts';
 import type { CoveredBinary, CoveredFunction } from './covered-functions.ts';
+import { untestedTopics } from './topics.ts';
 
 const MAX_NAMED_FUNCTIONS = 10;
 /** Closures and initializers, whose names tell little. */
@@ -20,7 +21,7 @@ const countFields = {
 export const codeReportSchema = z.object({
   ...countFields,
   binaries: z.array(z.object({ path: z.string(), hasLines: z.boolean(), ...countFields })).readonly(),
-  /** The program's own packages first, and among them those of which most has run. */
+  /** Those first whose unreached functions are nearest to the code that ran only under faults; then the program's own. */
   packages: z
     .array(
       z.object({
@@ -28,11 +29,16 @@ export const codeReportSchema = z.object({
         name: z.string(),
         isOwn: z.boolean(),
         ...countFields,
-        /** The largest functions that no seed entered. */
+        /** Functions that no seed entered: the nearest first, and then the largest. */
         neverEntered: z.array(z.string()).readonly(),
       }),
     )
     .readonly(),
+  /** What the nearest functions that no seed entered are about, by their names. Absent in reports of earlier releases. */
+  topics: z
+    .array(z.object({ name: z.string(), advice: z.string(), neverEntered: z.array(z.string()).readonly() }))
+    .readonly()
+    .optional(),
   /** The folder with `COVERAGE_FILE_NAMES`. */
   folder: z.string(),
   hasLcov: z.boolean(),
@@ -42,7 +48,11 @@ export type CodeReport = z.infer<typeof codeReportSchema>;
 type Counts = Pick<CodeReport, keyof typeof countFields>;
 
 export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport, 'folder' | 'hasLcov'> {
-  const packages = [...functionsByPackage(binaries)].map(([name, functions]) => ({
+  const byPackage = functionsByPackage(binaries);
+  const nearness = new Map([...byPackage].map(([name, functions]) => [name, nearnessOfPackage(functions)]));
+  const all = [...byPackage.values()].flat();
+  const near = rankNeverEntered(all).filter((func) => func.nearness > 0);
+  const packages = [...byPackage].map(([name, functions]) => ({
     name,
     isOwn: functions.some(({ isOwn }) => isOwn),
     ...sumCoverageCounts(functions),
@@ -57,8 +67,13 @@ export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport
         ...sumCoverageCounts(functions),
       }))
       .sort((one, other) => other.reachedBlocks - one.reachedBlocks),
+    topics: untestedTopics(
+      near,
+      all.filter(({ isEntered }) => isEntered),
+    ),
     packages: packages.sort(
       (one, other) =>
+        nearness.get(other.name)! - nearness.get(one.name)! ||
         Number(other.isOwn) - Number(one.isOwn) ||
         other.reachedBlocks - one.reachedBlocks ||
         other.blocks - one.blocks,
@@ -91,10 +106,20 @@ function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, Cov
 }
 
 function neverEnteredFunctions(functions: readonly CoveredFunction[]): string[] {
+  return rankNeverEntered(functions).map(({ name }) => shortName(name!));
+}
+
+/** Only its first functions count, or the largest package would always lead. */
+function nearnessOfPackage(functions: readonly CoveredFunction[]): number {
+  return rankNeverEntered(functions)
+    .slice(0, MAX_NAMED_FUNCTIONS)
+    .reduce((sum, { nearness }) => sum + nearness, 0);
+}
+
+function rankNeverEntered(functions: readonly CoveredFunction[]): CoveredFunction[] {
   return functions
     .filter(({ name, isEntered }) => !isEntered && name !== undefined && !ANONYMOUS_FUNCTION.test(name))
-    .sort((one, other) => other.blocks - one.blocks)
-    .map(({ name }) => shortName(name!));
+    .sort((one, other) => other.nearness - one.nearness || other.blocks - one.blocks);
 }
 
 function sumCoverageCounts(functions: readonly CoveredFunction[]): Counts {

@@ -1,5 +1,6 @@
 /** Combines the code map of a binary with the blocks that have run. */
 import { unpackCodeMap, type MappedFunction } from '../../../tracer/index.ts';
+import { nearnessToFaultCode } from './nearness.ts';
 import type { ReachedBinary } from './reached-code.ts';
 
 /** All copies of one function, such as the instances of a template. */
@@ -9,6 +10,8 @@ export interface CoveredFunction extends Pick<MappedFunction, 'name' | 'package'
   reachedBlocks: number;
   /** Also true if only a copy that was inlined into another function has run. */
   isEntered: boolean;
+  /** How close it is to the code that ran only under faults, or 0. */
+  nearness: number;
 }
 
 /** By file and line: whether the line has run. */
@@ -24,7 +27,8 @@ export interface CoveredBinary {
 const INLINE_MATCH_LINE_COUNT = 3;
 
 /** Returns undefined if the binary has no map. */
-export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBinary | undefined {
+export function coveredBinary(binary: ReachedBinary): CoveredBinary | undefined {
+  const { path, map, blocks } = binary;
   if (map === undefined) return undefined;
   const { functions, files } = unpackCodeMap(map);
   const lines = files.map(() => new Map<number, boolean>());
@@ -38,17 +42,19 @@ export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBina
     });
   }
   const merged = new Map<string, CoveredFunction>();
-  for (const func of functions) {
+  const nearness = nearnessToFaultCode(functions, binary);
+  for (const [index, func] of functions.entries()) {
     const [file, line] = func.lines?.[0] ?? [];
     const name = func.name?.replace(/\[.*\]/, '');
     const position = file === undefined ? undefined : { file: files[file]!, line: line! };
     const key = name === undefined ? String(func.blocks[0]) : `${func.package} ${name}`;
-    const empty = { blocks: 0, reachedBlocks: 0, isEntered: false };
+    const empty = { blocks: 0, reachedBlocks: 0, isEntered: false, nearness: 0 };
     const covered = merged.get(key) ?? { name, package: func.package, isOwn: func.isOwn, position, ...empty };
     merged.set(key, covered);
     const reached = func.blocks.filter((address) => blocks.has(address)).length;
     covered.blocks += func.blocks.length;
     covered.reachedBlocks += reached;
+    covered.nearness = Math.max(covered.nearness, nearness[index]!);
     covered.isEntered ||=
       reached > 0 || firstLinesOf(func).some((first) => lines[file!]!.get(first) === true);
   }

@@ -13,10 +13,18 @@ export interface ReachedBinary {
   readonly blocks: Set<number>;
   /** How many seeds entered each function, up to `MAX_SEEDS_PER_FUNCTION`, by the address of its first block. */
   readonly seedCountByFunction: Map<number, number>;
+  /** The functions that one of those seeds entered before its first fault. */
+  readonly calmFunctions: Set<number>;
 }
 
 export const savedCodeSchema = z.array(
-  z.object({ id: z.string(), path: z.string(), map: z.string().optional(), blocks: z.array(z.number()) }),
+  z.object({
+    id: z.string(),
+    path: z.string(),
+    map: z.string().optional(),
+    blocks: z.array(z.number()),
+    calmFunctions: z.array(z.number()).optional(),
+  }),
 );
 export type SavedCode = z.infer<typeof savedCodeSchema>;
 
@@ -29,8 +37,8 @@ export class ReachedCode {
   /** By `Binary.id`. */
   readonly binaries = new Map<string, ReachedBinary>();
 
-  /** Returns the number of blocks that no earlier seed has reached. */
-  add(run: RunCoverage | SavedCode): number {
+  /** Returns the number of blocks that no earlier seed has reached. `firstFault` is a time of the run, in ms. */
+  add(run: RunCoverage | SavedCode, firstFault = Infinity): number {
     let gained = 0;
     for (const covered of run) {
       const { id, path, map } = covered;
@@ -39,17 +47,24 @@ export class ReachedCode {
         map,
         blocks: new Set(),
         seedCountByFunction: new Map(),
+        calmFunctions: new Set(),
       };
       this.binaries.set(id, binary);
       binary.map ??= map;
       gained -= binary.blocks.size;
       for (const address of covered.blocks) binary.blocks.add(address);
       gained += binary.blocks.size;
-      for (const { address } of 'functions' in covered ? covered.functions : [])
-        binary.seedCountByFunction.set(
-          address,
-          Math.min(MAX_SEEDS_PER_FUNCTION, this.countSeedsEnteringFunction(id, address) + 1),
-        );
+      if (!('functions' in covered)) {
+        for (const address of covered.calmFunctions ?? []) binary.calmFunctions.add(address);
+        continue;
+      }
+      for (const { address, time } of covered.functions) {
+        const seeds = this.countSeedsEnteringFunction(id, address);
+        // Whether a run still reports a common function depends on the order in which runs finish.
+        if (seeds === MAX_SEEDS_PER_FUNCTION) continue;
+        binary.seedCountByFunction.set(address, seeds + 1);
+        if (time < firstFault) binary.calmFunctions.add(address);
+      }
     }
     return gained;
   }
@@ -80,6 +95,12 @@ export class ReachedCode {
   }
 
   toSavedCode(): SavedCode {
-    return [...this.binaries].map(([id, { path, map, blocks }]) => ({ id, path, map, blocks: [...blocks] }));
+    return [...this.binaries].map(([id, { path, map, blocks, calmFunctions }]) => ({
+      id,
+      path,
+      map,
+      blocks: [...blocks],
+      calmFunctions: [...calmFunctions],
+    }));
   }
 }

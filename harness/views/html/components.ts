@@ -49,6 +49,11 @@ export function code(text: string): Markup {
   return markup`<code>${text}</code>`;
 }
 
+/** Shows the parts of a message that are between backticks as code. */
+export function withCode(message: string): Content {
+  return message.split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? code(part) : part));
+}
+
 export function codeBlock(lines: readonly string[]): Markup {
   return markup`<pre>${lines.join('\n')}</pre>`;
 }

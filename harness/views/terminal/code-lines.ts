@@ -17,9 +17,7 @@ export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readon
     (codePackage) => codePackage.enteredFunctions > 0 && codePackage.neverEntered.length > 0,
   );
   const rows = partial.slice(0, maxPackages).map((codePackage) => {
-    const listedNames = codePackage.neverEntered
-      .slice(0, MAX_FUNCTIONS)
-      .map((name) => elideMiddle(name, MAX_NAME_LENGTH));
+    const listedNames = shownNames(codePackage.neverEntered);
     const omittedCount = codePackage.functions - codePackage.enteredFunctions - listedNames.length;
     return `${shortenPackageName(codePackage.name)}: no seed entered ${listNames(listedNames, omittedCount)}`;
   });
@@ -28,15 +26,30 @@ export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readon
   const programs = binaries.slice(0, 2).map(({ path }) => basename(path));
   return [
     `code: ${formatWithCommas(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listNames(programs, binaries.length - programs.length)}`,
+    ...(code.topics ?? [])
+      .slice(0, maxPackages)
+      .flatMap(({ name, advice, neverEntered }) => [
+        `  ${name}: no seed entered ${shownNames(neverEntered).join(', ')}`,
+        `    ${advice}`,
+      ]),
     ...rows.map((row) => `  ${row}`),
-    ...(names.length > 0 ? [`  nothing ran in ${listNames(names, untouched.length - names.length)}`] : []),
+    ...(isVerbose && names.length > 0
+      ? [`  nothing ran in ${listNames(names, untouched.length - names.length)}`]
+      : []),
     ...(rows.length > 0 && !binaries[0]!.hasLines
       ? ['  without debug information, a function that ran only inlined counts as not entered']
       : []),
-    `  full list: ${join(folder, COVERAGE_FILE_NAMES.neverEntered)}`,
+    ...(packages.some(({ neverEntered }) => neverEntered.length > 0)
+      ? [`  full list: ${join(folder, COVERAGE_FILE_NAMES.neverEntered)}`]
+      : enteredFunctions < functions
+        ? ['  the others have no names; to see them, test a build that is not stripped']
+        : []),
     ...(code.hasLcov ? [`  lines: ${join(folder, COVERAGE_FILE_NAMES.lcov)}`] : []),
   ].map((line) => chalk.dim(printableLine(line)));
 }
+
+const shownNames = (names: readonly string[]): readonly string[] =>
+  names.slice(0, MAX_FUNCTIONS).map((name) => elideMiddle(name, MAX_NAME_LENGTH));
 
 /** The last two parts of a path are enough to recognize it. */
 const shortenPackageName = (name: string): string =>

@@ -1,13 +1,22 @@
 /** Lists the situations that an exploration never covered, with the options that would produce them. */
 import chalk from 'chalk';
 import type { CampaignReport } from '../../campaign/report/report.ts';
+import { untestedSituations } from '../../campaign/report/situation-coverage.ts';
+import { unreachedCases } from '../../campaign/report/variation-coverage.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 
 /** `report.json` has the full list. */
 const MAX_LISTED_ITEMS = 8;
 
+export function untestedLines({ situations }: CampaignReport): readonly string[] {
+  const rows = untestedSituations(situations).map(
+    ({ gap, advice }) => `  ${printableLine(`${gap}: ${advice}`)}`,
+  );
+  return rows.length === 0 ? [] : [chalk.yellow('never tested:'), ...rows];
+}
+
 export function unreachedCoverageLines({ met, reach, marks }: CampaignReport): readonly string[] {
-  const unreachedItems = met.filter(({ seeds }) => seeds === 0);
+  const unreachedItems = unreachedCases(met);
   const width = Math.max(
     0,
     ...unreachedItems.slice(0, MAX_LISTED_ITEMS).map(({ name }) => printableLine(name).length),

@@ -15,6 +15,8 @@ export interface MappedFunction {
   readonly isOwn: boolean;
   /** The addresses of its blocks, in ascending order. */
   readonly blocks: readonly number[];
+  /** The first blocks of the functions that it calls directly, or whose address it takes. */
+  readonly callees?: readonly number[] | undefined;
   /** For each block, pairs of an index into `files` and a line. The first pair is the function's own position. */
   readonly lines?: readonly (readonly number[])[] | undefined;
 }

@@ -1,5 +1,6 @@
 /** Builds the `CodeMap` of a binary. */
 import { crc32 } from 'node:zlib';
+import type { Instruction } from '../../arch/architecture.ts';
 import type { Binary } from '../../binaries/binary.ts';
 import { findBasicBlocks } from '../../binaries/blocks.ts';
 import { separateDebugFile } from '../../binaries/debug-file.ts';
@@ -22,7 +23,7 @@ export function readPackedMap(path: string, binary: Binary): string | undefined 
   return ElfFile.read(path, (file) => {
     const read = (debug: ElfFile): string => {
       const table = binary.isGo ? undefined : debug.section('.debug_line');
-      const name = `${binary.id}-${table === undefined ? 0 : checksumOfLines(debug)}.map`;
+      const name = `${binary.id}-${table === undefined ? 0 : checksumOfLines(debug)}.code`;
       const make = (): Buffer => packCodeMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
       return cachedBytes(siteCacheFolder(), name, make).toString('base64');
     };
@@ -45,13 +46,23 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
   const isStandard = createStandardSourcePredicate(goTable);
   const files = new Map<string, number>();
   const indexOf = (path: string): number => files.get(path) ?? files.set(path, files.size).size - 1;
+  const blocksByStart = new Map<number | undefined, readonly number[]>(
+    all.map((func, index) => [
+      func.start,
+      names[index]!.origin === 'toolchain' ? [] : blockAddresses(binary, func),
+    ]),
+  );
   const functions = all.flatMap((func, index): MappedFunction[] => {
     const { name, origin } = names[index]!;
-    const blocks = origin === 'toolchain' ? [] : blockAddresses(binary, func);
+    const blocks = blocksByStart.get(func.start)!;
     if (blocks.length === 0) return [];
+    const instructions = decodeFunctionInstructions(file, func) ?? [];
+    const callees = new Set(
+      instructions.map(({ target, operand }) => blocksByStart.get(target ?? operand)?.[0]),
+    );
     const isGo = goTable !== undefined && isGoFunction(func);
     const rows = isGo
-      ? withoutMovedCopies(goTable.lineRows(func), file, func)
+      ? withoutMovedCopies(goTable.lineRows(func), instructions)
       : rowsInRange(nativeRows, func);
     const home = rows.find(({ line }) => line > 0)?.file;
     if (home !== undefined && isStandard(home)) return [];
@@ -68,7 +79,8 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
         package: isGo ? packageOf(func.name) : (home ?? /^<?((?:\w+::)?\w+)::/.exec(name ?? '')?.[1]),
         isOwn: origin === 'own' && (isGo || !DEPENDENCY_SOURCE.test(home ?? '')),
         blocks,
-        lines: home === undefined ? undefined : blockRanges(file, func).map(linesIn),
+        callees: [...callees].flatMap((callee) => callee ?? []),
+        lines: home === undefined ? undefined : blockRanges(instructions, func).map(linesIn),
       },
     ];
   });
@@ -81,11 +93,10 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
  */
 function withoutMovedCopies(
   rows: readonly LineRow[],
-  file: ElfFile,
-  func: FunctionRange,
+  instructions: readonly Instruction[],
 ): readonly LineRow[] {
   const computingRows = new Set(
-    decodeFunctionInstructions(file, func)!
+    instructions
       .filter(({ isCopy, isPadding, flow }) => !isCopy && !isPadding && flow !== 'jump')
       .map(({ address }) => rowsInRange(rows, { start: address, end: address + 1 })[0]),
   );
@@ -105,8 +116,7 @@ function blockAddresses(binary: Binary, { start, end }: Range): number[] {
 }
 
 /** Sites do not tell where a block ends, and code that belongs to no block, such as an exception handler, may follow. */
-function blockRanges(file: ElfFile, func: FunctionRange): Range[] {
-  const instructions = decodeFunctionInstructions(file, func)!;
+function blockRanges(instructions: readonly Instruction[], func: FunctionRange): Range[] {
   return findBasicBlocks(instructions, entryInstructionOf(func, instructions)).map(({ first, end }) => ({
     start: instructions[first]!.address,
     end: instructions[end]?.address ?? func.end,

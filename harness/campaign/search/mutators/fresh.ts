@@ -37,11 +37,9 @@ export class FreshMutator implements Mutator {
 
   /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
   propose(request: ProposalRequest): Proposal {
-    const { seed, source } = request;
-    if (!this.#space.isProgram) return { candidate: freshCandidate(this.#space, seed, source) };
-    const candidates = this.#leastUsedDraws(request).map((draw) =>
-      freshCandidate(this.#space, seed, draw.source),
-    );
+    const { space, seed, source } = request;
+    if (!space.isProgram) return { candidate: freshCandidate(space, seed, source) };
+    const candidates = this.#leastUsedDraws(request).map((draw) => freshCandidate(space, seed, draw.source));
     const best = candidates.reduce((a, b) => (this.#noveltyScore(b) > this.#noveltyScore(a) ? b : a));
     const onChosen = (): void => {
       for (const setting of candidateSettingKeys(best)) this.#seenSettingKeys.add(setting);

@@ -4,6 +4,7 @@ import { FunctionTriggerMutator } from './at-function.ts';
 import { MarkTriggerMutator } from './at-mark.ts';
 import { UnsyncedFileMutator } from './at-unsynced-file.ts';
 import { branchMutator } from './branch.ts';
+import { FailoverMutator } from './failover.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
 import { variationMutator } from './vary.ts';
@@ -18,5 +19,6 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     new FileOperationMutator(),
     new FunctionTriggerMutator(),
     new UnsyncedFileMutator(),
+    ...(space.isProgram ? [new FailoverMutator()] : []),
   ];
 }

@@ -59,7 +59,7 @@ export function drawDenseFaults(
       : Array.from({ length: lanes }, (_, lane) =>
           drawPeriodic(
             pick(families, random('family', lane)),
-            { start, interval: lanes * pace },
+            { start, interval: lanes * pace * (space.scale ?? 1) },
             space,
             dimensions,
             random(lane),

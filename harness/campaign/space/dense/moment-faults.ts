@@ -61,7 +61,7 @@ export function drawTriggeredFault(
   const parameters = isReset
     ? { shape: 'one', mode: 'reset' }
     : drawTriggeredParameters(fault, space, dimensions, random);
-  const longest = isReset ? 300 : Math.min(3000, dimensions.time / 4);
+  const longest = isReset ? 300 : Math.min(3000 * (space.scale ?? 1), dimensions.time / 4);
   return [
     nemesisEntry({
       fault,

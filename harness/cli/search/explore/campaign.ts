@@ -4,6 +4,7 @@ import { reportMissingIsolation } from '../../../../platform/sandbox/isolation.t
 import { findStart } from '../../../campaign/folder/start.ts';
 import type { Exploration } from '../../../campaign/plans/exploration.ts';
 import { explorationIdentity } from '../../../campaign/plans/identity.ts';
+import { MAX_TIME_SCALE } from '../../../campaign/search/pace.ts';
 import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import { hosts } from '../../../hosts/registry.ts';
@@ -79,6 +80,6 @@ function whyOptionsConflict({ moments, loses, trend, reporter }: ExploreCliOptio
   return whyUnwritable(reporter) ?? whyNoTrend(trend);
 }
 
-function maxRunTime({ time }: SearchSpace): number {
-  return 'max' in time ? time.max : Math.max(...time);
+function maxRunTime({ time, isTimeFree }: SearchSpace): number {
+  return ('max' in time ? time.max : Math.max(...time)) * (isTimeFree === true ? MAX_TIME_SCALE : 1);
 }

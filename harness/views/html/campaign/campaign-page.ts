@@ -4,7 +4,16 @@ import { campaignResult, coverageWarnings } from '../../../campaign/report/campa
 import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
 import { truncateText } from '../../report/counterexample.ts';
-import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
+import {
+  callout,
+  code,
+  link,
+  longTable,
+  narrowColumn,
+  ratioBar,
+  formatUtc,
+  withCode,
+} from '../components.ts';
 import { pageHtml, type Section, type Tone } from '../document.ts';
 import { filesSection } from '../files-section.ts';
 import type { Links } from '../links.ts';
@@ -140,7 +149,7 @@ function warningsContent(report: CampaignReport): Content {
     ...holdNotes,
     ...(optionError === undefined ? [] : [optionError]),
   ];
-  return sentences.length > 0 && callout('unknown', undefined, sentences);
+  return sentences.length > 0 && callout('unknown', undefined, sentences.map(withCode));
 }
 
 function reasonsSection(

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { COVERAGE_FILE_NAMES } from '../../../store/coverage/code-files.ts';
 import type { CodeReport } from '../../../store/coverage/code-report.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
-import { chartFrame, code, link, longTable, narrowColumn, note, ratioBar } from '../components.ts';
+import { chartFrame, code, link, longTable, narrowColumn, note, ratioBar, withCode } from '../components.ts';
 import type { Section } from '../document.ts';
 import type { Links } from '../links.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
@@ -35,7 +35,7 @@ export function codeSection(
   links: Links,
 ): Section | undefined {
   if (report.code === undefined) return undefined;
-  const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages } = report.code;
+  const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages, topics = [] } = report.code;
   const shards = report.traits?.blocks.length ?? 1;
   const title = `Blocks reached, by the number of seeds${shards > 1 ? `, in the best of ${shards} shards` : ''}`;
   const rows = packages
@@ -64,8 +64,22 @@ export function codeSection(
       ),
     rows.length > 0 && [
       markup`<h3>Functions that no seed entered</h3>`,
+      topics.length > 0 &&
+        longTable(
+          [narrowColumn('Topic'), 'Functions', 'What to do'],
+          topics.map(({ name, neverEntered, advice }) => [
+            name,
+            functionList(neverEntered),
+            withCode(advice),
+          ]),
+          MAX_ROWS,
+        ),
       longTable(
-        ['Package or file', narrowColumn('Functions entered'), 'The largest of the others'],
+        [
+          'Package or file',
+          narrowColumn('Functions entered'),
+          'The others, nearest to the handling of faults first',
+        ],
         rows,
         MAX_ROWS,
       ),
@@ -77,6 +91,12 @@ export function codeSection(
   return { id: 'code', title: 'Code coverage', label: 'Code', body };
 }
 
+const functionList = (names: readonly string[]): Content =>
+  joinContent(
+    names.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),
+    ', ',
+  );
+
 function neverEnteredContent({
   functions,
   enteredFunctions,
@@ -87,11 +107,5 @@ function neverEnteredContent({
     neverEntered.length === 0
       ? `${formatWithCommas(others)} without a name`
       : ` and ${formatWithCommas(others)} more`;
-  return [
-    joinContent(
-      neverEntered.map((name) => code(elideMiddle(name, MAX_NAME_LENGTH))),
-      ', ',
-    ),
-    others > 0 && markup`<span class="soft">${rest}</span>`,
-  ];
+  return [functionList(neverEntered), others > 0 && markup`<span class="soft">${rest}</span>`];
 }

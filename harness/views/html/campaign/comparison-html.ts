@@ -56,7 +56,7 @@ export function comparisonHtml(
   ];
   if (significant.length === 0)
     return [
-      markup`<p>With this many seeds, every difference between the failing and the passing ones may be chance.</p>`,
+      markup`<p>With so few seeds, every difference between the failing and the passing ones may be chance.</p>`,
       note([basis, advice]),
       differences.length > 0 &&
         collapsible(

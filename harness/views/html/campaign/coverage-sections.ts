@@ -1,5 +1,7 @@
 /** The sections of a campaign's page on coverage: how it grew, and what no seed reached. */
 import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { untestedSituations } from '../../../campaign/report/situation-coverage.ts';
+import { unreachedCases } from '../../../campaign/report/variation-coverage.ts';
 import { splitTrait } from '../../../campaign/report/traits/traits-of.ts';
 import {
   chartFrame,
@@ -10,6 +12,7 @@ import {
   note,
   ratioBar,
   table,
+  withCode,
 } from '../components.ts';
 import type { Section } from '../document.ts';
 import { markup, type Content } from '../markup.ts';
@@ -78,7 +81,7 @@ function saturationText({ seeds, lines }: GrowthChart): string {
     : `The last ${formatWithCommas(total - last)} of ${formatWithCommas(total)} seeds added nothing new to these counts.`;
 }
 
-export function neverReachedSection({ marks, met, reach }: CampaignReport): Section | undefined {
+export function neverReachedSection({ marks, met, reach, situations }: CampaignReport): Section | undefined {
   const howToReach = (mark: string): Content => {
     const found = reach?.find((search) => search.mark === mark);
     if (found?.by === undefined) return 'no option that was tried';
@@ -87,9 +90,11 @@ export function neverReachedSection({ marks, met, reach }: CampaignReport): Sect
   const missingMarks = marks
     .filter(({ seeds }) => seeds === 0)
     .map(({ mark, about }) => [code(mark), about, howToReach(mark)]);
-  const missingCases = met.filter(({ seeds }) => seeds === 0).map(({ name, reach: by }) => [name, code(by)]);
-  if (missingMarks.length + missingCases.length === 0) return undefined;
+  const missingCases = unreachedCases(met).map(({ name, reach: by }) => [name, code(by)]);
+  const gaps = untestedSituations(situations).map(({ gap, advice }) => [withCode(gap), withCode(advice)]);
+  if (gaps.length + missingMarks.length + missingCases.length === 0) return undefined;
   const body = [
+    gaps.length > 0 && longTable(['Never tested', 'What to do'], gaps, MAX_ROWS),
     missingMarks.length > 0 && [
       markup`<h3>${plural(missingMarks.length, 'mark')}</h3>`,
       longTable([narrowColumn('Mark'), 'Meaning', ...(reach ? ['Reached by'] : [])], missingMarks, MAX_ROWS),

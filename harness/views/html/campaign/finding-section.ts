@@ -1,6 +1,6 @@
 /** The section of a campaign's page for one finding. */
 import { titleOf } from '../../../../checkers/transactions/explain.ts';
-import type { Failure } from '../../../campaign/report/failures.ts';
+import { milderCaseOf, type Failure } from '../../../campaign/report/failures.ts';
 import { matchesAnySignature, quotedSignature } from '../../../judge/findings/finding.ts';
 import { findingsOf } from '../../../judge/findings.ts';
 import { truncateText } from '../../report/counterexample.ts';
@@ -44,6 +44,10 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   const facts = [
     `${formatWithCommas(group.count)} of ${plural(tally.seeds, 'seed')}`,
     ...(first ? [`first seed ${first.seed}${first.variants ? ` (${first.variants.join(' ')})` : ''}`] : []),
+    ...group.failures.flatMap((failure) => {
+      const milder = milderCaseOf(failure);
+      return milder === undefined ? [] : `seed ${failure.seed} ${milder.label}`;
+    }),
     ...(page ? [link(page, `Open the run of seed ${example.verdict.seed}`)] : []),
   ];
   const body = [

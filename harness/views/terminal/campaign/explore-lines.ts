@@ -1,13 +1,13 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
-import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
+import { hasVerdict, milderCaseOf, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
 import { findHost, isSimulator } from '../../../hosts/registry.ts';
 import { formatCodeCoverage } from '../code-lines.ts';
 import { earlierLines, pageLine } from './earlier-lines.ts';
-import { unreachedCoverageLines, formatMarkSearchResults } from '../unreached.ts';
+import { unreachedCoverageLines, formatMarkSearchResults, untestedLines } from '../unreached.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import {
@@ -46,6 +46,7 @@ export function explorationLines(
     ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
     ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(verbose || failures.length === 0 ? [...paceLines(report), ...untestedLines(report)] : []),
     ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) =>
@@ -78,6 +79,18 @@ function resultLines(report: CampaignReport): readonly string[] {
 function mutatorLines({ mutators }: CampaignReport): readonly string[] {
   const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${formatWithCommas(seeds)}`);
   return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
+}
+
+function paceLines({ pace }: CampaignReport): readonly string[] {
+  if (pace === undefined) return [];
+  const { election, recovery, scale, times } = pace;
+  const parts = [
+    election !== undefined && `elects in ${formatMilliseconds(election)}`,
+    recovery !== undefined && `recovers in ${formatMilliseconds(recovery)}`,
+    scale !== 1 && `faults scaled by ${scale}`,
+    times !== undefined && `seeds of ${times.map((time) => formatMilliseconds(time)).join(' or ')}`,
+  ];
+  return [chalk.dim(`pace: ${parts.filter(Boolean).join(' · ')}`)];
 }
 
 function coverageLine({ marks }: CampaignReport): string {
@@ -161,16 +174,17 @@ function formatMarkCoverage({ marks, tally }: CampaignReport): readonly string[]
 
 function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly string[] {
   const { checker, summary, count: seeds, failures } = group;
-  const shownFailures = failures.slice(0, maxSeeds);
-  const milder = failures.find(({ withoutRestart }) => withoutRestart !== undefined);
-  if (milder !== undefined && !shownFailures.includes(milder)) shownFailures.push(milder);
+  const labels = failures.map((failure) => milderCaseOf(failure)?.label);
+  const shownFailures = failures
+    .map((failure, place) => ({ ...failure, label: labels[place] }))
+    .filter(({ label }, place) => place < maxSeeds || labels.indexOf(label) === place);
   const omittedCount = seeds - shownFailures.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
     ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
     ...shownFailures.map(
-      ({ seed, plan, variants, withoutRestart }) =>
-        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${withoutRestart === undefined ? '' : ', without a restart'}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
+      ({ seed, plan, variants, label }) =>
+        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${label === undefined ? '' : `, ${label}`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
     ),
     ...(omittedCount > 0
       ? [chalk.dim(`    … and ${plural(omittedCount, 'more seed')}, in report.json`)]

@@ -1,6 +1,7 @@
 /** Prints what happens during an exploration. */
 import chalk from 'chalk';
 import { resolve } from 'node:path';
+import { milderCaseOf } from '../../../campaign/report/failures.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { elidedSummary, plural } from '../../../../platform/text/text.ts';
 import type {
@@ -62,14 +63,15 @@ export function explorationListener(
           printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(reason)}`),
         ),
       ),
-    onFinding({ checker, summary }, { seed, withoutRestart }, isKnown) {
+    onFinding({ checker, summary }, failure, isKnown) {
+      const [{ seed }, milder] = [failure, milderCaseOf(failure)];
       if (isKnown)
         return write(
           chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`)),
         );
-      const restartSuffix = withoutRestart === undefined ? '' : ', without a restart';
+      const restartSuffix = milder === undefined ? '' : `, ${milder.label}`;
       write(
-        `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
+        `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(milder?.summary ?? summary))}`,
       );
     },
     onRecorded({ verdict, folder }) {

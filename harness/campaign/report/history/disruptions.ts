@@ -1,0 +1,45 @@
+/** The faults of a history that took nodes or links away. The schedule would omit those of `startup`. */
+import { getOwnProperty, listAt } from '../../../../history/json.ts';
+import type { Json, Op } from '../../../../history/op.ts';
+import type { FaultName } from '../../../../nemesis/faults/index.ts';
+
+/** Times are in ms of the history. */
+export interface Disruption {
+  readonly fault: FaultName;
+  readonly targets: readonly Json[];
+  readonly from: number;
+  /** When its healing began. */
+  until: number;
+}
+
+/** The harshest way in which a run restarted a node, from the mildest on. */
+export const RESTART_KINDS = ['none', 'process', 'power-loss'] as const;
+export type RestartKind = (typeof RESTART_KINDS)[number];
+
+const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'rejoin'];
+const FAULT_BY_OPERATION = new Map(
+  [...RESTART_FAULTS, ...(['partition', 'pause'] as const)].map((fault) => [`${fault}.start`, fault]),
+);
+
+/** Returns them in order of their start. */
+export function findDisruptions(history: readonly Op[]): readonly Disruption[] {
+  const disruptions: Disruption[] = [];
+  const [invokedAt, active] = [new Map<Op['process'], number>(), new Map<Op['process'], Disruption>()];
+  for (const { process, type, f, value, time } of history) {
+    const [fault, at, own] = [FAULT_BY_OPERATION.get(f), time / 1e6, active.get(process)];
+    if (own !== undefined && f === `${own.fault}.stop`) own.until = Math.min(own.until, at);
+    if (fault === undefined) continue;
+    if (type === 'invoke') invokedAt.set(process, at);
+    else if (getOwnProperty(value, 'skipped') === undefined) {
+      const from = invokedAt.get(process) ?? at;
+      disruptions.push({ fault, targets: listAt(value, 'targets'), from, until: Infinity });
+      active.set(process, disruptions.at(-1)!);
+    }
+  }
+  return disruptions.sort((a, b) => a.from - b.from);
+}
+
+export function harshestRestart(disruptions: readonly Disruption[]): RestartKind {
+  if (disruptions.some(({ fault }) => fault === 'power-loss')) return 'power-loss';
+  return disruptions.some(({ fault }) => RESTART_FAULTS.includes(fault)) ? 'process' : 'none';
+}

@@ -1,0 +1,85 @@
+/**
+ * Fits dense faults and the length of runs to the time that a system takes to elect and to recover. A fault that ends
+ * before an election changes nothing, and faults that follow each other faster than a recovery leave no operation to check.
+ */
+import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { ReactionTimes } from '../report/history/reaction-times.ts';
+import type { SearchSpace } from '../space/space.ts';
+
+/** Unscaled faults suit elections of half to twice this time, in ms. */
+const USUAL_ELECTION_MS = 1200;
+const FAULT_SCALES = { min: 0.5, max: 8 } as const;
+/** A seed lasts at most this many times the plan's `time`. */
+export const MAX_TIME_SCALE = 4;
+/** How many elections, each with a recovery, a seed should have time for. */
+const CYCLES = { short: 2, long: 8 } as const;
+/** A shorter seed would cost little more than its start-up. */
+const MIN_SHORT_MS = 3000;
+/** Later seeds are not measured, so that the fit settles. */
+const MAX_SAMPLES = 9;
+
+export interface PaceReport extends ReactionTimes {
+  /** The factor on the length of faults and on the time between them. */
+  readonly scale: number;
+  /** The lengths of seeds, in ms. Absent if the user has chosen them. */
+  readonly times?: readonly number[] | undefined;
+}
+
+export class Pace {
+  readonly #elections: number[] = [];
+  readonly #recoveries: number[] = [];
+
+  add({ observed, findings }: JudgedSeed): void {
+    const { election, recovery } = observed?.reactions ?? {};
+    if (election !== undefined && this.#elections.length < MAX_SAMPLES) this.#elections.push(election);
+    // A system that is stuck is not slow.
+    const isStuck = findings.some(({ checker }) => checker === 'recovery' || checker === 'nodes');
+    if (recovery !== undefined && !isStuck && this.#recoveries.length < MAX_SAMPLES)
+      this.#recoveries.push(recovery);
+  }
+
+  /** Returns undefined until something has been measured, and for a space without dense faults. */
+  reportFor({ base, faults, isTimeFree }: SearchSpace): PaceReport | undefined {
+    const election = median(this.#elections);
+    // Recoveries differ much with the fault, so one says little.
+    const recovery = this.#recoveries.length > 1 ? median(this.#recoveries) : undefined;
+    if (faults?.program?.dense === undefined || (election ?? recovery) === undefined) return undefined;
+    const reaction = Math.max(election ?? USUAL_ELECTION_MS, (recovery ?? 0) / 2);
+    const scale = clamp(powerOfTwo(reaction / USUAL_ELECTION_MS), FAULT_SCALES.min, FAULT_SCALES.max);
+    if (isTimeFree !== true) return { election, recovery, scale };
+    const cycle = (election ?? USUAL_ELECTION_MS) + (recovery ?? election!);
+    const stretch = Math.min(powerOfTwo((CYCLES.long * cycle) / base.time), scale, MAX_TIME_SCALE);
+    const long = base.time * Math.max(1, stretch);
+    const short = roundToThreeDigits(Math.max(long / 3, CYCLES.short * cycle, MIN_SHORT_MS));
+    // A required mark may need the plan's whole time.
+    const hasShort = short <= 0.6 * long && !base.require.marks?.length;
+    return { election, recovery, scale, times: hasShort ? [short, long] : [long] };
+  }
+
+  /** Returns the space from which to draw the next seed. */
+  fit(root: SearchSpace): SearchSpace {
+    const { configure } = root;
+    return configure === undefined
+      ? this.#fitOne(root)
+      : { ...root, configure: (source) => this.#fitOne(configure(source)) };
+  }
+
+  #fitOne(space: SearchSpace): SearchSpace {
+    const report = this.reportFor(space);
+    if (report === undefined) return space;
+    const { scale, times } = report;
+    // Two seeds in three are long, because logs need time to fill up to a snapshot.
+    return {
+      ...space,
+      faults: { ...space.faults!, scale },
+      time: times ? [...times, times.at(-1)!] : space.time,
+    };
+  }
+}
+
+const median = (values: readonly number[]): number | undefined =>
+  values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
+
+/** Rounds towards 1, so that the noise of a measurement rarely changes the fit. */
+const powerOfTwo = (ratio: number): number => 2 ** Math.trunc(Math.log2(ratio));
