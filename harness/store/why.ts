@@ -79,6 +79,33 @@ const functionsSchema = z.object({
   ),
 });
 
+const rareCodeSchema = z.object({
+  name: z.string(),
+  /** The file and line of the function's rarest block. */
+  place: z.string().optional(),
+  /** Whether that block is another than the function's entry. */
+  isBranch: z.boolean(),
+  /** How often it had run before the interval, on all nodes. */
+  earlierRuns: z.int().min(0),
+  at: z.number(),
+});
+
+/** What a node did between the two statuses that broke an invariant. */
+const brokenIntervalSchema = z.object({
+  node: z.string(),
+  from: z.number(),
+  until: z.number(),
+  /** `isCited` marks the fields that the violation names. */
+  changes: z
+    .array(z.object({ field: z.string(), from: z.string(), to: z.string(), isCited: z.boolean() }))
+    .readonly(),
+  /** The last of the `lineCount` lines that it printed. */
+  lines: z.array(z.string()).readonly(),
+  lineCount: z.int().min(0),
+  /** The rarest first. Absent in real time, and empty for an interpreted program. */
+  code: z.array(rareCodeSchema).readonly().optional(),
+});
+
 const whyReportSchema = z.object({
   format: z.literal(1),
   finding: z.object({ signature: z.string(), summary: z.string() }),
@@ -88,6 +115,8 @@ const whyReportSchema = z.object({
   undecided: z.int().min(0),
   elapsedMs: z.number(),
   interrupted: z.boolean(),
+  /** Present if the finding is a broken invariant of a program. */
+  broken: brokenIntervalSchema.optional(),
   /** Absent in real time. */
   timeline: timelineSchema.optional(),
   factors: z.array(factorSchema),
@@ -98,6 +127,9 @@ const whyReportSchema = z.object({
 });
 
 export type WhyReport = z.infer<typeof whyReportSchema>;
+export type BrokenInterval = z.infer<typeof brokenIntervalSchema>;
+export type FieldChange = BrokenInterval['changes'][number];
+export type RareCode = z.infer<typeof rareCodeSchema>;
 export type FailureTally = z.infer<typeof tallySchema>;
 export type WhyPoint = z.infer<typeof pointSchema>;
 export type WhyEvent = z.infer<typeof eventSchema>;
@@ -135,9 +167,10 @@ export function failingStartOf(timeline: WhyTimeline | undefined): WhyPoint | un
 }
 
 /** Returns whether the runs support any statement. */
-export function isDecided({ timeline, factors }: WhyReport): boolean {
+export function isDecided({ broken, timeline, factors }: WhyReport): boolean {
   const start = failingStartOf(timeline);
   return (
+    Boolean(broken?.code?.length) ||
     Boolean(timeline?.interval) ||
     (start !== undefined && start.failed === start.runs) ||
     factors.some(({ conclusion }) => conclusion !== 'undecided')

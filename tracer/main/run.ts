@@ -21,6 +21,7 @@ import { StepLog } from '../client/step-log.ts';
 import { CallLog } from './call-log.ts';
 import { createControl } from './control.ts';
 import { Coverage } from '../probes/coverage/coverage.ts';
+import { IntervalCoverage } from '../probes/coverage/interval-coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
@@ -109,7 +110,10 @@ export class Run {
     const { observers } = this.#scheduler;
     const calls = this.#logsCalls ? new CallLog(join(folder, CALLS_FILE), log, clock) : undefined;
     if (holds !== undefined) observers.push(world.holdThreads(holds, isDriver));
-    const coverage = this.#options.coverage && new Coverage(clock, this.#options.coverage, isDriver);
+    const covered = this.#options.coverage;
+    const coverage = covered?.interval
+      ? new IntervalCoverage(clock, covered, covered.interval)
+      : covered && new Coverage(clock, covered, isDriver);
     if (coverage !== undefined) world.breakpoints.add(coverage);
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),

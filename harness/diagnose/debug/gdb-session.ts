@@ -107,7 +107,7 @@ async function listen(path: string): Promise<Server> {
 
 async function runToStopPoint(
   session: Session,
-  { target, moment, description, runsToCrashSignal: seeksSignal }: StopPoint,
+  { target, moment, description, hints = [], runsToCrashSignal: seeksSignal }: StopPoint,
   write: SessionOptions['write'],
 ): Promise<void> {
   write(printableLine(`replaying to ${description}`));
@@ -128,6 +128,7 @@ async function runToStopPoint(
     ),
   );
   if (stop.end !== undefined) write(printableLine(endText(stop.end)));
+  for (const hint of hints) write(printableLine(hint));
   if (session.hasDiverged)
     write(
       'warning: the replay has already diverged from the recording, so it may not show the failure; "faultline replay" says why',

@@ -18,6 +18,10 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { formatWithCommas, formatRunTime as timeText } from '../../../platform/text/text.ts';
 import { nodeNames } from '../../plan/index.ts';
 import type { AnyRecording } from '../recording/open.ts';
+import { readWhy } from '../../store/why.ts';
+import { findBrokenInterval } from '../recording/broken-interval.ts';
+import type { PlanRecording } from '../recording/plan-recording.ts';
+import { invariantHints } from './invariant-hints.ts';
 
 export interface StopPointOptions {
   readonly node?: string;
@@ -35,6 +39,8 @@ export interface StopPoint {
   readonly description: string;
   /** Whether the run goes on from the moment to the signal of a crash. */
   readonly runsToCrashSignal?: boolean;
+  /** What to try in gdb from there. */
+  readonly hints?: readonly string[];
 }
 
 interface StopLocation extends Omit<StopPoint, 'target'> {
@@ -53,8 +59,9 @@ export function resolveStopPoint(recording: AnyRecording, options: StopPointOpti
   }
   const nodes = nodeNames(recording.plan);
   const location = requestedLocation(recording, options);
+  const invariant = brokenInvariant(recording, options);
   const failure = (): StopLocation | undefined =>
-    dump === undefined ? failingOperation(folder) : getDumpStopLocation(dump);
+    dump === undefined ? (invariant ?? failingOperation(folder)) : getDumpStopLocation(dump);
   const place = location ??
     failure() ?? { moment: { time: 0 }, description: 'the start, since no operation has failed' };
   const knownNode = (name: string | undefined): string | undefined =>
@@ -68,6 +75,7 @@ export function resolveStopPoint(recording: AnyRecording, options: StopPointOpti
     throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
   return {
     ...place,
+    ...(typeof options.at === 'number' && invariant?.node === node && { hints: invariant.hints }),
     target: { node, program: options.program ?? (dump?.node === node ? dump.executable : undefined) },
   };
 }
@@ -101,6 +109,28 @@ function getDumpStopLocation({ cause, node, step, signal }: Dump): StopLocation 
     moment: cause === 'spin' ? END_MOMENT : { step },
     description: `the ${cause}`,
     runsToCrashSignal: signal !== undefined,
+  };
+}
+
+/** Returns the start of the interval in which the invariant of the first finding broke, or of the one that `--at` names. */
+function brokenInvariant(
+  recording: PlanRecording,
+  { node, at }: StopPointOptions,
+): (StopLocation & { readonly hints: readonly string[] }) | undefined {
+  const broken = recording.findings
+    .slice(0, typeof at === 'number' ? undefined : 1)
+    .flatMap((finding) => findBrokenInterval(recording, finding) ?? [])
+    .find(
+      (one) => (node ?? one.node) === one.node && (typeof at !== 'number' || Math.abs(at - one.from) < 1),
+    );
+  if (broken === undefined) return undefined;
+  const examined = readWhy(recording.folder)?.broken;
+  const isExamined = examined?.node === broken.node && examined.from === broken.from;
+  return {
+    node: broken.node,
+    moment: { time: broken.from },
+    description: `${timeText(broken.from)}, before ${broken.node} breaks the invariant`,
+    hints: invariantHints(broken, isExamined ? examined.code : []),
   };
 }
 

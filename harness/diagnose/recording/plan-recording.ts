@@ -28,6 +28,7 @@ import type {
   RecordRequest,
   RerunComparison,
 } from './recording.ts';
+import { rareCodeOf } from './rare-code.ts';
 import { RerunContext } from './rerun-context.ts';
 import { planOutcome } from './same-failure.ts';
 import type { RunOptions } from '../../run/plan/executor.ts';
@@ -99,7 +100,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
     failureTime: () =>
       ((history().find(({ f }) => f === 'final-reads') ?? history().at(-1))?.time ?? 0) / 1e6,
     changedInputs: () => inputsChangedOnDisk(run.path),
-    async experiment(candidate, { signal, wantsFunctions = false }) {
+    async experiment(candidate, { signal, wantsFunctions = false, interval }) {
       if (trial.cost === 'thread') {
         const simulate = (): Promise<TrialRun> => trial.run(candidate, { signal });
         if (!wantsFunctions) return observe(await simulate());
@@ -111,7 +112,11 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       try {
         const result = await trial.run(candidate, {
           signal,
-          coverage: wantsFunctions ? { level: 'functions' } : undefined,
+          coverage: interval
+            ? { level: 'blocks', hasMaps: true, interval }
+            : wantsFunctions
+              ? { level: 'functions' }
+              : undefined,
           replaySettings: trial.isDeterministic ? context.replaySettings : {},
           keepFolder: {
             resultsFolder: context.scratchFolder,
@@ -119,7 +124,10 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
             onFolder: (path) => void (folder = path),
           },
         });
-        return observe(result, readStepLog(folder!));
+        return {
+          ...observe(result, readStepLog(folder!)),
+          rareCode: interval && rareCodeOf(result.code ?? []),
+        };
       } finally {
         if (folder !== undefined) removeFolder(folder);
       }

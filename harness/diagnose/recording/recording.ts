@@ -7,7 +7,7 @@ import type { Comparison, HeldThread, Hold, ToolOptions, TracerSummary } from '.
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { RunEvent } from '../../run/plan/events.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
-import type { WhyEvent, WhyFunctions } from '../../store/why.ts';
+import type { BrokenInterval, RareCode, WhyEvent, WhyFunctions } from '../../store/why.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 
 export interface BranchableCase {
@@ -37,11 +37,15 @@ export interface Experiment extends Rerun {
   prefixUntil(at: number): string;
   /** The most relevant first. Present if they were asked for, and the host can record them. */
   readonly functions?: readonly EnteredFunction[] | undefined;
+  /** Present if the request had an `interval`. */
+  readonly rareCode?: readonly RareCode[] | undefined;
 }
 
 export interface ExperimentRequest {
   readonly signal: AbortSignal;
   readonly wantsFunctions?: boolean | undefined;
+  /** Asks for the code that a node runs then, and that rarely ran before. */
+  readonly interval?: Pick<BrokenInterval, 'node' | 'from' | 'until'> | undefined;
 }
 
 export interface LineDifference {

@@ -18,8 +18,11 @@ export async function analyze<Case extends BranchableCase>(
 ): Promise<WhyReport | undefined> {
   const experiments = new Experiments(target, options);
   const { finding, isDeterministic, end } = target;
-  const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(target);
-  if (original === undefined) return undefined;
+  const replayed = isDeterministic ? await replayFailure(experiments) : recordedFailure(target);
+  if (replayed === undefined) return undefined;
+  const broken = target.broken && { ...target.broken, code: replayed.observation.rareCode };
+  if (broken !== undefined) options.onBroken?.(broken);
+  const original = isDeterministic ? await shortenFailure(experiments, replayed) : replayed;
   const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
   let [isExact, rises]: [boolean, readonly Interval[]] = [isDeterministic, []];
@@ -73,6 +76,7 @@ export async function analyze<Case extends BranchableCase>(
     format: 1,
     finding: { signature: signatureOf(finding), summary: finding.summary },
     isDeterministic,
+    ...(broken && { broken }),
     ...(isExact && { timeline: await timelineOf(search.interval) }),
     factors,
     ...(functions && { functions }),
@@ -84,7 +88,6 @@ export async function analyze<Case extends BranchableCase>(
   };
 }
 
-/** Returns the recording's failure, with a shorter load if that fails in the same way. */
 async function replayFailure<Case extends BranchableCase>(
   experiments: Experiments<Case>,
 ): Promise<Failure<Case> | undefined> {
@@ -92,11 +95,19 @@ async function replayFailure<Case extends BranchableCase>(
   experiments.beginPhase('replaying the run', 1);
   const failure = await target.replay(signal);
   experiments.runs++;
-  const short = failure && target.shortenedCase?.();
+  return failure;
+}
+
+/** Returns the failure with a shorter load, if that fails in the same way. */
+async function shortenFailure<Case extends BranchableCase>(
+  experiments: Experiments<Case>,
+  failure: Failure<Case>,
+): Promise<Failure<Case>> {
+  const short = experiments.shouldStop ? undefined : experiments.target.shortenedCase?.();
   const observation = short && (await experiments.run(short.case));
   if (
     observation?.outcome !== 'failed' ||
-    observation.prefixUntil(Infinity) !== failure!.observation.prefixUntil(Infinity)
+    observation.prefixUntil(Infinity) !== failure.observation.prefixUntil(Infinity)
   )
     return failure;
   experiments.notes.add(

@@ -1,5 +1,6 @@
 /** Runs the cases of one analysis. It counts them, gives each a new seed, and keeps each phase to its share of the time. */
 import { setImmediate } from 'node:timers/promises';
+import type { BrokenInterval } from '../../store/why.ts';
 import type { Observation, Target } from './target.ts';
 import type { BranchableCase } from '../recording/recording.ts';
 
@@ -12,6 +13,8 @@ export interface ExperimentOptions {
   /** In ms. A run that has begun is not cut short. */
   readonly budget: number;
   readonly signal: AbortSignal;
+  /** Called after the first replay, long before the other results are known. */
+  readonly onBroken?: ((broken: BrokenInterval) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 

@@ -1,6 +1,6 @@
 /** What `why` needs of a recorded failure, beyond the `Recording`: the finding, and the factors that it may need. */
 import type { Finding } from '../../judge/findings/finding.ts';
-import type { WhyFactor } from '../../store/why.ts';
+import type { BrokenInterval, WhyFactor } from '../../store/why.ts';
 import type {
   BranchableCase,
   Experiment,
@@ -9,7 +9,10 @@ import type {
   Recording,
 } from '../recording/recording.ts';
 
-export interface Observation extends Pick<Experiment, 'end' | 'prefixUntil' | 'held' | 'functions'> {
+export interface Observation extends Pick<
+  Experiment,
+  'end' | 'prefixUntil' | 'held' | 'functions' | 'rareCode'
+> {
   readonly outcome: FindingOutcome;
 }
 
@@ -44,6 +47,8 @@ export interface Target<Case extends BranchableCase> extends Pick<
   'isDeterministic' | 'recordedCase' | 'events'
 > {
   readonly finding: Finding;
+  /** For a broken invariant of a program. `replay` then records the rare code in it. */
+  readonly broken?: BrokenInterval | undefined;
   /** Whether a run takes a fraction of a second, so that statements can rest on many. */
   readonly isCheap: boolean;
   /** The end of the recording, in ms. */

@@ -5,6 +5,8 @@ import type { Plan } from '../../plan/index.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
+import type { BrokenInterval } from '../../store/why.ts';
+import { findBrokenInterval } from '../recording/broken-interval.ts';
 import { startedFaults } from '../recording/events.ts';
 import type { AnyRecording } from '../recording/open.ts';
 import { endTimeOf, type PlanRecording } from '../recording/plan-recording.ts';
@@ -15,6 +17,7 @@ import { faultReducer } from './fault-factors.ts';
 import { holdReducer, withoutLaterHolds } from './reducers.ts';
 import { settingFactors } from './setting-factors.ts';
 import { statementReducers } from './statement-factors.ts';
+import { eventsWithStatusChanges } from './status-events.ts';
 import type { Observation, Target } from './target.ts';
 
 /** A seed with at most so many steps takes a fraction of a second. */
@@ -55,8 +58,11 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const history = recording.history();
   const [end, hasStopped] = [endTimeOf(history), !hasReachedFinalReads(history)];
   const isCheap = selectTrialRunner(plan).cost === 'thread';
+  const broken = findBrokenInterval(recording, finding);
   return {
-    ...commonParts(recording, finding),
+    ...commonParts(recording, finding, broken),
+    broken,
+    events: (from, to) => eventsWithStatusChanges(recording, from, to),
     isCheap,
     recordedCase: plan,
     end,
@@ -83,6 +89,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
 function commonParts<Case extends BranchableCase>(
   recording: Recording<Case>,
   finding: Finding,
+  interval?: BrokenInterval,
 ): Pick<
   Target<Case>,
   'finding' | 'isDeterministic' | 'recordedCase' | 'events' | 'replay' | 'run' | 'withoutLaterHolds'
@@ -97,7 +104,7 @@ function commonParts<Case extends BranchableCase>(
     async replay(signal) {
       const run = await untilExact(
         recording,
-        () => recording.experiment(recordedCase, { signal }),
+        () => recording.experiment(recordedCase, { signal, interval }),
         (one) => one.isExact(),
       );
       const observation = observe(run);

@@ -2,6 +2,7 @@
 import {
   failingStartOf,
   functionsByTime,
+  type BrokenInterval,
   type WhyReport,
   type WhyEvent,
   type WhyFactor,
@@ -12,9 +13,11 @@ import {
 } from '../../store/why.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { WhyChart } from '../page/data.ts';
+import { describeInterval, rareCodeName } from '../terminal/interval-lines.ts';
 import {
   chartFrame,
   code,
+  codeBlock,
   collapsible,
   longTable,
   narrowColumn,
@@ -56,10 +59,30 @@ export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
       undecided > 0 && `, of which ${formatWithCommas(undecided)} decided nothing`,
       interrupted ? '. It was interrupted.' : '.',
     ]),
+    whyReport.broken && brokenContent(whyReport.broken),
     timeline && whyChart(whyReport) && timelineContent(timeline, id),
     factors.length > 0 && factorsContent(factors),
     functions && functionsContent(whyReport, functions),
     notes.map(note),
+  ];
+}
+
+function brokenContent(broken: BrokenInterval): Content {
+  const rows = (broken.code ?? []).map((one) => [
+    rareCodeName(one),
+    one.place && code(one.place),
+    formatPreciseSeconds(one.at),
+    String(one.earlierRuns),
+  ]);
+  return [
+    markup`<h3>Where the invariant broke</h3><p>${describeInterval(broken)}</p>`,
+    broken.lines.length > 0 && codeBlock(broken.lines),
+    rows.length > 0 &&
+      longTable(
+        ['Rare code that ran then', 'Line', numberColumn('Time'), numberColumn('Earlier runs')],
+        rows,
+        MAX_ROWS,
+      ),
   ];
 }
 
@@ -137,7 +160,7 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
 
 function functionsContent(whyReport: WhyReport, { neighbours, only }: WhyFunctions): Content {
   const others = plural(neighbours, 'similar passing run');
-  if (only.length === 0) return note(`Every function of the failing run also ran in one of ${others}.`);
+  if (only.length === 0) return undefined;
   const { earlier, later } = functionsByTime(whyReport);
   const rows = [...earlier, ...later].map(({ name, file, node, at }) => [
     code(name),

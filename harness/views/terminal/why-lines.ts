@@ -21,6 +21,7 @@ import {
   formatMilliseconds,
   plural,
 } from '../../../platform/text/text.ts';
+import { intervalLines } from './interval-lines.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED_FACTORS = 6;
@@ -29,19 +30,30 @@ const formatFailureRatio = ({ runs, failed }: FailureTally): string =>
   `${formatWithCommas(failed)} of ${formatWithCommas(runs)}`;
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
+/** Returns what is known after one replay. `whyLines` has the rest. */
+export function openingLines({ finding, broken }: Pick<WhyReport, 'finding' | 'broken'>): readonly string[] {
+  return [
+    chalk.bold(printableLine(elidedSummary(finding.summary))),
+    chalk.dim(`signature: ${printableLine(shellWord(finding.signature))}`),
+    ...(broken === undefined ? [] : sectionLines('Where', intervalLines(broken))),
+  ];
+}
+
 export function whyLines(whyReport: WhyReport): readonly string[] {
-  const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
+  const { broken, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
+  const isTimeOpen = broken !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
   const realTime = whyReport.isDeterministic
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
-    chalk.bold(printableLine(elidedSummary(finding.summary))),
-    chalk.dim(`signature: ${printableLine(shellWord(finding.signature))}`),
-    ...(timeline === undefined ? [] : sectionLines('When', timelineLines(timeline))),
+    ...(timeline === undefined || isTimeOpen ? [] : sectionLines('When', timelineLines(timeline))),
     ...sectionLines('What it needs', factorLines(factors)),
     ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(whyReport))),
     '',
     ...notes,
+    ...(isTimeOpen && timeline?.isCutShort === true
+      ? ['A larger --budget may show when the failure became inevitable.']
+      : []),
     ...realTime,
     `${plural(runs, 'run')} in ${formatMilliseconds(elapsedMs)}${whyReport.interrupted ? ', interrupted' : ''}` +
       (undecided === 0
@@ -51,7 +63,7 @@ export function whyLines(whyReport: WhyReport): readonly string[] {
 }
 
 function sectionLines(title: string, lines: readonly string[]): readonly string[] {
-  return ['', chalk.bold(title), ...lines.map((line) => line && `  ${line}`)];
+  return lines.length === 0 ? [] : ['', chalk.bold(title), ...lines.map((line) => line && `  ${line}`)];
 }
 
 function timelineLines(timeline: WhyTimeline): readonly string[] {
@@ -98,7 +110,6 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
 }
 
 function factorLines(factors: readonly WhyFactor[]): readonly string[] {
-  if (factors.length === 0) return ['The run has no faults, holds, changed settings or statement forms.'];
   const having = (conclusion: WhyFactor['conclusion']): readonly WhyFactor[] =>
     factors.filter((factor) => factor.conclusion === conclusion);
   const counts = (factor: WhyFactor): string =>
@@ -148,12 +159,10 @@ function summarizeFactors(factors: readonly WhyFactor[]): string {
 }
 
 function functionLines(whyReport: WhyReport): readonly string[] {
-  if (whyReport.functions === undefined)
-    return ['Not compared: no similar run passed and recorded its functions.'];
+  if (whyReport.functions === undefined) return [];
   const others = plural(whyReport.functions.neighbours, 'passing neighbour');
   const { earlier, later } = functionsByTime(whyReport);
-  if (earlier.length + later.length === 0)
-    return [`Every function of the failing run also ran in one of ${others}.`];
+  if (earlier.length + later.length === 0) return [];
   const listed = (functions: WhyFunctions['only'], maxCount: number): readonly string[] => [
     ...functions
       .slice(0, maxCount)
@@ -182,14 +191,21 @@ function functionLines(whyReport: WhyReport): readonly string[] {
 }
 
 /** Returns the commands that show the interval in detail. `path` is the folder as the user named it. */
-export function nextStepLines({ timeline }: WhyReport, path: string, isTraced: boolean): readonly string[] {
-  if (!timeline?.interval) return [];
-  const [{ from, to }, run] = [timeline.interval, shellWord(path)];
+export function nextStepLines(
+  { broken, timeline }: WhyReport,
+  path: string,
+  isTraced: boolean,
+): readonly string[] {
+  const interval = broken ? { from: { at: broken.from }, to: { at: broken.until } } : timeline?.interval;
+  if (!interval) return [];
+  const [{ from, to }, run] = [interval, shellWord(path)];
   const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
   // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
-  const moment = timeline.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
+  const moment =
+    !broken && timeline!.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
+  const node = broken ? ` --node ${printableLine(shellWord(broken.node))}` : '';
   return [
-    `timeline:      faultline trace ${run} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
-    ...(isTraced ? [`to debug:      faultline debug ${run}${moment}`] : []),
+    `timeline:      faultline trace ${run}${node} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
+    ...(isTraced ? [`to debug:      faultline debug ${run}${node}${moment}`] : []),
   ];
 }

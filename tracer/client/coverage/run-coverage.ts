@@ -29,6 +29,8 @@ export interface BinaryCoverage {
   readonly blocks: readonly number[];
   /** The virtual time of each block's first run, in ms. */
   readonly times: readonly number[];
+  /** With `CoverageOptions.interval`, how often each block had run before it. */
+  readonly earlierRuns?: readonly number[];
   /** In order of first entry. */
   readonly functions: readonly EnteredFunction[];
   /** A packed `CodeMap`, if it was asked for. */

@@ -7,13 +7,14 @@ import { plural } from '../../../../platform/text/text.ts';
 import { chosenFinding } from '../../../diagnose/recording/open.ts';
 import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
+import { signatureOf } from '../../../judge/findings/finding.ts';
 import { isDecided, saveWhy, WHY_FILE, type WhyReport } from '../../../store/why.ts';
 import {
   changedInputLines,
   otherBuildLines,
   recordedBuildLines,
 } from '../../../views/terminal/change-lines.ts';
-import { nextStepLines, whyLines } from '../../../views/terminal/why-lines.ts';
+import { nextStepLines, openingLines, whyLines } from '../../../views/terminal/why-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseBudget } from '../../options/budget-option.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
@@ -44,6 +45,12 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
         return analyze(target, {
           budget,
           signal,
+          onBroken(broken) {
+            status.clear();
+            humanOutput(options.json).lines(
+              openingLines({ finding: { ...finding, signature: signatureOf(finding) }, broken }),
+            );
+          },
           onProgress: ({ phase, runs }) =>
             status.show((ms) => `${phase} · ${plural(runs, 'run')} · ${seconds(ms)} of ${seconds(budget)} s`),
         });
@@ -58,6 +65,7 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
       }
       if (options.json) stdout.json(report);
       humanOutput(options.json).lines([
+        ...(report.broken === undefined ? openingLines(report) : []),
         ...whyLines(report),
         saveAndDescribe(recording.folder, path, report),
         ...nextStepLines(report, path, recording.summary !== undefined),

@@ -7,12 +7,12 @@ import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
 import { formatCount } from '../../../../checkers/listed.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty, isObject, listAt, unwrapTag } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json, Op } from '../../../../history/op.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { logFilesIn, logLines } from '../../../store/read-node-logs.ts';
+import type { BrokenInterval, FieldChange } from '../../../store/why.ts';
 
 const MAX_LINES = 8;
 const MAX_CHANGES = 10;
@@ -21,6 +21,11 @@ const MAX_VALUE_LENGTH = 60;
 const HOST_FIELDS = ['state', 'incarnation', 'isPrinted', 'lines', 'leader'];
 /** The host's own records in a node's log. */
 const LOG_NOTICE = /^(\[faultline: skipped |log-full\b)/;
+
+interface IntervalContents extends Pick<BrokenInterval, 'node' | 'changes' | 'lines' | 'lineCount'> {
+  readonly before: Op;
+  readonly after: Op;
+}
 
 /** Takes all ops of the history in order. */
 export class StatusInterval {
@@ -34,9 +39,13 @@ export class StatusInterval {
     this.#first = observations.slice(0, -1).find(({ node }) => node === this.#last.node);
   }
 
-  /** Returns undefined unless the check found a violation that cites a program's statuses. */
-  static forCheck(check: CheckResult): StatusInterval | undefined {
+  /** Returns undefined unless the check found a violation that cites a program's statuses. Without `name`, takes the first. */
+  static forCheck(
+    check: Parameters<typeof violationDetailsOf>[0][number],
+    name?: string,
+  ): StatusInterval | undefined {
     const [broken] = (violationDetailsOf([check], 'invariants')?.invariants ?? [])
+      .filter((invariant) => (name ?? invariant.name) === invariant.name)
       .flatMap((invariant) => invariant.broken ?? [])
       .sort((a, b) => a.index - b.index);
     const observations = listAt(broken?.evidence, 'observations') as readonly CitedObservation[];
@@ -55,41 +64,59 @@ export class StatusInterval {
   }
 
   /** `history` is the path of the history, beside which the nodes' logs lie. */
-  sentences(history: string): readonly string[] {
+  contents(history: string): IntervalContents | undefined {
     const [before, after] = [this.#before, this.#after];
-    if (before === undefined || after === undefined) return [];
-    const { node } = this.#last;
-    const period = `Between ${this.#first ? 'these statuses' : `op ${before.index} and op ${after.index}`}`;
-    const changes = describeChanges(before, after);
+    if (before === undefined || after === undefined) return undefined;
+    const { node, fields } = this.#last;
     const { lines, count } = linesBetween(history, node, before, after);
+    const changes = changedFields(before, after, Object.keys(fields));
+    return {
+      node,
+      before,
+      after,
+      changes,
+      lines: lines.map((line) => formatLogLine(line)),
+      lineCount: count,
+    };
+  }
+
+  sentences(history: string): readonly string[] {
+    const contents = this.contents(history);
+    if (contents === undefined) return [];
+    const { node, before, after, changes, lines, lineCount: count } = contents;
+    const period = `Between ${this.#first ? 'these statuses' : `op ${before.index} and op ${after.index}`}`;
     const shown =
       count > lines.length
         ? `${formatCount(count, 'line')}, the last of which are`
         : formatCount(count, 'line');
     return [
-      ...(changes.length > 0 ? [`${period}, ${node} changed ${changes.join(', ')}.`] : []),
+      ...(changes.length > 0 ? [`${period}, ${node} changed ${describeChanges(changes)}.`] : []),
       ...(count > 0
         ? [
             `${changes.length > 0 ? 'In that time' : period}, ${node} printed ${shown}:`,
-            ...lines.map((line) => `| ${formatLogLine(line)}`),
+            ...lines.map((line) => `| ${line}`),
           ]
         : []),
     ];
   }
 }
 
-function describeChanges(before: Op, after: Op): readonly string[] {
+export function changedFields(before: Op, after: Op, cited: readonly string[] = []): readonly FieldChange[] {
   const [old, now] = [reportedFields(before), reportedFields(after)];
-  const changes = [...now]
-    .filter(([name, text]) => old.has(name) && old.get(name) !== text)
-    .map(
-      ([name, text]) =>
-        `${name} from ${elideMiddle(old.get(name)!, MAX_VALUE_LENGTH)} to ${elideMiddle(text, MAX_VALUE_LENGTH)}`,
-    );
-  const omitted = changes.length - MAX_CHANGES;
-  return omitted > 0
-    ? [...changes.slice(0, MAX_CHANGES), `and ${formatCount(omitted, 'more field')}`]
-    : changes;
+  return [...now]
+    .filter(([field, text]) => old.has(field) && old.get(field) !== text)
+    .map(([field, text]) => ({
+      field,
+      from: elideMiddle(old.get(field)!, MAX_VALUE_LENGTH),
+      to: elideMiddle(text, MAX_VALUE_LENGTH),
+      isCited: cited.some((name) => `${field}.`.startsWith(`${name}.`)),
+    }));
+}
+
+export function describeChanges(changes: readonly FieldChange[]): string {
+  const texts = changes.slice(0, MAX_CHANGES).map(({ field, from, to }) => `${field} from ${from} to ${to}`);
+  const omitted = changes.length - texts.length;
+  return [...texts, ...(omitted > 0 ? [`and ${formatCount(omitted, 'more field')}`] : [])].join(', ');
 }
 
 /** Returns the text of each field by its path. */
@@ -120,11 +147,17 @@ function linesBetween(
   const log =
     until > from ? logFilesIn(join(dirname(history), 'nodes')).find((one) => one.node === node) : undefined;
   const lines: string[] = [];
-  let position = 0;
+  let [position, count] = [0, 0];
+  let statusLine: string | undefined;
   for (const { text } of log === undefined ? [] : logLines(log.file, 0)) {
     if (LOG_NOTICE.test(text)) continue;
-    if (++position > Math.max(from, until - MAX_LINES)) lines.push(text);
-    if (position === until) return { lines, count: until - from };
+    if (++position === from && getOwnProperty(before.value, 'isPrinted') === true) statusLine = text;
+    // The history omits a status that repeats the last one.
+    if (position > from && text !== statusLine) {
+      count++;
+      if (lines.push(text) > MAX_LINES) lines.shift();
+    }
+    if (position === until) return { lines, count };
   }
   return { lines: [], count: 0 };
 }

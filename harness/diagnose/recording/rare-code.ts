@@ -1,0 +1,40 @@
+/** Names the code that ran in an interval and rarely before it. */
+import { basename } from 'node:path';
+import { shortName, unpackCodeMap, type RunCoverage } from '../../../tracer/index.ts';
+import type { RareCode } from '../../store/why.ts';
+
+const MAX_FUNCTIONS = 200;
+
+/** Returns one entry for each function: the rarest first, and then the latest, which is nearest to the wrong status. */
+export function rareCodeOf(coverage: RunCoverage): readonly RareCode[] {
+  return coverage
+    .flatMap(rareCodeIn)
+    .sort((a, b) => a.earlierRuns - b.earlierRuns || b.at - a.at)
+    .slice(0, MAX_FUNCTIONS);
+}
+
+function rareCodeIn({ path, map, blocks, times, earlierRuns }: RunCoverage[number]): RareCode[] {
+  if (map === undefined || earlierRuns === undefined) return [];
+  const { functions, files } = unpackCodeMap(map);
+  const order = new Map(blocks.map((address, nth) => [address, nth]));
+  return functions.flatMap((func): RareCode[] => {
+    const [rarest] = func.blocks
+      .flatMap((address, block) => (order.has(address) ? { block, nth: order.get(address)! } : []))
+      .sort((a, b) => earlierRuns[a.nth]! - earlierRuns[b.nth]! || a.nth - b.nth);
+    if (rarest === undefined) return [];
+    const { block, nth } = rarest;
+    const [file, line] = func.lines?.[block] ?? [];
+    return [
+      {
+        name:
+          func.name === undefined
+            ? `${basename(path)}+0x${func.blocks[0]!.toString(16)}`
+            : shortName(func.name),
+        ...(file !== undefined && { place: `${basename(files[file]!)}:${line}` }),
+        isBranch: block > 0,
+        earlierRuns: earlierRuns[nth]!,
+        at: times[nth]!,
+      },
+    ];
+  });
+}
