@@ -482,7 +482,7 @@ describe('the pace', () => {
     const plans = collectSearchPlans(search, 8, () => ({
       observed: { situations: { 'new leader': false } },
     }));
-    expect(plans.slice(1, 3)).toMatchObject(
+    expect(plans.slice(3, 5)).toMatchObject(
       [10_000, 30_000].map((time) => ({ time, nemesis: [{ fault: 'pause', target: 'leader' }] })),
     );
     expect(search.results.find(({ name }) => name === 'failover')?.seeds).toBe(2);

@@ -79,7 +79,7 @@ export class Search implements Strategy {
     this.#space = space;
     this.#knownSignatures = knownSignatures;
     this.#mutators = mutators;
-    this.#mutatorWeights = new MutatorWeights(mutators);
+    this.#mutatorWeights = new MutatorWeights(mutators.filter(({ weight }) => weight > 0));
   }
 
   get results(): readonly MutatorResult[] {

@@ -13,19 +13,22 @@ const LEADER_FAULTS = [
   { fault: 'partition', shape: 'isolate-leader' },
   { fault: 'crash', target: 'leader' },
 ] as const;
+/** Ordinary seeds come first, because they often show an election, or a shallow bug. */
+const MIN_SEEDS = 3;
 /** The length of each attempt, as a multiple of the plan's. */
 const TIME_SCALES = [1, 3];
 
 export class FailoverMutator implements Mutator {
   readonly name = 'failover';
-  readonly weight = 1;
-  #isReplicated = false;
+  readonly weight = 0;
+  /** The seeds that had a leader and other nodes. */
+  #seedCount = 0;
   #isDone = false;
   #isRunning = false;
   #attemptCount = 0;
 
   isUrgent(): boolean {
-    return this.#isReplicated && !this.#isDone && !this.#isRunning;
+    return this.#seedCount >= MIN_SEEDS && !this.#isDone && !this.#isRunning;
   }
 
   propose({ space: root, seed, source }: ProposalRequest): Proposal | undefined {
@@ -57,7 +60,7 @@ export class FailoverMutator implements Mutator {
   }
 
   learn({ observed }: JudgedSeed): void {
-    this.#isReplicated ||= observed?.situations?.['new leader'] !== undefined;
+    if (observed?.situations?.['new leader'] !== undefined) this.#seedCount++;
     this.#isDone ||= observed?.reactions?.election !== undefined;
   }
 }
