@@ -6,32 +6,39 @@ import { fileURLToPath } from 'node:url';
 import { measureUntraced, measureWarmSeed, type SeedCounts } from './measure.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
-/** The name of each plan in this folder, and that of its server's processes. */
-const PROGRAMS: Readonly<Record<string, string>> = {
-  etcd: 'etcd',
-  garage: 'garage',
-  redis: 'redis-server',
-  postgres: 'postgres',
-  zookeeper: 'java',
-  python: 'python3',
+const SHORT_SEEDS: SeedCounts = { warmUp: 2, seeds: 4 };
+/** One seed of half a minute warms the tracer up. */
+const LONG_SEEDS: SeedCounts = { warmUp: 1, seeds: 1 };
+/** By the name of a plan in this folder. `program` names the server's processes. */
+const SERVERS: Readonly<Record<string, SeedCounts & { readonly program: string }>> = {
+  etcd: { program: 'etcd', ...SHORT_SEEDS },
+  redis: { program: 'redis-server', ...SHORT_SEEDS },
+  python: { program: 'python3', ...SHORT_SEEDS },
+  garage: { program: 'garage', ...LONG_SEEDS },
+  postgres: { program: 'postgres', ...LONG_SEEDS },
+  zookeeper: { program: 'java', ...LONG_SEEDS },
 };
 
-interface Options extends SeedCounts {
+interface Options extends Partial<SeedCounts> {
   readonly only: readonly string[];
   readonly baseline?: string;
   readonly untraced: boolean;
   readonly hashes?: boolean;
 }
 
-const names = Object.keys(PROGRAMS);
+const names = Object.keys(SERVERS);
 const options = new Command('npm run bench -- servers')
   .description(
     'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper and python3, and garage 2 (conda-forge) on the PATH.',
   )
   .addOption(new Option('--only <servers...>', 'rows to measure').choices(names).default(names, 'all'))
   .option('--baseline <dir>', 'also measure this built checkout')
-  .option('--seeds <count>', 'seeds to measure', parseCount, 4)
-  .option('--warm-up <count>', 'seeds to run before those', parseCount, 2)
+  .option(
+    '--seeds <count>',
+    'seeds to measure; defaults to 4, to 1 for a slow server, and to 10 with --hashes',
+    parseCount,
+  )
+  .option('--warm-up <count>', 'seeds to run before those; defaults to 2, or 1 for a slow server', parseCount)
   .option('--no-untraced', 'do not run the servers in real time')
   .addOption(
     new Option('--hashes', 'instead, compare each seed in a campaign with the same seed alone').conflicts([
@@ -48,7 +55,7 @@ async function compareHashes(): Promise<void> {
   const args = [
     join(CHECKOUT, 'dist/bench/lockstep-campaign.js'),
     '--seeds',
-    String(options.seeds),
+    String(options.seeds ?? 10),
     ...options.only.map(planOf),
   ];
   process.exitCode = (await execa(process.execPath, args, { stdio: 'inherit', reject: false })).exitCode ?? 1;
@@ -65,9 +72,10 @@ async function printTable(): Promise<void> {
   const problems: string[] = [];
   for (const name of only) {
     const plan = planOf(name);
+    const server = { ...SERVERS[name]!, ...options };
     const note = (part: string) => (error: Error) =>
       void problems.push(`${name}, ${part}: ${error.message.split('\n').slice(0, 20).join('\n  ')}`);
-    const cost = await measureWarmSeed(CHECKOUT, plan, options).catch(note('this checkout'));
+    const cost = await measureWarmSeed(CHECKOUT, plan, server).catch(note('this checkout'));
     if (cost === undefined) {
       print([name]);
       process.exitCode = 1;
@@ -76,9 +84,9 @@ async function printTable(): Promise<void> {
     const earlier =
       baseline === undefined
         ? undefined
-        : await measureWarmSeed(baseline, plan, options).catch(note('baseline'));
+        : await measureWarmSeed(baseline, plan, server).catch(note('baseline'));
     const untraced = options.untraced
-      ? await measureUntraced(CHECKOUT, plan, PROGRAMS[name]!).catch(note('untraced'))
+      ? await measureUntraced(CHECKOUT, plan, server.program).catch(note('untraced'))
       : undefined;
     const against = (other: number | undefined): readonly string[] =>
       other === undefined ? ['–', '–'] : [formatSeconds(other), (cost.seconds / other).toFixed(2)];
