@@ -5,6 +5,9 @@
 import { formatValue } from '../notation.ts';
 import type { Json } from '../op.ts';
 
+/** A string key may be passed many times, so the list of unindexed ones needs a limit. */
+const MAX_UNINDEXED_KEYS = 1 << 16;
+
 export class KeyNames {
   /** Whether some string key has a name other than itself. */
   hasRenamedText = false;
@@ -12,9 +15,21 @@ export class KeyNames {
   /** The names of keys that are objects or arrays, by their JSON text. */
   readonly #objectNames = new Map<Json, string>();
   readonly #takenNames = new Set<string>();
+  /** The keys so far, if all are strings. Each is then its own name, which takes no lookup. */
+  #unindexedKeys: string[] | undefined = [];
 
   /** Equal keys must serialize identically, including the order of object properties. */
   nameFor(key: Json): string {
+    const unindexed = this.#unindexedKeys;
+    if (unindexed !== undefined) {
+      if (typeof key === 'string' && unindexed.push(key) < MAX_UNINDEXED_KEYS) return key;
+      for (const text of unindexed) this.#scalarNames.set(text, text);
+      this.#unindexedKeys = undefined;
+    }
+    return this.#indexedNameFor(key);
+  }
+
+  #indexedNameFor(key: Json): string {
     const isScalar = typeof key !== 'object';
     const names = isScalar ? this.#scalarNames : this.#objectNames;
     const exact = isScalar ? key : JSON.stringify(key);

@@ -287,3 +287,22 @@ test(
     expect([...seen]).toEqual(expect.arrayContaining(['replay valid', 'zones valid', 'zones invalid']));
   },
 );
+
+test('a replay of many interleaved keys accepts all but the one with a stale read', () => {
+  const [keys, staleKey] = [600, 'k513'];
+  const recording = new Recording(kv(), { replay: true });
+  for (let id = 0; id < 20 * keys; id++) {
+    const [key, round] = [`k${id % keys}`, Math.floor(id / keys)];
+    const common = { id, process: 0, call: 2 * id, return: 2 * id + 1 };
+    const seen = id - (key === staleKey && round === 19 ? 3 : 1) * keys;
+    recording.add(
+      round % 2 === 0
+        ? { ...common, input: { f: 'put', key, value: `${id}` }, output: {} }
+        : { ...common, input: { f: 'get', key }, output: { value: `${seen}` } },
+    );
+  }
+  const searched = checkRecording(recording).partitions.filter(
+    ({ algorithm }) => algorithm.name !== 'replay',
+  );
+  expect(searched).toMatchObject([{ label: staleKey, verdict: 'invalid' }]);
+});

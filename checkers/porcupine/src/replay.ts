@@ -8,40 +8,20 @@
  */
 import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } from './model.ts';
 import { reorder, type StepBudget } from './counterexample/reorder.ts';
+import { LinearizationTails, TAIL_STATUS } from './structures/tails.ts';
 
-/**
- * `REORDER_WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MAX_WAITING_OPERATIONS` is the
- * maximum number of operations that wait for a place in the linearization.
- */
-const REORDER_WINDOW = 8;
+/** The maximum number of operations that wait for a place in the linearization. */
 const MAX_WAITING_OPERATIONS = 6;
 /** Reordering may call the model this often per operation, plus an initial allowance. */
 const STEP_BUDGET_PER_OPERATION = 4;
 const INITIAL_STEP_BUDGET = 2000;
 
-/** The end of one partition's linearization. */
-class LinearizationTail<S> {
-  state: S;
-  /** Ring buffers of the last `depth` operations: their positions, and the states before them. `next` is the free slot. */
-  readonly positions = new Array<number>(REORDER_WINDOW);
-  readonly statesBefore = new Array<S>(REORDER_WINDOW);
-  next = 0;
-  depth = 0;
-  /** The latest call time among the operations added so far. */
-  lastCall = -Infinity;
-  /** The positions of operations that have no place in the linearization yet. */
-  unplacedPositions: readonly number[] | undefined = undefined;
-
-  constructor(state: S) {
-    this.state = state;
-  }
-}
-
 export class Replay<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
-  /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
-  readonly #tails: (LinearizationTail<S> | undefined)[] = [];
+  readonly #tails = new LinearizationTails<S>();
+  /** By partition: the positions of operations that have no place in the linearization yet. */
+  readonly #unplacedPositions = new Map<number, readonly number[]>();
   readonly #stepBudget: StepBudget = { remainingSteps: INITIAL_STEP_BUDGET };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
@@ -51,65 +31,65 @@ export class Replay<S, I, O> {
 
   /** Whether the partition's operations so far have a linearization. */
   isLinearized(partition: number): boolean {
-    const tail = this.#tails[partition];
-    return tail !== undefined && tail.unplacedPositions === undefined;
+    return this.#tails.statusOf(partition) === TAIL_STATUS.complete;
   }
 
   /** Partitions must first appear in the order of their numbers. Returns false once the partition has failed. */
   add(partition: number, operation: Operation<I, O>, position: number): boolean {
+    const tails = this.#tails;
     try {
-      if (partition === this.#tails.length) this.#tails.push(new LinearizationTail(this.#model.init()));
-      const tail = this.#tails[partition];
-      if (tail === undefined || this.#add(tail, operation, position)) return tail !== undefined;
+      if (partition === tails.length) tails.create(this.#model);
+      if (tails.statusOf(partition) === TAIL_STATUS.failed) return false;
+      if (this.#add(partition, operation, position)) return true;
     } catch {
       // Ignore the model's error here: the full search calls the model again and reports the error.
     }
-    this.#tails[partition] = undefined;
+    tails.setStatus(partition, TAIL_STATUS.failed);
+    this.#unplacedPositions.delete(partition);
     return false;
   }
 
-  #add(tail: LinearizationTail<S>, operation: Operation<I, O>, position: number): boolean {
+  #add(partition: number, operation: Operation<I, O>, position: number): boolean {
     this.#stepBudget.remainingSteps += STEP_BUDGET_PER_OPERATION;
     // Give up unless real-time order allows the operation to follow all operations that were added before it.
-    if (operation.return < tail.lastCall) return false;
-    if (operation.call > tail.lastCall) tail.lastCall = operation.call;
-    if (tail.unplacedPositions === undefined && this.#append(tail, operation, position, -Infinity))
-      return true;
-    const waiting = [...(tail.unplacedPositions ?? []), position];
-    tail.unplacedPositions = waiting;
-    return waiting.length <= MAX_WAITING_OPERATIONS && this.#insertWaiting(tail, waiting);
+    if (operation.return < this.#tails.addCall(partition, operation.call)) return false;
+    if (this.isLinearized(partition) && this.#append(partition, operation, position, -Infinity)) return true;
+    const waiting = [...(this.#unplacedPositions.get(partition) ?? []), position];
+    this.#unplacedPositions.set(partition, waiting);
+    this.#tails.setStatus(partition, TAIL_STATUS.waiting);
+    return waiting.length <= MAX_WAITING_OPERATIONS && this.#insertWaiting(partition, waiting);
   }
 
   /**
    * Tries to insert the waiting operations by reordering a growing suffix of the linearization. Returns false to give
    * up.
    */
-  #insertWaiting(tail: LinearizationTail<S>, waiting: readonly number[]): boolean {
+  #insertWaiting(partition: number, waiting: readonly number[]): boolean {
+    const tails = this.#tails;
+    const depth = tails.depthOf(partition);
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
-    for (let distance = 0; distance <= tail.depth && this.#stepBudget.remainingSteps > 0; distance++) {
-      const slot = (tail.next - distance) & (REORDER_WINDOW - 1);
+    for (let distance = 0; distance <= depth && this.#stepBudget.remainingSteps > 0; distance++) {
       if (distance > 0) {
-        positions.unshift(tail.positions[slot]!);
+        positions.unshift(tails.positionAt(partition, distance));
         operations.unshift(this.#operations.at(positions[0]!)!);
       }
       // Reordering a suffix also covers all shorter suffixes, so only a few lengths are worth trying.
-      if (distance > 2 && distance < tail.depth) continue;
-      const state = distance === 0 ? tail.state : tail.statesBefore[slot]!;
+      if (distance > 2 && distance < depth) continue;
+      const state = tails.stateAt(partition, distance);
       const order = reorder(this.#model, state, operations, this.#stepBudget);
       if (order === undefined) continue;
-      tail.state = state;
-      tail.next = slot;
-      tail.depth -= distance;
-      tail.unplacedPositions = undefined;
-      return this.#appendAll(tail, operations, positions, order);
+      tails.removeLast(partition, distance);
+      tails.setStatus(partition, TAIL_STATUS.complete);
+      this.#unplacedPositions.delete(partition);
+      return this.#appendAll(partition, operations, positions, order);
     }
     return this.#stepBudget.remainingSteps > 0;
   }
 
   /** Verifies `order`, independently of the search that found it. */
   #appendAll(
-    tail: LinearizationTail<S>,
+    partition: number,
     operations: readonly Operation<I, O>[],
     positions: readonly number[],
     order: readonly number[],
@@ -117,7 +97,10 @@ export class Replay<S, I, O> {
     let lastCall = -Infinity;
     let placedMask = 0;
     for (const at of order) {
-      if ((placedMask & (1 << at)) !== 0 || !this.#append(tail, operations[at]!, positions[at]!, lastCall))
+      if (
+        (placedMask & (1 << at)) !== 0 ||
+        !this.#append(partition, operations[at]!, positions[at]!, lastCall)
+      )
         return false;
       placedMask |= 1 << at;
       lastCall = Math.max(lastCall, operations[at]!.call);
@@ -131,20 +114,14 @@ export class Replay<S, I, O> {
    * Appends an operation if the model and real-time order allow it. `lastCall` is the latest call time among the
    * operations that were added after `operation` but precede it in the linearization.
    */
-  #append(
-    tail: LinearizationTail<S>,
-    operation: Operation<I, O>,
-    position: number,
-    lastCall: number,
-  ): boolean {
-    const after: S | Illegal = this.#model.step(tail.state, operation.input, operation.output);
+  #append(partition: number, operation: Operation<I, O>, position: number, lastCall: number): boolean {
+    const after: S | Illegal = this.#model.step(
+      this.#tails.stateAt(partition, 0),
+      operation.input,
+      operation.output,
+    );
     if (after === ILLEGAL || operation.return < lastCall) return false;
-    const { next } = tail;
-    tail.positions[next] = position;
-    tail.statesBefore[next] = tail.state;
-    tail.state = after;
-    tail.next = (next + 1) & (REORDER_WINDOW - 1);
-    if (tail.depth < REORDER_WINDOW) tail.depth++;
+    this.#tails.append(partition, position, after);
     return true;
   }
 }
