@@ -28,7 +28,7 @@ const SHORTER = [
   [/--time \d+s\b/, '--time 2s'],
   [/^faultline shrink$/, '$& --budget 3s'],
   // A seed that has started runs to its end, and a finding would be shrunk.
-  [/^faultline explore etcd/, '$& --time 2s --seed 1 --jobs 1 --no-shrink'],
+  [/^faultline explore etcd/, '$& --seed 1 --jobs 1 --no-shrink'],
   [/(-n|--times) \d+/, '$1 1'],
   // The folder of another run.
   [/results\/\S*\d{4}-\d\d-\d\dT[\w-]+/, 'results/latest'],
