@@ -166,7 +166,7 @@ export class Tracee {
   /** Returns the current registers as a string. */
   snapshotRegisters(): string {
     this.loadRegisters();
-    return this.#registers.join();
+    return Buffer.from(this.#registers.buffer).toString('latin1');
   }
 
   /** Resumes the thread without waiting for it. */

@@ -1,6 +1,7 @@
 /** Decides which calls are in-process calls. The machine code may serve only calls that these rules accept. */
 import { splitWords, syscallNumber } from '../../client/syscall-names.ts';
 import { MAX_BUDGETED_DESCRIPTORS, type Descriptor } from '../../world/descriptors.ts';
+import { socketTypeOf } from '../../world/network/sockets.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { isDirect } from '../files/direct.ts';
@@ -43,6 +44,9 @@ export function budgetOfCall(thread: Thread, kind: CallKind, world: World): Budg
   const descriptor = budgets[index] === BUDGET.none ? thread.descriptor(0) : undefined;
   if (descriptor === undefined || descriptor.substitute !== undefined) return budgets[index] as Budget;
   const budget = (budgets[index] = (kind === 'write' ? writeBudget : readBudget)(descriptor, thread, world));
+  // Without a network namespace, the tracer must await the delivery before the thread can read the other end.
+  if (kind === 'write' && descriptor.kind === 'socket' && world.control === undefined && !world.isolation.network)
+    budgets[index] = BUDGET.none;
   // The handler must see the first read of a file, to set its access time and to translate a header.
   return descriptor.kind === 'file' ? BUDGET.none : budget;
 }
@@ -56,12 +60,19 @@ function readBudget(source: Descriptor, _: Thread, { control }: World): Budget {
 }
 
 /** The driver must run directly after output or a reply, because a fault may be waiting for it. */
-function writeBudget(target: Descriptor, thread: Thread, { network, externalInodes }: World): Budget {
+function writeBudget(target: Descriptor, thread: Thread, world: World): Budget {
   if (thread.isDriver) return target.kind === 'file' ? BUDGET.quiet : BUDGET.none;
-  if (thread.intArg(0) <= LAST_STANDARD_DESCRIPTOR || externalInodes.has(target.inode)) return BUDGET.none;
+  if (thread.intArg(0) <= LAST_STANDARD_DESCRIPTOR || world.externalInodes.has(target.inode)) return BUDGET.none;
   const isUnobserved =
     target.kind === 'socket'
-      ? network.leadsDirectlyToNode(target) && !network.moments.isWatched(thread, 'transfer')
+      ? isUnobservedConnection(target, thread, world)
       : target.kind === 'pipe' || target.isEventfd;
   return isUnobserved && !target.isBlocking ? BUDGET.step : BUDGET.none;
+}
+
+function isUnobservedConnection(socket: Descriptor, thread: Thread, { control, network }: World): boolean {
+  const { isInternet, isStream } = socketTypeOf(socket);
+  // A command has no links.
+  if (control === undefined) return isInternet && isStream;
+  return network.leadsDirectlyToNode(socket) && !network.moments.isWatched(thread, 'transfer');
 }

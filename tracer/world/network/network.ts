@@ -132,12 +132,13 @@ export class Network {
     return link.cutMode === undefined && link.shape === null && !this.#outboxes.has(socket.inode);
   }
 
-  /** Call after a thread has sent on such a connection by itself. */
+  /** Call after a thread has sent on a TCP connection by itself. */
   onSentDirectly(socket: Descriptor, length: number): void {
-    const link = this.links.linkOfConnection(socket)!;
+    const link = this.links.linkOfConnection(socket);
+    awaitDelivery(socket, length);
+    if (link === undefined) return;
     link.offeredBytes += length;
     link.deliveredBytes += length;
-    awaitDelivery(socket, length);
   }
 
   /** Returns a negative error number on failure. Each machine of a group gets its copy over its own link. */
