@@ -45,7 +45,12 @@ export function budgetOfCall(thread: Thread, kind: CallKind, world: World): Budg
   if (descriptor === undefined || descriptor.substitute !== undefined) return budgets[index] as Budget;
   const budget = (budgets[index] = (kind === 'write' ? writeBudget : readBudget)(descriptor, thread, world));
   // Without a network namespace, the tracer must await the delivery before the thread can read the other end.
-  if (kind === 'write' && descriptor.kind === 'socket' && world.control === undefined && !world.isolation.network)
+  if (
+    kind === 'write' &&
+    descriptor.kind === 'socket' &&
+    world.control === undefined &&
+    !world.isolation.network
+  )
     budgets[index] = BUDGET.none;
   // The handler must see the first read of a file, to set its access time and to translate a header.
   return descriptor.kind === 'file' ? BUDGET.none : budget;
@@ -62,7 +67,8 @@ function readBudget(source: Descriptor, _: Thread, { control }: World): Budget {
 /** The driver must run directly after output or a reply, because a fault may be waiting for it. */
 function writeBudget(target: Descriptor, thread: Thread, world: World): Budget {
   if (thread.isDriver) return target.kind === 'file' ? BUDGET.quiet : BUDGET.none;
-  if (thread.intArg(0) <= LAST_STANDARD_DESCRIPTOR || world.externalInodes.has(target.inode)) return BUDGET.none;
+  if (thread.intArg(0) <= LAST_STANDARD_DESCRIPTOR || world.externalInodes.has(target.inode))
+    return BUDGET.none;
   const isUnobserved =
     target.kind === 'socket'
       ? isUnobservedConnection(target, thread, world)

@@ -10,6 +10,7 @@ import { LoadedLibrary } from '../../java/loaded-library.ts';
 
 /** Kept for as long as the tracer keeps the binary. */
 const functionsByBinary = new WeakMap<Binary, readonly NamedFunction[]>();
+const sitesByBinary = new WeakMap<Binary, { readonly flag: number; readonly sites: Uint32Array }>();
 
 export class CoveredBinary {
   /** The sites that have run, in order. */
@@ -19,6 +20,8 @@ export class CoveredBinary {
   readonly #map: string | undefined;
   /** 1 for each site that is to be recorded and has not run. */
   readonly #isSitePending: Uint8Array;
+  /** The sites that were pending at the last call of `pendingSites`. */
+  #pendingSites: Uint32Array;
   readonly #hitTimes: number[] = [];
   readonly #enteredFunctions: EnteredFunction[] = [];
 
@@ -34,21 +37,23 @@ export class CoveredBinary {
     const requiredFlags = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
     const skippedSites = skipped?.[binary.id] ?? [];
     this.#isSitePending = new Uint8Array(flags.length);
-    for (let site = 0, next = 0; site < flags.length; site++) {
-      if ((flags[site]! & requiredFlags) === 0) continue;
+    this.#pendingSites = sitesWith(binary, requiredFlags).slice();
+    for (let index = 0, next = 0; index < this.#pendingSites.length; index++) {
+      const site = this.#pendingSites[index]!;
       while (next < skippedSites.length && skippedSites[next]! < addresses[site]!) next++;
       if (next === skippedSites.length || skippedSites[next] !== addresses[site])
         this.#isSitePending[site] = 1;
     }
   }
 
-  /** Returns the sites that need a breakpoint, in ascending order. */
+  /** Returns the sites that need a breakpoint, in ascending order. The next call overwrites them. */
   pendingSites(): Uint32Array {
     const isWaiting = this.#isSitePending;
-    const sites = new Uint32Array(isWaiting.length);
+    const sites = this.#pendingSites;
     let count = 0;
-    for (let site = 0; site < isWaiting.length; site++) if (isWaiting[site] === 1) sites[count++] = site;
-    return sites.subarray(0, count);
+    for (let index = 0; index < sites.length; index++)
+      if (isWaiting[sites[index]!] === 1) sites[count++] = sites[index]!;
+    return (this.#pendingSites = sites.subarray(0, count));
   }
 
   /** Returns false if the site has run before. */
@@ -78,4 +83,13 @@ export class CoveredBinary {
       map: this.#map,
     };
   }
+}
+
+function sitesWith(binary: Binary, flag: number): Uint32Array {
+  if (sitesByBinary.get(binary)?.flag !== flag) {
+    const sites: number[] = [];
+    binary.sites.flags.forEach((flags, site) => (flags & flag) !== 0 && sites.push(site));
+    sitesByBinary.set(binary, { flag, sites: new Uint32Array(sites) });
+  }
+  return sitesByBinary.get(binary)!.sites;
 }

@@ -54,12 +54,20 @@ export class BusyLoops {
     return end;
   }
 
-  /** Call after each step. Lets Go's monitor sleep until just before the loop continues. */
-  afterStep(thread: Thread): void {
+  /** Call after each step. Lets the threads of Go's runtime, which poll for the sleeping one, oversleep. */
+  afterStep(thread: Thread, now: number): void {
     const loop = this.#loops.get(thread.process);
-    if (loop?.isGo !== true || thread.wait === undefined || !isMonitorSleep(thread)) return;
-    if (loop.sleepEnd - thread.deadline > MONITORED_SLEEP)
-      thread.park(thread.wait, loop.sleepEnd - MIN_SLEEP);
+    const { wait, deadline } = thread;
+    if (loop?.isGo !== true || wait === undefined || wait.ignoresSignals === true) return;
+    if (isMonitorSleep(thread) && loop.sleepEnd - deadline > MONITORED_SLEEP)
+      thread.park(wait, loop.sleepEnd - MIN_SLEEP);
+    // The program's own timers wait for descriptors.
+    else if (
+      wait.descriptors === undefined &&
+      deadline - now < MILLISECOND &&
+      loop.sleepEnd - deadline > MIN_SLEEP
+    )
+      thread.park(wait, Math.round((deadline + loop.sleepEnd) / 2));
   }
 }
 

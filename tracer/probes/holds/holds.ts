@@ -185,7 +185,7 @@ export class Holds implements Probe, Observer {
   }
 
   onStep({ thread }: ObservedStep): void {
-    this.#busyLoops?.afterStep(thread);
+    this.#busyLoops?.afterStep(thread, this.#world.clock.now);
     if (this.#holdSource === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;

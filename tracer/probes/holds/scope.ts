@@ -1,6 +1,6 @@
 /** Decides in which programs, files and functions threads are held. */
 import { basename } from 'node:path';
-import { readFunctions } from '../../binaries/binary.ts';
+import { readFunctions, type Binary } from '../../binaries/binary.ts';
 import { functionMatcher } from '../../binaries/function-names.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
@@ -23,6 +23,9 @@ export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
 export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
 export const isRuntimeLibrary = (path: string): boolean =>
   RUNTIME_LIBRARIES.test(basename(path)) || JDK_FILE.test(path);
+
+/** The candidates of a whole binary, by their flags. Every node of every seed asks for them. */
+const candidatesByBinary = new WeakMap<Binary, Map<number, Uint32Array>>();
 
 export class Scope {
   readonly #matchedPatterns = new Set<string>();
@@ -57,6 +60,10 @@ export class Scope {
     const requiredFlags = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
     // Support code can have a hundred times as many sites as a test, so only the seeds with the full reach include it.
     const omitted = SITE_FLAGS.standard | (reach < 1 ? SITE_FLAGS.support : 0);
+    if (!candidatesByBinary.has(binary)) candidatesByBinary.set(binary, new Map());
+    const cache = this.#patterns === undefined ? candidatesByBinary.get(binary) : undefined;
+    const cached = cache?.get(requiredFlags | omitted);
+    if (cached !== undefined) return cached;
     const names = this.#findMatchingPatterns(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
@@ -78,7 +85,9 @@ export class Scope {
       const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & omitted) === 0);
       if (isIncluded && (flags[site]! & requiredFlags) !== 0) sites[count++] = site;
     }
-    return sites.subarray(0, count);
+    const candidates = sites.slice(0, count);
+    cache?.set(requiredFlags | omitted, candidates);
+    return candidates;
   }
 
   /** Returns the patterns that name a file. `libsqlite3` and `libsqlite*` both name `libsqlite3.so.0.8.6`. */
