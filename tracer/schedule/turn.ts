@@ -192,6 +192,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
         counterReadsLeft--;
     }
   }
+  thread.callsBeforeSwitch = 0;
   thread.timeSlice.renew();
   return false;
 }

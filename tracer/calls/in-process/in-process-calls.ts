@@ -42,7 +42,7 @@ export class InProcessCalls implements RecordListener<Process> {
   }
 
   endTurn(thread: Thread): void {
-    thread.callsBeforeSwitch = this.#page.callsLeft(BUDGET.step);
+    thread.callsBeforeSwitch = Math.min(thread.callsBeforeSwitch, this.#page.callsLeft(BUDGET.step));
   }
 
   beforeResume({ process, isDriver }: Thread): void {
