@@ -53,8 +53,9 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test("a node's network device is already up, without an IPv6 address, when its setup command runs", async () => {
-    const check = 'ip link show eth0 | grep "state UP" && ! ip -6 addr show eth0 | grep inet6';
+  test("a node's network device is already up, with a usable IPv6 address, when its setup command runs", async () => {
+    const check =
+      'ip link show eth0 | grep "state UP" && ip -6 addr show eth0 | grep fe80:: | grep -v tentative';
     const faultline = smallStore({
       system: { setup: ['sh', '-c', check] },
       plan: { time: '500ms', require: { okOps: 1 } },

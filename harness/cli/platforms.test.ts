@@ -102,44 +102,49 @@ describe.runIf(canRun)('the tracer on a restricted platform', { tags: ['deep'] }
     expect(existsSync(output.split('\n')[0]!)).toBe(false);
   });
 
-  test('multicast and broadcast reach the other node except during a partition, and the run replays elsewhere', async () => {
-    const { folder, on } = project('harness/cli/testing/beacon.c');
-    const client = {
-      http: 8080,
-      add: { do: 'POST /{value}', ok: 200 },
-      read: { do: 'GET /', ok: { 200: 'json' } },
-    };
-    const plan = {
-      system: { nodes: 2, command: [join(folder, 'program')], ready: { http: 'GET :8080/' }, client },
-      workload: { name: 'set', clients: 1, keys: 1, rate: '5/s' },
-      nemesis: [{ fault: 'partition', shape: 'one', after: '200ms', for: '400ms', every: '1h' }],
-      time: '1s',
-      settle: '100ms',
-    };
-    writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
-    const output = await on(
-      'Docker as a user',
-      ...FAULTLINE,
-      'run',
-      'plan.yaml',
-      '--host',
-      'lockstep',
-      '--seed',
-      '1',
-    );
-    const log = join(folder, 'results/latest/nodes/n1/output.log');
-    expect(existsSync(log), output).toBe(true);
-    const longestSilence = (announcement: string): number => {
-      const times = readFileSync(log, 'utf8')
-        .split('\n')
-        .filter((line) => line.endsWith(announcement))
-        .map((line) => parseInt(line));
-      return Math.max(...times.slice(1).map((time, index) => time - times[index]!));
-    };
-    for (const kind of ['multicast', 'broadcast']) {
-      expect(longestSilence(`${kind} from n2 at 10.9.0.2`), output).toBeGreaterThanOrEqual(400);
-      expect(longestSilence(`${kind} from n1 at 10.9.0.1`)).toSatisfy((ms: number) => ms > 0 && ms < 100);
-    }
-    expect(await on(UNRESTRICTED, ...FAULTLINE, 'replay', '--out', 'replays')).toMatch(/^identical/m);
-  });
+  test.for<readonly [string, Platform]>([
+    ['lockstep', 'Docker as a user'],
+    ['netns', UNRESTRICTED],
+  ])(
+    'multicast and broadcast on %s reach the other node except during a partition',
+    async ([host, platform]) => {
+      const { folder, on } = project('harness/cli/testing/beacon.c');
+      const client = {
+        http: 8080,
+
+        get: { do: 'GET /{key}', ok: { 200: null } },
+      };
+      const plan = {
+        system: { nodes: 2, command: [join(folder, 'program')], ready: { http: 'GET :8080/' }, client },
+        workload: { name: 'kv', ops: { get: 1 }, clients: 1, keys: 1, rate: '5/s' },
+        nemesis: [{ fault: 'partition', shape: 'one', after: '400ms', for: '400ms', every: '1h' }],
+        time: '2s',
+        settle: '100ms',
+      };
+      writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
+      const output = await on(platform, ...FAULTLINE, 'run', 'plan.yaml', '--host', host, '--seed', '1');
+      const log = join(folder, 'results/latest/nodes/n1/output.log');
+      expect(existsSync(log), output).toBe(true);
+      const longestSilence = (announcement: string): number => {
+        const times = readFileSync(log, 'utf8')
+          .split('\n')
+          .filter((line) => line.endsWith(announcement))
+          .map((line) => parseInt(line));
+        return Math.max(...times.slice(1).map((time, index) => time - times[index]!));
+      };
+      for (const announcement of [
+        'multicast from n2 at 10.9.0.2',
+        'broadcast from n2 at 10.9.0.2',
+        'IPv6 answer from n2',
+      ])
+        expect(longestSilence(announcement), `${announcement}\n${output}`).toBeGreaterThanOrEqual(
+          host === 'netns' ? 200 : 400,
+        );
+      if (host === 'netns') return;
+      for (const kind of ['multicast', 'broadcast']) {
+        expect(longestSilence(`${kind} from n1 at 10.9.0.1`)).toSatisfy((ms: number) => ms > 0 && ms < 100);
+      }
+      expect(await on(UNRESTRICTED, ...FAULTLINE, 'replay', '--out', 'replays')).toMatch(/^identical/m);
+    },
+  );
 });

@@ -11,8 +11,10 @@ import {
   AF_INET6,
   AF_UNIX,
   ANY_IPV4,
+  DEVICE_INDEX,
   encodeEndpoint,
   encodeHost,
+  linkLocalOf,
   LOOPBACK_IPV4,
   LOOPBACK_IPV6,
 } from '../../world/network/endpoints.ts';
@@ -35,7 +37,7 @@ const RTM = {
 const [MULTIPART, DUMP] = [2, 0x300];
 const [SOCK_DGRAM, SOCKET_FLAGS] = [2, 0x80800];
 const [IFREQ_SIZE, NAME_SIZE] = [40, 16];
-const [HOST_SCOPE, PERMANENT, MAIN_TABLE] = [254, 0x80, 254];
+const [LINK_SCOPE, HOST_SCOPE, PERMANENT, MAIN_TABLE] = [253, 254, 0x80, 254];
 
 interface Device {
   readonly index: number;
@@ -76,7 +78,7 @@ function devicesOf(
   return [
     LOOPBACK,
     {
-      index: 2,
+      index: DEVICE_INDEX,
       name: 'eth0',
       type: 1,
       flags: 0x11043,
@@ -167,11 +169,11 @@ function encodeAddresses(device: Device): Buffer[] {
     netlinkAttribute(IFA.label, Buffer.from(`${name}\0`)),
   ]);
   const ipv6 = Buffer.concat([
-    Buffer.of(AF_INET6, 128, PERMANENT, HOST_SCOPE),
+    Buffer.of(AF_INET6, isLoopback ? 128 : 64, PERMANENT, isLoopback ? HOST_SCOPE : LINK_SCOPE),
     encodeInts(index),
-    netlinkAttribute(IFA.address, encodeHost(LOOPBACK_IPV6, AF_INET6)),
+    netlinkAttribute(IFA.address, encodeHost(isLoopback ? LOOPBACK_IPV6 : linkLocalOf(address), AF_INET6)),
   ]);
-  return isLoopback ? [ipv4, ipv6] : [ipv4];
+  return [ipv4, ipv6];
 }
 
 function encodeDefaultRoute({ index, address }: Device): Buffer {

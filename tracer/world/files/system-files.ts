@@ -5,8 +5,8 @@ import { EPOCH } from '../../client/protocol.ts';
 import { bootTimeOf, firstUptimeOf } from '../clock.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
-import { LOOPBACK_IPV6 } from '../network/endpoints.ts';
 import { withReplacedFiles } from '../../kernel/file-names.ts';
+import { linkLocalOf, LOOPBACK_IPV6 } from '../network/endpoints.ts';
 import type { Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 
@@ -58,7 +58,7 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
     readWithZeroedCounts,
   ],
-  [`(/proc|${PROCESS_FOLDER})/net/if_inet6`, `${LOOPBACK_IPV6} 01 80 10 80       lo\n`],
+  [`(/proc|${PROCESS_FOLDER})/net/if_inet6`, ipv6Addresses],
   // These tables have real addresses, so only their headers are shown.
   [
     `(/proc|${PROCESS_FOLDER})/net/((tcp|udp|raw)6?|unix|route|arp|igmp)`,
@@ -220,4 +220,11 @@ function memoryInfo(): string {
 
 function formatUuid(bytes: Buffer): string {
   return `${bytes.toString('hex').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')}\n`;
+}
+
+function ipv6Addresses({ thread, world }: SystemFileRequest): string {
+  const { layout } = world.network.router;
+  const address = layout.addressOf(layout.machineOf(thread.process.group));
+  const device = address === undefined ? '' : `${linkLocalOf(address)} 02 40 20 80     eth0\n`;
+  return `${LOOPBACK_IPV6} 01 80 10 80       lo\n${device}`;
 }

@@ -8,6 +8,11 @@ export const LOOPBACK_IPV4 = '127.0.0.1';
 export const ANY_IPV6 = '0'.repeat(32);
 export const LOOPBACK_IPV6 = '1'.padStart(32, '0');
 const IPV4_MAPPED = '00000000000000000000ffff';
+const LINK_LOCAL_PREFIX = 'fe80'.padEnd(24, '0');
+/** The multicast groups to which every machine belongs. */
+export const ALL_NODES_GROUPS = ['224.0.0.1', `${'ff02'.padEnd(31, '0')}1`];
+/** The index of `eth0`, which is the scope of link-local addresses. */
+export const DEVICE_INDEX = 2;
 /** The shortest address that the kernel accepts in each family. */
 export const MIN_ADDRESS_LENGTH: Readonly<Record<number, number>> = { [AF_INET]: 16, [AF_INET6]: 24 };
 
@@ -20,7 +25,11 @@ export interface Endpoint {
 export const isIpv4 = (host: string): boolean => host.includes('.');
 export const isWildcard = (host: string): boolean => host === ANY_IPV4 || host === ANY_IPV6;
 export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === LOOPBACK_IPV6;
-export const isMulticast = (host: string): boolean => isIpv4(host) && parseInt(host) >> 4 === 14;
+export const isMulticast = (host: string): boolean =>
+  isIpv4(host) ? parseInt(host) >> 4 === 14 : host.startsWith('ff');
+/** Returns the IPv6 address of the device that has an IPv4 address. */
+export const linkLocalOf = (address: string): string =>
+  LINK_LOCAL_PREFIX + encodeHost(address, AF_INET).toString('hex');
 
 /** Takes the 4 or 16 bytes of an address. */
 export function decodeHost(bytes: Buffer): string {
@@ -44,5 +53,6 @@ export function encodeEndpoint({ host, port }: Endpoint, family: number): Buffer
   address.writeUInt16LE(family);
   address.writeUInt16BE(port, 2);
   encodeHost(host, family).copy(address, family === AF_INET ? 4 : 8);
+  if (host.startsWith(LINK_LOCAL_PREFIX)) address.writeUInt32LE(DEVICE_INDEX, 24);
   return address;
 }

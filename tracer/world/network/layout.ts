@@ -2,7 +2,15 @@
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { NetworkLayout } from '../../client/protocol.ts';
 import type { Group } from '../thread.ts';
-import { isIpv4, isLoopback, isMulticast, isWildcard, LOOPBACK_IPV4, LOOPBACK_IPV6 } from './endpoints.ts';
+import {
+  isIpv4,
+  isLoopback,
+  isMulticast,
+  isWildcard,
+  linkLocalOf,
+  LOOPBACK_IPV4,
+  LOOPBACK_IPV6,
+} from './endpoints.ts';
 
 const BROADCAST = '255.255.255.255';
 export const PREFIX_LENGTH = 24;
@@ -19,6 +27,8 @@ export class Layout {
     this.#addressByMachine = new Map(
       Object.entries(endpoints).map(([address, machine]) => [machine, address]),
     );
+    for (const [machine, address] of this.#addressByMachine)
+      this.#machineByAddress.set(linkLocalOf(address), machine);
     this.#harnessAddress = harness;
   }
 
@@ -58,7 +68,8 @@ export class Layout {
 
   /** Returns the source address of a socket that is not bound to one. */
   sourceFor(destination: string, machine: string): string {
-    if (!isIpv4(destination)) return LOOPBACK_IPV6;
-    return isLoopback(destination) ? LOOPBACK_IPV4 : (this.addressOf(machine) ?? LOOPBACK_IPV4);
+    const address = isLoopback(destination) ? undefined : this.addressOf(machine);
+    if (isIpv4(destination)) return address ?? LOOPBACK_IPV4;
+    return address === undefined ? LOOPBACK_IPV6 : linkLocalOf(address);
   }
 }

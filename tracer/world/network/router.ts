@@ -4,6 +4,7 @@ import type { Descriptor } from '../descriptors.ts';
 import { Bindings, type Binding, type Route } from './bindings.ts';
 import {
   AF_INET,
+  ALL_NODES_GROUPS,
   ANY_IPV4,
   ANY_IPV6,
   encodeEndpoint,
@@ -80,7 +81,8 @@ export class Router {
   recipients(socket: Descriptor, path: Path): readonly string[] {
     const { from, peer } = path;
     if (!this.layout.isGroup(peer.host, from.machine)) return [this.machineAt(path) ?? []].flat();
-    const loopsBack = !isMulticast(peer.host) || hasSocketOption(socket, SOCKET_OPTION.multicastLoop);
+    const loopOption = isIpv4(peer.host) ? SOCKET_OPTION.multicastLoop : SOCKET_OPTION.multicastLoopIpv6;
+    const loopsBack = !isMulticast(peer.host) || hasSocketOption(socket, loopOption);
     return this.layout.machines.filter((machine) =>
       machine === from.machine ? loopsBack : this.#receivers(machine, path).length > 0,
     );
@@ -104,7 +106,7 @@ export class Router {
 
   /** Returns the result of `setsockopt`. */
   setMembership({ inode }: Descriptor, machine: string, group: string, isMember: boolean): number {
-    if (isIpv4(group) ? !isMulticast(group) : !group.startsWith('ff')) return -errno.EINVAL;
+    if (!isMulticast(group)) return -errno.EINVAL;
     const groups = this.#memberships.get(inode)?.groups ?? new Set();
     this.#memberships.set(inode, { machine, groups });
     if (isMember) groups.add(group);
@@ -115,7 +117,7 @@ export class Router {
     if (!this.layout.isGroup(peer.host, from.machine))
       return [this.bindings.find(machine, false, peer, local.port)];
     const bound = this.bindings.findAll(machine, peer);
-    if (!isMulticast(peer.host)) return bound;
+    if (!isMulticast(peer.host) || ALL_NODES_GROUPS.includes(peer.host)) return bound;
     // A socket that has joined no group gets the datagrams of every group that its machine is in.
     const isJoined = [...this.#memberships.values()].some(
       (one) => one.machine === machine && one.groups.has(peer.host),

@@ -25,6 +25,7 @@ export const SOCKET_OPTION = {
   protocol: [SOL_SOCKET, 38],
   domain: [SOL_SOCKET, 39],
   multicastLoop: [IPPROTO_IP, 34],
+  multicastLoopIpv6: [IPPROTO_IPV6, 19],
   noDelay: [IPPROTO_TCP, 1],
   ipv6Only: [IPPROTO_IPV6, 26],
 } as const;

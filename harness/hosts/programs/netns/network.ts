@@ -2,6 +2,7 @@
 import type { CutMode, Link, LinkCounters } from '../../../../nemesis/host.ts';
 import { addressOf, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
 import { runCommand } from '../../../../platform/sandbox/run-command.ts';
+import { hubCommands, hubRules } from './hub.ts';
 import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
 
 const NFT_TABLE = 'ip faultline';
@@ -61,13 +62,21 @@ interface NftListOutput {
 export class Network {
   readonly #nodes: AddressedNodes;
   readonly #cuts = new Map<string, NftSetName>();
+  /** The nodes that the hub connects. */
+  #hubNodes: AddressedNodes['nodes'] = [];
 
   constructor(nodes: AddressedNodes) {
     this.#nodes = nodes;
   }
 
   async setUp(): Promise<void> {
-    await runCommand(['nft', '-f', '-'], { input: NFT_RULES });
+    try {
+      await this.#applyCommands([NFT_RULES, hubRules(this.#nodes.nodes)]);
+      this.#hubNodes = this.#nodes.nodes;
+    } catch {
+      // Few programs need the hub, so a kernel without `nft_dup_netdev` still runs the others.
+      await this.#applyCommands([NFT_RULES]);
+    }
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -78,13 +87,14 @@ export class Network {
     await this.#applyCommands([
       ...this.#removalCommands(alreadyCutLinks),
       ...setElementCommands('add', set, links.map(this.#addressPair)),
+      ...hubCommands('add', links, this.#hubNodes),
     ]);
     for (const link of links) this.#cuts.set(this.#addressPair(link), set);
   }
 
   async heal(links: readonly Link[]): Promise<void> {
     const cut = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
-    await this.#applyCommands(this.#removalCommands(cut));
+    await this.#applyCommands([...this.#removalCommands(cut), ...hubCommands('delete', cut, this.#hubNodes)]);
     for (const link of cut) this.#cuts.delete(this.#addressPair(link));
   }
 

@@ -17,18 +17,23 @@ import {
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;
+/** Otherwise a node cannot send from its IPv6 address for the first second or two. */
+const SKIP_DUPLICATE_DETECTION = 'echo 0 2>/dev/null >/proc/sys/net/ipv6/conf/eth0/accept_dad\n';
 
 /** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
 export function namespaceFile(folder: string, node: NodeId): string {
   return join(folder, `${node}.net`);
 }
 
+/** Returns the sandbox's end of the veth pair of the node with this index. */
+export const routerDeviceOf = (index: number): string => `to-${index + 1}`;
+
 /** `folder` receives the namespace files. */
 export async function connectNamespaces(run: AddressedNodes, folder: string): Promise<void> {
   const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),
     address: addressOf(node, run),
-    device: `to-${index + 1}`,
+    device: routerDeviceOf(index),
     deviceIndex: FIRST_DEVICE_INDEX + index,
     near: hardwareAddress(0, index + 1),
     far: hardwareAddress(1, index + 1),
@@ -57,7 +62,7 @@ export async function connectNamespaces(run: AddressedNodes, folder: string): Pr
         `route add ${GATEWAY_ADDRESS} dev eth0 scope link`,
         `route add default via ${GATEWAY_ADDRESS} src ${address}`,
       ]);
-      return runSetup(['nsenter', `--net=${file}`, 'sh'], input);
+      return runSetup(['nsenter', `--net=${file}`, 'sh'], SKIP_DUPLICATE_DETECTION + input);
     }),
   );
 }
