@@ -74,6 +74,32 @@ describe.runIf(canDebug)('inherited values', { tags: ['deep'] }, () => {
     },
   );
 
+  test('a campaign that is killed with SIGKILL while it holds a dump leaves none of them', async () => {
+    const project = await Project.create('mkdir results');
+    project.env = CANARIES;
+    const results = join(project.folder, 'results');
+    const campaign = project.faultline(
+      'exec',
+      '--for',
+      '1h',
+      '--jobs',
+      '1',
+      '--no-holds',
+      '--',
+      ...PROGRAMS[2]!.argv,
+    );
+    try {
+      await expect
+        .poll(() => readdirSync(results, { recursive: true }))
+        .toContainEqual(expect.stringMatching(/\.stacks$/));
+    } finally {
+      campaign.kill('SIGKILL');
+    }
+    expect((await campaign).signal).toBe('SIGKILL');
+    await expect.poll(() => readdirSync(project.tempFolder)).toEqual([]);
+    expect(filesWithCanaries(results)).toEqual([]);
+  });
+
   test('the run of a plan whose node crashes stores none of them, and its core file has them', async () => {
     const project = await Project.create('cc -g -O0 -o server server.c');
     project.env = CANARIES;
