@@ -33,6 +33,8 @@ export {
   type WatchedRange,
 } from './client/debug-protocol.ts';
 export { RESTORED_VARIABLES, tracedEnvironment, variablesMatching } from './client/environment.ts';
+export { blobFolder, findBlob, saveBlob } from './client/files/blobs.ts';
+export { ORIGINALS_FILE, type OriginalFile, type UserFileOptions } from './client/files/originals.ts';
 export {
   fromBytePath,
   toBytePath,
@@ -74,6 +76,8 @@ export {
   type SharedObject,
   type TimerRecord,
 } from './client/order/protocol.ts';
+export { MACHINE_ERRORS_FILE } from './client/machine-errors.ts';
+export { SCRIPTS_FILE, type Script, type ScriptStep } from './client/scripts.ts';
 export { Lease, enableTracerReuse } from './client/pool.ts';
 export {
   ASSERTIONS_FILE,

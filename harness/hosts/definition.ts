@@ -44,6 +44,8 @@ export interface HostDefinition {
   available?(needs?: MachineNeeds): Promise<Availability>;
   /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
   diagnose?(): Promise<Diagnosis>;
+  /** Checks whether the host can discard a run's changes to a folder (`SandboxRun.overlaid`). */
+  canOverlay?(folder: string): Promise<boolean>;
   readonly start: HostStart;
 }
 
@@ -131,6 +133,8 @@ export interface SandboxRun {
   /** Set if the code that the nodes execute is to be recorded. */
   readonly coverage?: CoverageOptions | undefined;
   readonly tools?: ToolOptions | undefined;
+  /** Folders whose changes end with the sandbox, except for those in the run folder. */
+  readonly overlaid?: readonly string[];
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

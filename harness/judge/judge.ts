@@ -26,7 +26,7 @@ import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../../platform/node/built.ts';
-import { readRunLogs, readSdkOutputs } from './logs.ts';
+import { readCallErrors, readRunLogs, readSdkOutputs } from './logs.ts';
 import { canSegment, LongHistory, isLikelyLongHistory } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../../platform/node/thread-pool.ts';
@@ -65,6 +65,8 @@ export interface JudgeOptions {
   readonly guard?: Guard | undefined;
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
+  /** Returns the errors that a node's system calls failed with, if they were traced. */
+  readonly callErrorsOf?: (node: string) => readonly string[] | undefined;
   /** Set if the host refused a system call and a program failed because of that. Its crash report is then no finding. */
   readonly wasCallRefused?: boolean;
   /** Returns the files in which the program reported its own assertions. */
@@ -111,6 +113,7 @@ export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'check
 export async function judge(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
   const optionsWithLogs = {
     logs: () => readRunLogs(file),
+    callErrorsOf: (node: string) => readCallErrors(file, node),
     sdkOutputs: () => readSdkOutputs(file),
     ...judgeOptions,
   };
@@ -252,6 +255,7 @@ function checkersFor(
     guard,
     logs,
     wasCallRefused,
+    callErrorsOf,
     sdkOutputs,
     timeout,
     limits,
@@ -298,6 +302,7 @@ function checkersFor(
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
+      callErrorsOf,
       reportedPattern: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
     }),
     ...(includesMeasurements && { availability: new AvailabilityChecker(), stats: new StatsChecker() }),

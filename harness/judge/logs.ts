@@ -3,6 +3,8 @@ import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/crashes/log-lines.ts';
+import { getOwnProperty } from '../../history/json.ts';
+import { MACHINE_ERRORS_FILE } from '../../tracer/index.ts';
 import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
@@ -35,6 +37,20 @@ export function readSdkOutputs(history: string): readonly LogLines[] {
       .filter((file) => isSafeFile(run, join(folder, file)))
       .map((file) => ({ node, file, lines: readLogLines(run, join(folder, file)) }));
   });
+}
+
+/** Returns the errors that a node's system calls failed with, or undefined if the run folder does not say. */
+export function readCallErrors(history: string, node: string): readonly string[] | undefined {
+  const run = dirname(history);
+  try {
+    const errors = getOwnProperty(
+      JSON.parse([...readLogLines(run, join(run, MACHINE_ERRORS_FILE))].join('')),
+      node,
+    );
+    return Array.isArray(errors) ? errors.map(String) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Reads a file inside the folder `run`. */

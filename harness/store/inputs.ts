@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
-import { INPUTS_FILE, hashOfFile, type Input } from '../../tracer/index.ts';
+import { INPUTS_FILE, findBlob, hashOfFile, type Input } from '../../tracer/index.ts';
 import { restoredFiles } from './files/differences.ts';
+import { readOriginalFiles } from './files/original-files.ts';
 import { realPathOf } from './files/recorded-files.ts';
 import { locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
@@ -41,9 +42,12 @@ function readInputs(folder: string): readonly Input[] {
   return inputs.map((input) => ({ ...input, path: replaceFolderInPaths(input.path, project.shownAs, root) }));
 }
 
+const restoredOriginals = (folder: string): readonly string[] =>
+  readOriginalFiles(folder).flatMap(({ path, file }) => (file?.sha256 && !findBlob(file.sha256) ? [] : path));
+
 /** Returns the inputs of the run in `folder` that have changed, except those that a replay restores. */
 export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
-  const restored = new Set(restoredFiles(folder));
+  const restored = new Set([...restoredFiles(folder), ...restoredOriginals(folder)]);
   return readInputs(folder).flatMap(({ path, kind, sha256, isContained }) => {
     const now = isContained === true || restored.has(realPathOf(path)) ? undefined : hashOfFile(path);
     return now === undefined || now === sha256 ? [] : [{ path, kind, recorded: sha256, now }];
@@ -52,7 +56,9 @@ export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
 
 /** Returns the inputs of a replay that differ from those of its recording, which may have had them in another folder. */
 export function inputsChangedBetween(recording: string, replay: string): readonly ChangedInput[] {
-  const [before, after] = [readInputs(recording), readInputs(replay)];
+  const restored = new Set(restoredOriginals(replay));
+  const before = readInputs(recording);
+  const after = readInputs(replay).filter(({ path }) => !restored.has(path));
   const paths = new Set(after.map(({ path }) => path));
   // The names of libraries end with their versions.
   const nameOf = (path: string): string => basename(path).replace(/\.so[.\d]*$/, '');

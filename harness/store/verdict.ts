@@ -63,6 +63,10 @@ export const runVerdictSchema = z.strictObject({
     .record(z.string(), z.string())
     .describe('The versions and the machine that produced the run.'),
   reproduce: z.array(z.string()).describe('Commands that reproduce the run, the most exact first.'),
+  reproduced: z
+    .boolean()
+    .optional()
+    .describe('Whether a second run showed the failure too. Absent if there was none.'),
 });
 
 export type RunVerdict = z.infer<typeof runVerdictSchema>;

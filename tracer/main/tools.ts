@@ -6,12 +6,14 @@ import { Dumps } from '../tools/dumps/dumps.ts';
 import type { Observer } from '../schedule/observer.ts';
 import { Timeline } from '../tools/timeline/timeline.ts';
 import type { World } from '../world/world.ts';
+import { evidenceObservers } from './evidence.ts';
 
 /** Returns the tools, which must observe the run. */
-export function attachTools(world: World, { tools = {}, folder, isDriver }: TracerOptions): Observer[] {
+export function attachTools(world: World, options: TracerOptions): Observer[] {
+  const { tools = {}, folder, isDriver } = options;
   if (tools.dumps === true) world.dumps = new Dumps(world, folder, isDriver, tools.cores === true);
   if (tools.debugSocket !== undefined) world.tool = new Debuggee(world, tools.debugSocket);
   else if (tools.timeline !== undefined) world.tool = new Timeline(world, folder, tools.timeline, isDriver);
   const order = tools.order && new OrderExperiment(world, folder, tools.order);
-  return [world.dumps ?? [], order ?? [], world.tool ?? []].flat();
+  return [world.dumps ?? [], order ?? [], world.tool ?? [], evidenceObservers(world, options)].flat();
 }

@@ -54,6 +54,8 @@ export class FileView {
   readonly copies: Copies;
   /** The names to which local sockets are really bound, and those that the command chose. */
   readonly socketNames = new Map<BytePath, BytePath>();
+  /** Applies the mounts that are not part of `tree` to an absolute path. */
+  locate: (thread: Thread, path: BytePath) => BytePath = (_, path) => path;
   readonly #fileStatus: FileStatus;
   readonly #ids: ProcessIds;
   readonly #outputKey: string | undefined;
@@ -87,8 +89,8 @@ export class FileView {
   resolve(thread: Thread, fd: number, path: BytePath, follows: boolean): Resolved {
     const walk = { thread, isRedirected: false, links: 0 };
     try {
-      const start = path.startsWith('/') ? this.tree.root : this.#startOf(linkOfDescriptor(thread, fd), walk);
-      return this.#walk(start, path, follows, walk);
+      if (path.startsWith('/')) return this.#walk(this.tree.root, this.locate(thread, path), follows, walk);
+      return this.#walk(this.#startOf(linkOfDescriptor(thread, fd), walk), path, follows, walk);
     } catch (error) {
       throw error instanceof CallError ? new PathError(-error.result, walk.isRedirected) : error;
     }

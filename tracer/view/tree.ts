@@ -27,6 +27,8 @@ export class Tree {
   readonly originals = new Map<string, Place>();
   /** Called when a lookup first finds a file of the user's. */
   onOriginal: (status: Status) => void = () => undefined;
+  /** Selects further real paths that hold no files of the user's. They change without the view, so they are not cached. */
+  isOwn: ((path: BytePath) => boolean) | undefined;
   readonly #store: BytePath;
   readonly #directFolders: readonly BytePath[];
   readonly #unlisted = new Set<BytePath>();
@@ -45,16 +47,19 @@ export class Tree {
   /** Throws `CallError` if the folder cannot be searched. */
   lookUp(folder: Folder, name: BytePath): Entry {
     if (folder.isRemoved) throw new CallError(errno.ENOENT);
-    const known = folder.subfolders.get(name);
+    const isOwn =
+      this.isOwn !== undefined && !folder.isInCopy(name) && this.isOwn(joinPath(folder.original!, name));
+    const known = isOwn ? undefined : folder.subfolders.get(name);
     if (known !== undefined) return this.entryOf(known);
     const isInCopy = folder.isInCopy(name);
     const isSubstituted = folder.substitutes.has(name);
     const substitute = isInCopy ? undefined : folder.substitutes.get(name);
     const fullPath = substitute ?? joinPath(isInCopy ? folder.copy! : folder.original!, name);
     const source = this.shortcuts.shorten(fullPath);
-    const isPrivate = isInCopy || folder.isDirect;
+    const isPrivate = isInCopy || isOwn || folder.isDirect;
     const isHidden =
       !isInCopy &&
+      !isOwn &&
       (isSubstituted ? substitute === undefined : folder.original === '/tmp' && HIDDEN_IN_TMP.test(name));
     const status = isHidden
       ? undefined
@@ -69,7 +74,7 @@ export class Tree {
     if (owner?.separateCopy === fullPath) return this.entryOf(owner);
     const subfolder = new Folder(folder, name, status, isInCopy ? undefined : fullPath);
     subfolder.isMoved = isMoved;
-    subfolder.isDirect = folder.isDirect || this.#directFolders.includes(fullPath);
+    subfolder.isDirect = isOwn || folder.isDirect || this.#directFolders.includes(fullPath);
     folder.subfolders.set(name, subfolder);
     if (!subfolder.isDirect && !isInCopy) this.originalFolders.set(subfolder.path, subfolder);
     if (!subfolder.isDirect || isMoved) this.foldersByKey.set(status.key, subfolder);
@@ -85,7 +90,10 @@ export class Tree {
 
   /** Returns whether a real path lies in a folder that holds no files of the user's. */
   isDirect(path: BytePath): boolean {
-    return this.#directFolders.some((folder) => path === folder || path.startsWith(`${folder}/`));
+    return (
+      this.isOwn?.(path) === true ||
+      this.#directFolders.some((folder) => path === folder || path.startsWith(`${folder}/`))
+    );
   }
 
   /** Shows `real`, or nothing, at `path`, which has no symbolic links. Missing folders above it appear empty. */

@@ -18,6 +18,8 @@ interface Redirection {
 }
 
 export class Mounts {
+  /** The folders that `mountEmpty` has really covered. */
+  readonly emptied: string[] = [];
   readonly #areReal: boolean;
   readonly #folder: string;
   /** Latest first. */
@@ -45,6 +47,7 @@ export class Mounts {
       `mounting ${path}`,
       sys.mount('faultline', path, 'tmpfs', 0, `mode=${mode.toString(8)}${options}`),
     );
+    this.emptied.push(path);
     return path;
   }
 

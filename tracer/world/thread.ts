@@ -50,6 +50,8 @@ export interface Group {
   /** How often it has restarted. */
   restarts: number;
   hostName: string;
+  /** The numbers of the errors that the tracer has seen calls fail with. */
+  readonly errors: Set<number>;
 }
 
 /** Is told of every change that affects whether a thread can run. */
@@ -248,6 +250,11 @@ export class Thread extends Tracee {
 
   get memory(): Memory {
     return this.process.memory;
+  }
+
+  override finishSyscall(result: number): void {
+    if (result < 0) this.process.group.errors.add(-result);
+    super.finishSyscall(result);
   }
 
   get isDriver(): boolean {

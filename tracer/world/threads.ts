@@ -60,6 +60,7 @@ export class Threads {
       restartedAt: undefined,
       restarts: 0,
       hostName: 'localhost',
+      errors: new Set(),
     };
     this.groups.set(name, group);
     return group;

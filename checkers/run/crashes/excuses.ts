@@ -37,14 +37,28 @@ const CLOSED_CONNECTION = anyOf(
 /** The end of a file on disk is no closed connection. */
 const FILE_FRAME = /\b(RandomAccessFile|FileInputStream|FileChannel\w*|FileStream)\./;
 
+const WORDS_BY_ERROR = {
+  EADDRINUSE: /EADDRINUSE|address (already )?in use/i,
+  ENOSPC: /ENOSPC|no space left/i,
+  ENOSYS: /ENOSYS|function not implemented/i,
+};
+
+/** The names of the errors that a node's system calls have failed with. Undefined if its calls were not traced. */
+export type CallErrors = readonly string[] | undefined;
+
 /** Returns whether a line reports a system call that failed because of the machine. */
-export function reportsMachineError(line: string): boolean {
-  return FAILED_SYSTEM_CALL.test(line);
+export function reportsMachineError(line: string, errors: CallErrors): boolean {
+  return (
+    FAILED_SYSTEM_CALL.test(line) &&
+    Object.entries(WORDS_BY_ERROR).some(
+      ([error, words]) => words.test(line) && errors?.includes(error) !== false,
+    )
+  );
 }
 
 /** Returns whether the machine or the plan is a more likely cause of an exit than the program. */
-export function hasExternalCause(exitReason: string): boolean {
-  return ENDED_FROM_OUTSIDE.test(exitReason) || reportsMachineError(exitReason);
+export function hasExternalCause(exitReason: string, errors: CallErrors): boolean {
+  return ENDED_FROM_OUTSIDE.test(exitReason) || reportsMachineError(exitReason, errors);
 }
 
 /** `following` holds the lines after the error, which begin with its stack. */

@@ -1,6 +1,6 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
 import { isCrashHeading } from './crash-reports.ts';
-import { hasExternalCause } from './excuses.ts';
+import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 
@@ -25,6 +25,7 @@ export interface ExitContext {
   readonly hasServed: boolean;
   /** Whether the node was restarting while another fault may have kept it from its peers. */
   readonly isRestartDisturbed: boolean;
+  readonly callErrors: CallErrors;
 }
 
 /**
@@ -32,9 +33,12 @@ export interface ExitContext {
  * or the machine failed. An orderly exit is also allowed after an action, which may have removed the node from its
  * cluster, after an upgrade, and after a jump of the node's clock.
  */
-export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: ExitContext): boolean {
+export function isCrash(
+  exit: Exit,
+  { faults, hasServed, isRestartDisturbed, callErrors }: ExitContext,
+): boolean {
   const { node, how, reason } = exit;
-  if (hasExternalCause(reason)) return false;
+  if (hasExternalCause(reason, callErrors)) return false;
   const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
     mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
   if (faults.some(isDiskSuspect)) return false;

@@ -14,7 +14,7 @@ import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
 import { kindWithFunction } from './crashing-function.ts';
-import { reportsMachineError } from './excuses.ts';
+import { reportsMachineError, type CallErrors } from './excuses.ts';
 import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
 import type { LogLines } from './log-lines.ts';
@@ -49,6 +49,7 @@ export type NodesDetails = {
 
 export interface NodesOptions {
   readonly logs?: (() => Iterable<LogLines>) | undefined;
+  readonly callErrorsOf?: ((node: string) => CallErrors) | undefined;
   /** Matches the lines that another check reports. */
   readonly reportedPattern?: RegExp | undefined;
 }
@@ -90,12 +91,13 @@ export class NodeCrashChecker implements Checker {
     };
     const isRestartDisturbed = this.#restarts.isRestartDisturbed(exit.node, faults);
     const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
-    const failedRestart = this.#restarts.failedRestart(op, faults);
+    const callErrors = this.#options.callErrorsOf?.(exit.node);
+    const failedRestart = this.#restarts.failedRestart(op, faults, callErrors);
     // The exit at a second restart adds nothing if the first one was already a violation.
     const last = this.#nodeExits.findLast(({ node }) => node === exit.node);
     if (isSecondRestart && (last?.failedRestart ?? last?.isCrash) !== undefined) return;
     if (failedRestart !== undefined) this.#nodeExits.push({ ...exit, failedRestart });
-    else if (isCrash(exit, { faults, hasServed: this.#hasSuccessfulOp, isRestartDisturbed }))
+    else if (isCrash(exit, { faults, hasServed: this.#hasSuccessfulOp, isRestartDisturbed, callErrors }))
       this.#nodeExits.push({ ...exit, isCrash: true });
     else this.#nodeExits.push(exit);
   }
@@ -172,7 +174,8 @@ export class NodeCrashChecker implements Checker {
 
   #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
     if (isDisconnect) return 'a peer closed the connection';
-    if (reportsMachineError(text)) return 'the machine may have caused it';
+    if (reportsMachineError(text, this.#options.callErrorsOf?.(node)))
+      return 'the machine may have caused it';
     return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))
       ? `the disk of ${node} failed`
       : undefined;

@@ -4,7 +4,7 @@
  */
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { hasExternalCause } from './excuses.ts';
+import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 
 export type FailedRestart = {
@@ -61,13 +61,13 @@ export class RestartTracker {
   }
 
   /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */
-  failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
+  failedRestart(end: Op, faults: readonly Fault[], callErrors: CallErrors): FailedRestart | undefined {
     const node = end.node ?? '';
     const restart = this.#latestRestarts.get(node);
     this.#latestRestarts.delete(node);
     if (restart !== undefined) this.#restartsBeforeExit.set(node, restart);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
-    if (restart === undefined || hasExternalCause(end.error ?? '')) return undefined;
+    if (restart === undefined || hasExternalCause(end.error ?? '', callErrors)) return undefined;
     const { fault, time, isSecond } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting =

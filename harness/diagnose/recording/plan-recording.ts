@@ -117,7 +117,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
             : wantsFunctions
               ? { level: 'functions' }
               : undefined,
-          replaySettings: trial.isDeterministic ? context.replaySettings : {},
+          replaySettings: trial.isDeterministic ? context.replaySettings : { rerun: { of: run.path } },
           keepFolder: {
             resultsFolder: context.scratchFolder,
             reproduce: () => [],
@@ -151,7 +151,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
         onEvent,
         avoidsTracer,
         ...(schedule && { schedule }),
-        ...(isNewRun !== true && context.replaySettings),
+        ...(isNewRun === true ? { rerun: { of: run.path } } : context.replaySettings),
         reproduce: (path) => [replayCommandFor(path), alsoReproducedBy ?? []].flat(),
       });
       const rerun = new RunFolder(folder);

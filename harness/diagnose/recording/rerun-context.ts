@@ -16,7 +16,11 @@ export class RerunContext {
   }
 
   get replaySettings(): ReplaySettings {
-    return { recording: this.#recording, usesOwnVariables: this.#usesOwnVariables };
+    return {
+      recording: this.#recording,
+      usesOwnVariables: this.#usesOwnVariables,
+      rerun: { of: this.#recording },
+    };
   }
 
   /** Holds the runs that are not kept. */

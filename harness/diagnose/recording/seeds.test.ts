@@ -70,8 +70,8 @@ describe.runIf(canDebug)('the folder of a seed', { tags: ['deep'] }, () => {
   });
 
   test.each([
-    ['only once', 'mkdir "$1/once"', false],
-    ['in every run', 'true', true],
+    ['only once', '! ls "$1"/results/*/*/verdict.json', false],
+    ['after it has made a lock', 'mkdir "$1/once"', true],
   ])(
     'of explore is marked as reproduced or not, for a node that crashes %s',
     async (_, condition, reproduced) => {

@@ -12,6 +12,7 @@ export async function isRunReproduced(
   try {
     const finding = recording.findings.find((one) => matchesAnySignature(one, new Set([signature])));
     if (recording.kind !== 'plan' || finding === undefined || !recording.isDeterministic) return undefined;
+    recording.useOwnVariables();
     const run = await recording.experiment(recording.recordedCase, { signal });
     return signal.aborted ? undefined : run.outcomeOf(finding) === 'failed';
   } catch (error) {

@@ -28,7 +28,10 @@ export async function confirmInRealTime(
   if (real === undefined || selectTrialRunner(real).isDeterministic) return undefined;
   let [runs, reproducedCount] = [0, 0];
   while (runs < times && !signal.aborted) {
-    const run = await selectTrialRunner(real).run(real, { signal });
+    const run = await selectTrialRunner(real).run(real, {
+      signal,
+      replaySettings: { rerun: { of: undefined } },
+    });
     if (signal.aborted) break;
     runs++;
     if (matchingFinding(run, violation) !== undefined) reproducedCount++;

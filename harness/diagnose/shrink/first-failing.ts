@@ -5,6 +5,8 @@ import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import type { Catalogue, Plan } from '../../plan/index.ts';
+import { selectTrialRunner, type Trial } from '../../run/plan/trial/index.ts';
+import { writesUserFiles } from '../../store/files/original-files.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { recordShrunkRun, type RecordedShrink } from './record.ts';
@@ -37,19 +39,36 @@ export async function shrinkFirstFailing(
         `${signature === undefined ? 'no violation' : 'the finding did not occur'} ${hostPhrase(plans[index - 1]!)}; trying ${hostPhrase(plan)}`,
       );
     const reproduce = (folder: string): readonly string[] => followUpLines(folder, plan, catalogue);
+    const runner = selectTrialRunner(plan);
+    const replaySettings = { rerun: { of: original } };
+    const trial: Trial = {
+      ...runner,
+      run: (candidate, settings) => runner.run(candidate, { ...settings, replaySettings }),
+    };
     const shrunk = await shrinkRun(
       signature === undefined ? plan : { ...plan, expectedFindings: [signature] },
-      { ...options, isStrict: index < plans.length - 1, keepFolder: { resultsFolder: out, reproduce } },
+      {
+        ...options,
+        trial,
+        isStrict: index < plans.length - 1,
+        keepFolder: { resultsFolder: out, reproduce },
+      },
     );
     if (shrunk === undefined) continue;
-    if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
+    const { recording } = shrunk.smallestRun.run;
+    const isUnsafe = confirmations > 0 && recording !== undefined && writesUserFiles(recording.folder);
+    if (isUnsafe)
+      write(
+        'the result is not run in real time, because its programs change files outside their data folders',
+      );
+    else if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
       write(`running the result ${plural(confirmations, 'time')} in real time …`);
     const recorded = await recordShrunkRun(shrunk, {
       resultsFolder: out,
       reproduce,
       signal,
       catalogue,
-      confirmations,
+      confirmations: isUnsafe ? 0 : confirmations,
     });
     if (original !== undefined) addShrunkRun(original, recorded.folder);
     return { ...recorded, plan: shrunk.smallestRun.plan };

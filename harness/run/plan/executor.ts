@@ -5,6 +5,7 @@ import type { CoverageOptions, ToolOptions } from '../../../tracer/index.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { LiveControl } from './live.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
@@ -15,6 +16,8 @@ export interface ReplaySettings {
   readonly recording?: string | undefined;
   /** Gives programs this machine's variables where they differ from the recorded ones, instead of stand-ins. */
   readonly usesOwnVariables?: boolean | undefined;
+  /** Set if the run must not change the user's files. It sees them as they were before the run in the folder `of`. */
+  readonly rerun?: { readonly of: string | undefined } | undefined;
 }
 
 export interface RunOptions extends ReplaySettings {
@@ -50,6 +53,8 @@ export interface RunOptions extends ReplaySettings {
   readonly tools?: ToolOptions | undefined;
   /** Whether the stacks are read from the run's dumps, which takes a process for each. Defaults to true. */
   readonly unwindsStacks?: boolean;
+  /** Called before the verdict is announced. Returns whether a second run has shown the failure, if there was one. */
+  readonly confirm?: (folder: string, verdict: RunVerdict) => Promise<boolean | undefined>;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

@@ -113,7 +113,13 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
   dropIrrelevantDumps(folder.path, verdict);
   if (options.unwindsStacks !== false) await unwindRunStacks(folder.path);
-  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  const save = (): void => folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  save();
+  const reproduced = await options.confirm?.(folder.path, verdict);
+  if (reproduced !== undefined) {
+    verdict.reproduced = reproduced;
+    save();
+  }
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
 }

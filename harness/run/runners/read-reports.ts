@@ -19,7 +19,7 @@ const MAX_LINE_LENGTH = 1000;
 const MAX_FILE_BYTES = 256 << 20;
 /** The sources say little about a run that passed, so a long output is not read twice for it. */
 const MAX_PASSED_OUTPUT_BYTES = 1 << 20;
-const ANY_SIGN = new RegExp(RUNNERS.map(({ sign }) => sign.source).join('|'));
+export const ANY_SIGN = new RegExp(RUNNERS.map(({ sign }) => sign.source).join('|'));
 
 const contextSchema = z.object({ runner: z.string().optional(), sources: z.record(z.string(), z.string()) });
 
@@ -107,7 +107,7 @@ function readContext(folder: string): z.infer<typeof contextSchema> | undefined 
 }
 
 /** Returns undefined also for an empty file, which a runner leaves if it is killed. */
-function readRunFile(folder: string, name: string): string | undefined {
+export function readRunFile(folder: string, name: string): string | undefined {
   const file = join(folder, name);
   const isReadable = existsSync(file) && isSafeFile(folder, file) && statSync(file).size <= MAX_FILE_BYTES;
   return (isReadable && readFileSync(file, 'utf8')) || undefined;

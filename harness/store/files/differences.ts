@@ -1,10 +1,9 @@
 /** Finds what a replay must see differently from the present files, in order to start from the recorded state. */
 import { lstatSync, readdirSync, type BigIntStats } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { hashOfFile, type Timespec } from '../../../tracer/index.ts';
+import { findBlob, hashOfFile, type Timespec } from '../../../tracer/index.ts';
 import { locateProject } from '../project.ts';
 import { readSurroundings } from '../surroundings.ts';
-import { findBlob } from './blobs.ts';
 import { isProgramFile } from './program-files.ts';
 import { readRecordedFiles, targetOf, type RecordedFile } from './recorded-files.ts';
 

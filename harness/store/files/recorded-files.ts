@@ -6,15 +6,16 @@ import { readFileSync, readlinkSync, realpathSync, writeFileSync } from 'node:fs
 import { join, relative } from 'node:path';
 import { z } from 'zod';
 import {
+  findBlob,
   fromBytePath,
   hashOfFile,
   readChanges,
   readObservations,
+  saveBlob,
   type Observation,
 } from '../../../tracer/index.ts';
 import { isWithin } from '../project.ts';
 import { isSafeFile } from '../run-files.ts';
-import { findBlob, saveBlob } from './blobs.ts';
 import { isProgramFile } from './program-files.ts';
 
 const FILES_FILE = 'files.json';

@@ -9,10 +9,10 @@ import {
   hashOfFile,
   readChanges,
   RESTORED_VARIABLES,
+  saveBlob,
   type FileChange,
 } from '../../../tracer/index.ts';
 import { isWithin } from '../project.ts';
-import { saveBlob } from './blobs.ts';
 
 const WRITTEN_FOLDER = 'written';
 const LIMITS = { files: 2000, bytes: 256 * 1024 ** 2 } as const;

@@ -80,7 +80,7 @@ function failureText({ name, failure }: TestCase): string {
     '',
     ...reasons.map((line) => `- ${escapeCell(line)}`),
     ...(proof.length === 0 ? [] : ['', ...wrapInCodeFence(proof), '']),
-    ...commands.map((command) => `- to reproduce: ${inlineCode(command)}`),
+    ...commands.map((command) => `- to run again: ${inlineCode(command)}`),
     ...(folder === undefined ? [] : [`- everything: ${inlineCode(folder)}`]),
   ].join('\n');
 }

@@ -65,7 +65,7 @@ export function failureLines({ reasons, proof, commands, folder }: FailureSummar
   return [
     ...reasons,
     ...(proof.length > 0 ? ['', ...proof, ''] : []),
-    ...commands.map((command) => `to reproduce: ${command}`),
+    ...commands.map((command) => `to run again: ${command}`),
     ...(folder === undefined ? [] : [`everything: ${folder}`]),
   ];
 }

@@ -114,15 +114,6 @@ export function failedSeedLines(
   ];
 }
 
-/** For a run of a plan, whose `replay` names the changed files and the first step that differs. */
-export function unreproducedLines(name: string): readonly string[] {
-  return [
-    chalk.yellow(`Not reproducible: a second run of ${name} did not show its failure.`),
-    'The likely source is a file that the nodes change outside their data folders, or a value that Faultline does not control. ' +
-      '"faultline replay" names the first step that differs.',
-  ];
-}
-
 /** Returns no lines for a seed that repeats exactly. */
 export function repetitionLines(
   { repeats, comparison, changed }: ExaminedFailure,

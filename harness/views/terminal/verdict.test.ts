@@ -85,7 +85,7 @@ test.each([
       screen.some((line) => /^(IN)?VALID, /.test(line)),
       screen.join('\n'),
     ).toBe(true);
-    expect(screen.at(-1)).toMatch(/^to reproduce: {2}npx faultline replay /);
+    expect(screen.at(-1)).toMatch(/^to (reproduce|run again): {2}npx faultline replay /);
     await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`__screens__/${name}-${columns}x${rows}.txt`);
   },
 );

@@ -20,6 +20,7 @@ import { shellWord } from '../../../platform/text/shell-words.ts';
 import { repeatsProof } from '../../judge/explain/proofs.ts';
 import { isMeasurement } from '../report/measurement.ts';
 import { relevantOps } from '../report/relevant-ops.ts';
+import { unreproducedLines } from './run/unreproduced.ts';
 import { stuckSystemLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
 import { formatWithCommas, elidedSummary, plural } from '../../../platform/text/text.ts';
@@ -76,7 +77,7 @@ export function verdictLines(
     ...findingLines(run, folder, terminalSize),
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
-    ...formatReproduceCommands(run.reproduce.slice(0, 1)),
+    ...formatReproduceCommands(run, 1),
     ...debugLinesOf(run, folder),
   ];
 }
@@ -90,7 +91,7 @@ export function fullVerdictLines(
   return [
     ...findingLines(run, folder, room),
     '',
-    ...formatReproduceCommands(run.reproduce),
+    ...formatReproduceCommands(run),
     ...debugLinesOf(run, folder),
     ...messagesLine(run, folder),
     chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
@@ -98,17 +99,26 @@ export function fullVerdictLines(
 }
 
 /** Only a run under the tracer can be debugged. */
-function debugLinesOf({ verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
+function debugLinesOf({ verdict, reproduce, reproduced }: RunVerdict, folder: string): readonly string[] {
+  if (reproduced === false) return [];
   const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
   return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
     ? debugLines(folder)
     : [];
 }
 
-function formatReproduceCommands(commands: readonly string[]): readonly string[] {
-  return commands.map(
-    (command, i) => `${i === 0 ? 'to reproduce:' : '          or:'}  ${printable(command)}`,
-  );
+/** Only a failure that has occurred twice is said to be reproducible. */
+function formatReproduceCommands(
+  { verdict, seed, reproduce, reproduced }: RunVerdict,
+  count = Infinity,
+): readonly string[] {
+  const label = verdict !== 'invalid' || reproduced === true ? 'to reproduce:' : 'to run again:';
+  return [
+    ...(reproduced === false ? unreproducedLines(`seed ${seed}`) : []),
+    ...reproduce
+      .slice(0, count)
+      .map((command, i) => `${i === 0 ? label : '          or:'}  ${printable(command)}`),
+  ];
 }
 
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */

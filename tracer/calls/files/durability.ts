@@ -9,6 +9,7 @@ import type { OpenFile } from '../../world/files/disk.ts';
 import type { DiskPath } from '../../world/files/disks.ts';
 import { readSharedMappings } from '../../world/files/mappings.ts';
 import { errno, sys } from '../../kernel/libc.ts';
+import { mayRunOutOfSpace } from '../../world/machine-errors.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import {
@@ -99,7 +100,8 @@ export function writeFile(
   world.outputs.beforeWrite(descriptor, bytes);
   const file = world.disks.openFileOf(descriptor);
   const handle = file?.handle;
-  if (file === undefined || handle === undefined || length === 0) return PASS_THROUGH;
+  if (file === undefined || handle === undefined || length === 0)
+    return mayRunOutOfSpace(descriptor, length) ? thread.execute() : PASS_THROUGH;
   const { disk } = file;
   return (function* (): Task {
     const { flags } = descriptor;

@@ -32,6 +32,7 @@ export function writeToExternalReader(descriptor: Descriptor, bytes: Buffer): Ou
 
 export function writeDevice(thread: Thread, world: World, device: Descriptor): Outcome | Task {
   if (device.substitute !== undefined) return -errno.EINVAL;
+  if (!device.isEventfd && device.path === '/dev/full') return thread.execute();
   if (!device.isBlocking || !device.isEventfd) return PASS_THROUGH;
   return writeInParts(thread, world, device, { length: 0, flags: 0 }, () =>
     device.withoutBlocking(() => thread.execute()),

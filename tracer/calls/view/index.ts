@@ -1,6 +1,7 @@
 /** Passes a command's system calls through its view of files, before their ordinary handlers see them. */
 import { splitWords, syscallNumber } from '../../client/syscall-names.ts';
 import { CallError, errno } from '../../kernel/libc.ts';
+import { rerunViewFor } from '../../view/plans/rerun-view.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Task, type Thread } from '../../world/thread.ts';
 import { UnsupportedError, type World } from '../../world/world.ts';
 import type { Handler } from '../handler.ts';
@@ -53,7 +54,8 @@ export function withView(handler: Handler, interceptor: Interceptor): Handler {
 
 function intercept(thread: Thread, world: World, interceptor: Interceptor): number | Redirection | undefined {
   try {
-    return world.view && interceptor(thread, world.view, world);
+    const view = world.view ?? rerunViewFor(thread, world);
+    return view && interceptor(thread, view, world);
   } catch (error) {
     const { code, syscall, message } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;

@@ -77,11 +77,14 @@ export const readingCalls: InterceptorTable = {
   statx: reading(AT_PATH, true, 2),
   readlink: readingLink(PATH),
   readlinkat: readingLink(AT_PATH),
-  getcwd(thread, view) {
+  getcwd(thread, view, { mounts, view: commandView }) {
     const folder = view.folderBehind(linkOfDescriptor(thread, AT_FDCWD));
     if (folder?.isRedirected !== true) return undefined;
     if (folder.isRemoved) return -errno.ENOENT;
-    const path = cString(folder.path);
+    // Only a command's view contains the mounts.
+    const path = cString(
+      view === commandView ? folder.path : mounts.shownPath(folder.path, thread.process.group.name),
+    );
     if (path.length > PATH_MAX) return -errno.ENAMETOOLONG;
     if (path.length > thread.arg(1)) return -errno.ERANGE;
     thread.memory.store(thread.arg(0), path);

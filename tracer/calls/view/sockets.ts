@@ -18,7 +18,7 @@ const [ADDRESS_SIZE, PATH_OFFSET] = [110, 2];
 const encodeAddress = (path: BytePath): Buffer => bytesOf(`${String.fromCharCode(AF_UNIX, 0)}${path}\0`);
 
 /** Returns undefined for any other address than a path. */
-function pathAt({ memory }: Thread, address: number, length: number): BytePath | undefined {
+export function pathAt({ memory }: Thread, address: number, length: number): BytePath | undefined {
   const bytes = address === 0 || length > ADDRESS_SIZE ? undefined : memory.read(address, length);
   if (bytes === undefined || bytes.length <= PATH_OFFSET || bytes.readUInt16LE() !== AF_UNIX)
     return undefined;

@@ -1,3 +1,4 @@
+import type { UserFileOptions } from '../files/originals.ts';
 import type { OrderOptions } from '../order/protocol.ts';
 
 /** The tools that examine a run under the tracer. Only `order` can change the run. */
@@ -12,6 +13,8 @@ export interface ToolOptions {
   readonly timeline?: TimelineOptions | undefined;
   /** Writes `ORDER_FILE`. Cannot be combined with `debugSocket` or `timeline`. */
   readonly order?: OrderOptions | undefined;
+  /** For a plan: writes `ORIGINALS_FILE`, and gives a rerun copies of the user's files. */
+  readonly userFiles?: UserFileOptions | undefined;
 }
 
 export interface TimelineOptions {

@@ -76,7 +76,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     await start('run', saved.plan!, '--out', 'again');
     const history = (run: string): string => readFileSync(join(folder, run, 'history.jsonl'), 'utf8');
     expect(history('again/latest') === history(recorded)).toBe(true);
-    expect(exploreProcess.stderr).toMatch(/to reproduce: +.*results\/small-shrunk/);
+    expect(exploreProcess.stderr).toMatch(/to run again: +.*results\/small-shrunk/);
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
   });
 

@@ -167,7 +167,7 @@ test(
     terminal.type('e');
     await terminal.waitForScreen('end the run now');
     terminal.type('y');
-    await terminal.waitForScreen('to reproduce');
+    await terminal.waitForScreen('to run again');
     expect(await terminal.whenExited, terminal.text()).toBe(0);
     expect(verdictOf()).toMatchObject({ verdict: 'invalid', met: true, seen: { checker: 'linearizable' } });
   },

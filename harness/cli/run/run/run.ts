@@ -35,6 +35,7 @@ import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summ
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import { failureConfirmer } from './confirm-failure.ts';
 
 export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
@@ -222,6 +223,7 @@ async function runOne(
       signal,
       onEvent: addRunFolderTracking(view.onEvent),
       ...(view.liveControl && { liveControl: view.liveControl }),
+      confirm: failureConfirmer(plan, { signal, onEvent: view.onEvent }),
       trace: options.trace === true,
       log: options.log ?? [],
       reproduce: (folder) => [

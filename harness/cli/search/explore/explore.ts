@@ -26,7 +26,7 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { campaignExitCode, campaignErrorExitCode } from '../campaign-exit.ts';
 import { loadCampaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
-import { unreproducedLines } from '../../../views/terminal/seed-lines.ts';
+import { unreproducedLines } from '../../../views/terminal/run/unreproduced.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
 export type ShrinkRun = (

@@ -26,10 +26,11 @@ export const netns: HostDefinition = {
   isDeterministic: false,
   available: async (needs = { hasImages: false }) => (await import('./support.ts')).netnsAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
+  canOverlay: async (folder) => (await import('./overlay.ts')).canOverlay(folder),
   start: {
     kind: 'sandbox',
-    launch: async (argv) => ({
-      argv: (await import('../../../../platform/sandbox/enter.ts')).sandboxCommand(argv),
+    launch: async (argv, { overlaid = [], folder }) => ({
+      argv: (await import('./overlay.ts')).overlaidSandboxCommand(argv, overlaid, folder),
     }),
     async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');

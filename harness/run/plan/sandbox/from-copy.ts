@@ -120,7 +120,7 @@ function startPreparation(
   runExecutor: RunExecutor,
   plan: Plan,
   key: string,
-  { resultsFolder, signal, onEvent, recording, usesOwnVariables }: RunOptions,
+  { resultsFolder, signal, onEvent, recording, usesOwnVariables, rerun }: RunOptions,
 ): Preparation {
   const folder = new RunFolder(mkdtempSync(join(resultsFolder, '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
@@ -130,6 +130,7 @@ function startPreparation(
     signal,
     recording,
     usesOwnVariables,
+    rerun,
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
     copy: { kind: 'save' },

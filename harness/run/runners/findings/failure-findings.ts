@@ -9,7 +9,8 @@ import { outputLines, type RunOutput, type TestResults } from '../read-reports.t
 import type { FailedProgram, Line } from '../runner.ts';
 import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
-import { withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
+import { findExitCause, withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
+import { findFailedSteps } from './failed-steps.ts';
 import { ReleasedSignatures } from './released-signatures.ts';
 import { findUnexplained, lastLinesOf, type Exit } from './unexplained-exits.ts';
 
@@ -33,7 +34,8 @@ export function failureFindings(
   const failures = reports.flatMap((report) => report.failures);
   const programs = reports.flatMap((report) => report.programs);
   const command: Exit = { ending: exit?.code ?? 'killed', from: 0, to: Infinity, isTest: isDirect };
-  const tails = lastLinesOf([command, ...programs], outputLines(run));
+  const steps = isDirect ? [] : findFailedSteps(run, reports);
+  const tails = lastLinesOf([command, ...programs, ...steps], outputLines(run));
   const released = new ReleasedSignatures(outputLines(run), {
     exit,
     tail: tails.get(command)!,
@@ -78,10 +80,23 @@ export function failureFindings(
             aliases: released.ofExit(undefined, found.cause),
           },
         ];
+  const stepFindings = steps.flatMap((step) => {
+    const tail = tails.get(step)!;
+    const cause = findExitCause(tail, lastCrash(crashesIn(tail)), String(step.ending).startsWith('SIG'));
+    const isReported =
+      cause !== undefined && [...causes, found?.cause].some((one) => one?.text === cause.text);
+    return isReported ? [] : [programFinding(step, cause)];
+  });
   for (const cause of [...causes, found?.cause])
     if (cause?.crash !== undefined) explained.add(cause.template);
   const otherCrashes = crashes.filter(({ template }) => !explained.has(template)).map(crashFinding);
-  return withoutRepetitions([...testFindings, ...programFindings, ...exitFindings, ...otherCrashes]);
+  return withoutRepetitions([
+    ...testFindings,
+    ...programFindings,
+    ...exitFindings,
+    ...stepFindings,
+    ...otherCrashes,
+  ]);
 }
 
 /** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */

@@ -126,7 +126,7 @@ function statsLines({ checks }: CheckFindings): readonly Line[] {
 /** Renders the commands that reproduce the run, without wrapping, so that they can be copied. */
 function commandLines({ reproduceCommands }: Run, width: number): readonly Line[] {
   return [
-    line('to reproduce (y copies the first):', 'dim'),
+    line('to run again (y copies the first):', 'dim'),
     ...reproduceCommands.map((command): Line => [
       span(width > 4 ? '  ' : ''),
       span(makeCommandsRunnable(command), 'bold'),

@@ -13,21 +13,21 @@ import {
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { hashOfFile } from '../../../tracer/index.ts';
+import { hashOfFile } from '../inputs.ts';
 
 /** Files are removed when no recording has needed them for this long, and the oldest ones above the size. */
 const LIMITS = { ms: 30 * 86_400_000, bytes: 2 * 1024 ** 3 } as const;
 
 let isPruned = false;
 
-function blobFolder(): string {
+export function blobFolder(): string {
   return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'files');
 }
 
 /** Returns the path of the contents with this hash, if the cache has them. */
-export function findBlob(sha256: string): string | undefined {
+export function findBlob(sha256: string, folder = blobFolder()): string | undefined {
   try {
-    const path = join(blobFolder(), sha256);
+    const path = join(folder, sha256);
     utimesSync(path, new Date(), new Date());
     return path;
   } catch {
@@ -36,14 +36,14 @@ export function findBlob(sha256: string): string | undefined {
 }
 
 /** Copies a file into the cache, and returns its path there. Returns undefined if that fails. */
-export function saveBlob(file: string, sha256: string): string | undefined {
-  const known = findBlob(sha256);
+export function saveBlob(file: string, sha256: string, folder = blobFolder()): string | undefined {
+  const known = findBlob(sha256, folder);
   if (known !== undefined) return known;
   let partial: string | undefined;
   try {
-    const path = join(blobFolder(), sha256);
-    mkdirSync(blobFolder(), { recursive: true, mode: 0o700 });
-    prune();
+    const path = join(folder, sha256);
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    prune(folder);
     copyFileSync(file, (partial = `${path}.${process.pid}`), constants.COPYFILE_FICLONE);
     chmodSync(partial, 0o600);
     if (hashOfFile(partial) === sha256) renameSync(partial, path);
@@ -55,15 +55,15 @@ export function saveBlob(file: string, sha256: string): string | undefined {
   }
 }
 
-function prune(): void {
+function prune(folder: string): void {
   if (isPruned) return;
   isPruned = true;
-  const blobs = readdirSync(blobFolder()).flatMap((name) => {
-    const stats = statSync(join(blobFolder(), name), { throwIfNoEntry: false });
+  const blobs = readdirSync(folder).flatMap((name) => {
+    const stats = statSync(join(folder, name), { throwIfNoEntry: false });
     return stats === undefined ? [] : [{ name, size: stats.size, usedAt: stats.mtimeMs }];
   });
   let total = 0;
   for (const { name, size, usedAt } of blobs.sort((a, b) => b.usedAt - a.usedAt))
     if ((total += size) > LIMITS.bytes || usedAt < Date.now() - LIMITS.ms)
-      rmSync(join(blobFolder(), name), { force: true });
+      rmSync(join(folder, name), { force: true });
 }

@@ -1,0 +1,139 @@
+/** Records how the steps of a command's shell scripts ended, which the script's own exit code does not show. */
+import { closeSync, openSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { OUTPUT_FILE, type TracerEnd } from '../client/protocol.ts';
+import { SCRIPTS_FILE, type Script } from '../client/scripts.ts';
+import { syscallNumber } from '../client/syscall-names.ts';
+import { signals } from '../kernel/libc.ts';
+import type { Observer } from '../schedule/observer.ts';
+import { readLinkTarget } from '../world/descriptors.ts';
+import type { Process, Thread } from '../world/thread.ts';
+
+const [EXECVE, EXIT_GROUP] = ['execve', 'exit_group'].map(syscallNumber);
+const SHELL = /\/((ba|da|a|z|m?k)?sh|busybox)$/;
+const INTERPRETER = /^((ba|da|z)?sh|python[\d.]*|node|perl|ruby|php)$/;
+const CRASH_SIGNALS = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'] as const;
+/** Later processes are not recorded. */
+const MAX_PROCESSES = 20_000;
+const NEWLINE = 0x0a;
+
+interface Entry {
+  readonly process: Process;
+  readonly children: Entry[];
+  /** The size of the output at the start, and at the end. */
+  readonly from: number;
+  to: number;
+  /** False for a subshell. */
+  isProgram: boolean;
+  end?: { ending: number | string; argv: string; isShell: boolean; isCaptured: boolean };
+}
+
+export class ScriptLog implements Observer {
+  readonly #folder: string;
+  readonly #output: string;
+  readonly #entriesByPid = new Map<number, Entry>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#output = join(folder, OUTPUT_FILE);
+  }
+
+  onCall(thread: Thread): void {
+    const entry = this.#entryOf(thread.process);
+    if (entry !== undefined && thread.syscall === EXECVE) entry.isProgram = true;
+    if (thread.syscall === EXIT_GROUP) this.#noteEnd(thread, thread.intArg(0) & 0xff);
+  }
+
+  /** If the program handles the signal, its exit replaces this ending. */
+  onSignal(thread: Thread, signal: number): void {
+    const name = CRASH_SIGNALS.find((one) => signals[one] === signal);
+    if (name !== undefined) this.#noteEnd(thread, name);
+  }
+
+  onEnd(end: TracerEnd): void {
+    if (end.kind !== 'exited' || end.code === 0) return;
+    const entries = [...this.#entriesByPid.values()];
+    const shells = entries.filter((one) => one.isProgram && one.end?.isShell && one.end.ending !== 0);
+    if (shells.length === 0 || this.#outputSize() === 0) return;
+    const lines = countLinesBefore(
+      this.#output,
+      entries.flatMap(({ from, to }) => [from, to]),
+    );
+    const rangeOf = ({ from, to }: Entry) => ({ from: lines.get(from)!, to: lines.get(to)! });
+    const scripts = shells.map((shell): Script => {
+      const steps = programsOf(shell);
+      const lastEndings = new Map(steps.map((step) => [step.end?.argv, step.end?.ending]));
+      return {
+        ...rangeOf(shell),
+        steps: steps.map((step) => ({
+          ...rangeOf(step),
+          name: nameOf(step.end?.argv ?? ''),
+          ending: lastEndings.get(step.end?.argv) === 0 ? undefined : step.end?.ending,
+          isCaptured: step.end?.isCaptured ?? false,
+        })),
+      };
+    });
+    writeFileSync(join(this.#folder, SCRIPTS_FILE), `${JSON.stringify(scripts)}\n`);
+  }
+
+  #entryOf(process: Process): Entry | undefined {
+    const known = this.#entriesByPid.get(process.pid);
+    if (known?.process === process) return known;
+    if (this.#entriesByPid.size >= MAX_PROCESSES) return undefined;
+    const parent = this.#entriesByPid.get(process.parentPid);
+    const entry = {
+      process,
+      children: [],
+      from: this.#outputSize(),
+      to: Infinity,
+      isProgram: parent === undefined,
+    };
+    parent?.children.push(entry);
+    this.#entriesByPid.set(process.pid, entry);
+    return entry;
+  }
+
+  #noteEnd({ process, tid }: Thread, ending: number | string): void {
+    const entry = this.#entryOf(process);
+    if (entry?.isProgram !== true) return;
+    const output = readLinkTarget(`/proc/${tid}/fd/1`);
+    entry.to = this.#outputSize();
+    entry.end = {
+      ending,
+      argv: readFileSync(`/proc/${tid}/cmdline`, 'utf8'),
+      isShell: SHELL.test(readLinkTarget(`/proc/${tid}/exe`)),
+      isCaptured: !['', 'null', OUTPUT_FILE].includes(basename(output)),
+    };
+  }
+
+  #outputSize(): number {
+    return statSync(this.#output, { throwIfNoEntry: false })?.size ?? 0;
+  }
+}
+
+const programsOf = ({ children }: Entry): Entry[] =>
+  children.flatMap((child) => (child.isProgram ? child : programsOf(child)));
+
+/** Names an interpreter after its script or module. */
+function nameOf(argv: string): string {
+  const [program = '', first = '', second = ''] = argv.split(/[\0 ]/).map((word) => basename(word));
+  if (!INTERPRETER.test(program)) return program;
+  return first === '-m' ? second : /^\w/.test(first) ? first : program;
+}
+
+/** Returns the number of complete lines before each offset in a file. */
+function countLinesBefore(file: string, offsets: readonly number[]): ReadonlyMap<number, number> {
+  const [fd, buffer, counts] = [openSync(file, 'r'), Buffer.alloc(1 << 16), new Map<number, number>()];
+  let [position, count] = [0, 0];
+  for (const offset of Float64Array.from(offsets).sort()) {
+    for (
+      let length;
+      (length = readSync(fd, buffer, 0, Math.min(buffer.length, offset - position), null)) > 0;
+      position += length
+    )
+      for (let at = 0; at < length; at++) if (buffer[at] === NEWLINE) count++;
+    counts.set(offset, count);
+  }
+  closeSync(fd);
+  return counts;
+}
