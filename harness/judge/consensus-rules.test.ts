@@ -66,6 +66,10 @@ test.each<[string, readonly State[]]>([
   ],
   ['leader-has-committed-entries', [follower(9, {}), ['n3', 'leader', 3, 1, { logEnd: 8 }]]],
   ['match-never-decreases', [leader(1, { matchIndex: { n2: 7 } }), leader(1, { matchIndex: { n2: 6 } })]],
+  [
+    'match-never-decreases',
+    [leader(0, { matchIndex: [0] }), ...[1, 0].map((match) => leader(1, { matchIndex: [match] }))],
+  ],
   ['next-above-match', [8, 7].map((next) => leader(1, { matchIndex: [7], nextIndex: [next] }))],
   ['match-within-log', [leader(1, { matchIndex: { n2: 7 }, logEnd: 6 })]],
   ['commit-is-replicated', [5, 6].map((commit) => leader(commit, { matchIndex: { n2: 5, n3: 5 } }))],

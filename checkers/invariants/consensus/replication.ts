@@ -70,15 +70,20 @@ export class CommitIsReplicated extends PeerRule {
   readonly about = 'a leader commits only entries that a peer has acknowledged';
   /** Each leader's last status in which the commit index rose. */
   readonly #advances = new Map<string, Observation>();
+  /** Each leader's highest match index. An acknowledgement stays one if the leader later lowers the index. */
+  readonly #acknowledged = new Map<string, ExactNumber>();
 
   protected check({ now, before }: Step): Broken | undefined {
     const source = describeSource(now);
+    const matches = matchesOf(now).map(([, match]) => match);
+    const acknowledged = maxOf(before && this.#acknowledged.get(source), ...matches)!;
+    this.#acknowledged.set(source, acknowledged);
     if (before === undefined) this.#advances.delete(source);
     const earlierAdvance = this.#advances.get(source);
     if (before !== undefined && hasCommitRisen(before, now)) this.#advances.set(source, now);
     const advance = now.isPrinted === true ? this.#advances.get(source) : earlierAdvance;
     const commit = advance?.status.commit;
-    if (commit === undefined || matchesOf(now).some(([, match]) => match >= commit)) return undefined;
+    if (commit === undefined || acknowledged >= commit) return undefined;
     const what = `${now.node} committed index ${commit} in term ${now.status.term}, which no peer had acknowledged`;
     return violationWithFields(what, ['commit', 'matchIndex'], advance!, now);
   }
