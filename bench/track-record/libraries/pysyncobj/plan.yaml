@@ -23,3 +23,5 @@ system:
     put: { do: 'POST /put?key={key}&value={value}', ok: 200 }
 workload: { name: kv, clients: 3 }
 time: 15s
+# A shallow bug would otherwise end the seeds that can reach a deeper one.
+onViolation: continue
