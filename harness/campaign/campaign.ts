@@ -25,6 +25,8 @@ const UNKNOWN_VERDICT_FINDING: Finding = { checker: 'verdict', kind: 'unknown', 
 export interface CaseStrategy<Case, Result extends Judged> {
   /** Returns the case with this zero-based index, or undefined if there are no more. */
   caseAt(index: number): Case | undefined;
+  /** Returns whether the next case depends on the outcomes of all earlier ones, which `onCase` then gets first. */
+  awaitsOutcomes?(): boolean;
   readonly learning?: { readonly lag: number; learn(testCase: Case, outcome: Result): void } | undefined;
   /** The number of cases at the start that run whatever they show and however long they take. */
   readonly required?: number;
@@ -123,6 +125,7 @@ export async function runCampaign<Case, Result extends Judged>(
     jobs: options.jobs,
     signal: options.signal,
     window: learning?.lag ?? MAX_WAITING_CASES,
+    awaitsResults: () => strategy.awaitsOutcomes?.() === true,
     required,
     caseAt(index) {
       if (index >= untimed && now() >= deadline) return undefined;

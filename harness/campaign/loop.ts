@@ -16,6 +16,8 @@ export interface LoopOptions<Case, Result> {
   readonly jobs: number;
   /** A case starts only after the one that is this many places earlier has been taken. */
   readonly window?: number;
+  /** Returns whether the next case can be chosen only after all earlier ones have been taken. */
+  readonly awaitsResults?: () => boolean;
   /** The number of cases that run even if an earlier one ends the loop. */
   readonly required?: number;
   /** Aborts the running cases, whose results are still taken. */
@@ -39,6 +41,7 @@ export async function runInOrder<Case, Result>(options: LoopOptions<Case, Result
   let waiting: (() => void)[] = [];
 
   const isOpen = (): boolean => next <= last && signal?.aborted !== true;
+  const mustWait = (): boolean => started.size >= (options.awaitsResults?.() === true ? 1 : window);
   const wake = (): void => {
     for (const resume of waiting) resume();
     waiting = [];
@@ -63,7 +66,7 @@ export async function runInOrder<Case, Result>(options: LoopOptions<Case, Result
 
   async function work(): Promise<void> {
     for (;;) {
-      while (started.size >= window && isOpen()) await new Promise<void>((resume) => waiting.push(resume));
+      while (mustWait() && isOpen()) await new Promise<void>((resume) => waiting.push(resume));
       const testCase = isOpen() ? caseAt(next) : undefined;
       if (testCase === undefined) return endAfter(next - 1);
       const index = next++;

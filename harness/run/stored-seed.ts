@@ -67,7 +67,9 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
     command,
     outputFile,
     madeBy: goTest ? 'go-test' : 'exec',
-    title: goTest ? `${goTest.test} in ${goTest.package}` : builtBy.map(shellWord).join(' '),
+    title: goTest
+      ? `${goTest.test} in ${goTest.package}`
+      : `${command.settings.only === undefined ? '' : `${command.settings.only} in `}${builtBy.map(shellWord).join(' ')}`,
     seed: goTest?.seed ?? command.seed,
     isShrunk: isShrunkFolder(folder),
     recordedAt: statSync(outputFile).mtime,

@@ -17,6 +17,7 @@ import type { FileTrace } from '../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../../platform/sandbox/container/container-files.ts';
 import type { ViewOptions } from './files/protocol.ts';
+import type { Activity } from './settings/activity.ts';
 import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { SettleScope } from '../../platform/disk/command-writes.ts';
@@ -116,6 +117,10 @@ export interface TracerOptions {
   readonly tools?: ToolOptions | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
+  /** The run ends as `unsupported` after about this much CPU time, in ms. */
+  readonly cpuLimit?: number | undefined;
+  /** Whether the summary gets `activity`. */
+  readonly measuresActivity?: boolean | undefined;
   /** How long a thread may run without a system call, in seconds of CPU time. */
   readonly spinLimit: number;
 }
@@ -126,8 +131,8 @@ export type TracerEnd =
   /** Every thread waits, and no timer is pending. */
   | { readonly kind: 'deadlock'; readonly reason: string }
   | { readonly kind: 'timeout' }
-  /** A program did something that the tracer cannot repeat. */
-  | { readonly kind: 'unsupported'; readonly reason: string };
+  /** A program did something that the tracer cannot repeat, or the run `isCut` at its `cpuLimit`. */
+  | { readonly kind: 'unsupported'; readonly reason: string; readonly isCut?: true };
 
 /** The contents of `SUMMARY_FILE`. */
 export interface TracerSummary {
@@ -138,6 +143,7 @@ export interface TracerSummary {
   /** The number of processors that programs saw. Absent in the runs of earlier versions, which had one. */
   readonly cpus?: number;
   readonly holds?: HoldSummary | undefined;
+  readonly activity?: Activity | undefined;
   readonly virtualMs: number;
   /** CPU time of the tracer and all programs. */
   readonly cpuMs: number;

@@ -20,8 +20,10 @@ import { stableEnvironment } from '../client/environment.ts';
 import { StepLog } from '../client/step-log.ts';
 import { CallLog } from './call-log.ts';
 import { createControl } from './control.ts';
+import { ActivityCounter } from '../probes/activity.ts';
 import { Coverage } from '../probes/coverage/coverage.ts';
 import { IntervalCoverage } from '../probes/coverage/interval-coverage.ts';
+import { cpuLimitCheck } from './cpu-limit.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
@@ -118,11 +120,16 @@ export class Run {
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
-    observers.push(this.#inputs);
+    const activity = this.#options.measuresActivity === true ? new ActivityCounter() : undefined;
+    if (activity !== undefined) world.breakpoints.add(activity);
+    observers.push(this.#inputs, ...(activity ? [activity] : []));
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
     this.#scheduler.inProcessCalls.usesDetours = world.tool === undefined && calls === undefined;
-    const end = this.#start() ?? processor.withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
+    const { cpuLimit } = this.#options;
+    const used = (): number => cpuTime(...threads.processes.values()) - this.#startCpu;
+    const check = cpuLimit === undefined ? undefined : cpuLimitCheck(cpuLimit, used);
+    const end = this.#start() ?? processor.withTraps(() => this.#scheduler.run(timeout * MILLISECOND, check));
     for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);
     log.close();
@@ -139,6 +146,7 @@ export class Run {
       hash: log.hash,
       cpus: world.processors.count,
       holds: world.holds?.close(folder),
+      activity: activity?.result(world.processors.count),
       virtualMs: clock.now / MILLISECOND,
       cpuMs: cpuTime(this.#driver) - this.#startCpu,
       groups: [...threads.groups.keys()],
@@ -201,9 +209,9 @@ export class Run {
   }
 }
 
-/** Returns the user and system time of the tracer and of its descendants, in ms. */
-function cpuTime(driver?: IdleDriver): number {
-  return ['self', ...(driver === undefined ? [] : [driver.pid])]
+/** Returns the user and system time of the tracer, of `running`, and of their ended descendants, in ms. */
+function cpuTime(...running: readonly ({ readonly pid: number } | undefined)[]): number {
+  return ['self', ...running.flatMap((process) => process?.pid ?? [])]
     .flatMap((pid) => statFields(`/proc/${pid}/stat`).slice(11, 15))
     .reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
 }

@@ -43,8 +43,8 @@ export class Scheduler implements TurnContext {
     this.#javaDeadlocks = new JavaDeadlocks(world);
   }
 
-  /** Runs until the root process ends, or until the virtual time `limit`. */
-  run(limit: number): TracerEnd {
+  /** Runs until the root process ends, until the virtual time `limit`, or until `check` ends the run. */
+  run(limit: number, check?: () => TracerEnd | undefined): TracerEnd {
     for (;;) {
       const end = this.step(limit);
       // A driver always waits for input from the harness, so that is no deadlock.
@@ -52,6 +52,8 @@ export class Scheduler implements TurnContext {
       else if (end === IDLE_RESULT) return { kind: 'deadlock', reason: this.#describeWaits() };
       else if (end !== undefined) return end;
       else if (this.world.isOver) return { kind: 'exited', code: 0 };
+      const cut = this.world.rootStatus === undefined ? check?.() : undefined;
+      if (cut !== undefined) return cut;
     }
   }
 

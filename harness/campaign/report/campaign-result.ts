@@ -5,6 +5,7 @@ import { verdictOfSeeds, whyInconclusive, type SeedCounts } from '../../judge/fi
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import { unitOf, type CampaignReport } from './report.ts';
+import { whySuiteInconclusive } from './searched-tests.ts';
 
 export type VerdictFields = Pick<
   CampaignReport,
@@ -45,7 +46,8 @@ function testedSeeds({ tally }: VerdictFields): SeedCounts {
 }
 
 export function verdictOf(report: VerdictFields): Verdict {
-  return verdictOfSeeds(testedSeeds(report), report.maxUnknown);
+  const verdict = verdictOfSeeds(testedSeeds(report), report.maxUnknown);
+  return verdict === 'valid' && inconclusiveReason(report) !== undefined ? 'unknown' : verdict;
 }
 
 /** Returns why the seeds tested too little, whatever they found. */
@@ -55,7 +57,10 @@ export function inconclusiveReason(
   const tested = testedSeeds(report);
   if (report.tests !== undefined && tested.seeds === 0 && report.interrupted !== true)
     return 'no test ran, so nothing was tested';
-  return whyInconclusive(tested, report.maxUnknown)?.replace(/\bseed/, unitOf(report));
+  return (
+    whyInconclusive(tested, report.maxUnknown)?.replace(/\bseed/, unitOf(report)) ??
+    whySuiteInconclusive(report.tests?.searched ?? [], report.maxUnknown)
+  );
 }
 
 /** The result of a plan that expects a finding. Undefined if no seed was conclusive. */

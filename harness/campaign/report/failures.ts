@@ -1,10 +1,13 @@
 /** Groups seeds by the signatures of their findings, or by the reason why they have no verdict. */
 import { deriveFindingKind, type Finding } from '../../judge/findings/finding.ts';
+import type { Selection } from '../../run/runners/suite/suite.ts';
 import type { LocatedFinding, Outcome } from '../../run/subject.ts';
 import { RESTART_KINDS, type RestartKind } from './history/disruptions.ts';
 
 export interface Failure {
   readonly seed: number;
+  /** Set if only a part of a suite ran. */
+  readonly selection?: Selection | undefined;
   /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
   /** The run folder. Only a group's first seed and its milder seeds have one, unless they were simulated. */
@@ -55,9 +58,11 @@ export interface FailureGroup {
   readonly test?: string | undefined;
   readonly subtest?: string | undefined;
   readonly place?: string | undefined;
-  /** For a test, the command that repeats the first seed, and the end of that seed's output. */
+  /** For a test, the command that repeats the first seed, and the lines of its output that show the finding. */
   readonly repeat?: string | undefined;
   readonly excerpt?: readonly string[] | undefined;
+  /** The same text for all findings of tests that have one cause. */
+  readonly cause?: string | undefined;
   /** Summary of the group's first seed. */
   readonly summary: string;
   /** Total number of seeds. `failures` may list only the first few. */

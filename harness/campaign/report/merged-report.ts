@@ -11,6 +11,7 @@ import {
   type TestsReport,
 } from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
+import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
 
@@ -57,6 +58,9 @@ function mergedTests(reports: readonly CampaignReport[], shards: readonly number
   return {
     command: all[0]!.command,
     folder: all[0]!.folder,
+    ...(all.some(({ searched }) => searched) && {
+      searched: mergedSearches(all.flatMap(({ searched }) => searched ?? [])),
+    }),
     notes: lines(({ notes }) => notes),
     holdNotes: lines(({ holdNotes }) => holdNotes),
     optionError: errors.includes(undefined) ? undefined : errors[0],

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { codeReportSchema } from '../../store/coverage/code-report.ts';
 import { RESTART_KINDS } from './history/disruptions.ts';
 import type { CampaignReport } from './report.ts';
+import { searchedTestSchema, selectionSchema } from './searched-tests.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 
 const wholeNumber = z.number().int().min(0);
@@ -12,6 +13,7 @@ const groupSchema = z.object({
   test: z.string().optional(),
   subtest: z.string().optional(),
   place: z.string().optional(),
+  cause: z.string().optional(),
   repeat: z.string().optional(),
   excerpt: z.array(z.string()).readonly().optional(),
   summary: z.string(),
@@ -20,6 +22,7 @@ const groupSchema = z.object({
     .array(
       z.object({
         seed: wholeNumber,
+        selection: selectionSchema.optional(),
         plan: z.string().optional(),
         folder: z.string().optional(),
         output: z.string().optional(),
@@ -125,6 +128,7 @@ export const campaignReportSchema = z.object({
       command: z.enum(['exec', 'go-test']),
       folder: z.string(),
       total: wholeNumber.optional(),
+      searched: z.array(searchedTestSchema).readonly().optional(),
       notes: z.array(z.string()).readonly(),
       holdNotes: z.array(z.string()).readonly(),
       optionError: z.string().optional(),

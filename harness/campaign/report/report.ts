@@ -9,6 +9,7 @@ import type { MarkSearchResult } from '../search/reach.ts';
 import type { MutatorResult } from '../search/search.ts';
 import type { PaceReport } from '../search/pace.ts';
 import type { CoveredSituation } from './situation-coverage.ts';
+import type { SearchedTest } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
 
@@ -47,6 +48,8 @@ export interface TestsReport {
   readonly folder: string;
   /** The number of runs that were asked for. Absent if only time limited it, and after `merge`. */
   readonly total?: number | undefined;
+  /** Present if a suite was searched test by test. `total` is then absent. */
+  readonly searched?: readonly SearchedTest[] | undefined;
   /** Warnings for the summary, such as which tests were skipped. */
   readonly notes: readonly string[];
   /** The same about holds. */
@@ -132,9 +135,9 @@ export function buildReport(
   };
 }
 
-/** Returns what the report calls one case. A seed of `go-test` is a run of each test. */
+/** Returns what the report calls one case. A seed of `go-test` or of a suite has many runs. */
 export function unitOf({ tests }: Pick<CampaignReport, 'tests'>): 'seed' | 'run' {
-  return tests?.command === 'go-test' ? 'run' : 'seed';
+  return tests?.command === 'go-test' || tests?.searched !== undefined ? 'run' : 'seed';
 }
 
 export function computeThroughput(

@@ -1,5 +1,6 @@
-/** The campaign of `exec` or `go-test`: every test with every seed. */
+/** The campaign of `exec` or `go-test`: the tests and seeds that its strategy chooses. */
 import { relative } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { formatWithCommas } from '../../../platform/text/text.ts';
 import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
@@ -16,7 +17,8 @@ import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
 import { localTestExecutor, queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
-import { everyTestWithEverySeed, testCaseCodec } from './test-strategy.ts';
+import { patienceOf, SuiteStrategy } from './suite-strategy.ts';
+import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 
 const FIRST_SEED = 1;
@@ -77,6 +79,8 @@ export interface TestHooks<Details> {
 export interface TestCampaign extends FinishedCampaign {
   /** Call after everything else is done. Until then, a killed campaign can be resumed. */
   end(): void;
+  /** Replaces the stored report. */
+  saveReport(report: CampaignReport): void;
 }
 
 interface Context<Details> {
@@ -118,6 +122,7 @@ export async function runTestCampaign<Details>(
     return {
       report,
       startedAt,
+      saveReport: (changed) => folder?.saveReport(changed),
       folder: folder && relative(process.cwd(), folder.ensureCreated()),
       end: () => folder?.end(journal, report.interrupted ? 'interrupted' : 'finished', queue !== undefined),
     };
@@ -139,11 +144,13 @@ async function runTests<Details>(
   const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION, for: duration = Infinity } = settings;
   const { firstSeed = FIRST_SEED, earlier, request } = start;
   const carryOver = new CarryOver(earlier?.findings ?? [], testCaseCodec(subject), shard);
-  const strategy = everyTestWithEverySeed(
-    subject.tests,
-    { firstSeed, seeds: settings.seeds, shard },
-    carryOver,
-  );
+  const range = { firstSeed, seeds: settings.seeds, shard, duration };
+  const onSlow = (name: string): void => hooks.listener.onNote(`${name} is slow, so it gets fewer seeds`);
+  const suite =
+    subject.suite && seedsOfShard(range) + carryOver.reruns.length > 0
+      ? new SuiteStrategy(subject.tests[0]!, subject.suite, range, carryOver.reruns, onSlow)
+      : undefined;
+  const strategy = suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
   const { total, required } = strategy;
   const holdNotes = subject.holdNotes?.emptyCopy();
   const hungTests = new Set<string>();
@@ -151,8 +158,14 @@ async function runTests<Details>(
   let tally = EMPTY_TALLY;
   let nextSeed = firstSeed;
   let keptRuns = 0;
-  const showProgress = (): void =>
-    hooks.listener.onProgress(tally, { total, replayed: journal?.size ?? 0 }, executor.workerStatus());
+  // A seed of a suite has many runs, whose number is not known in advance.
+  const finishedSeeds = (): number =>
+    suite ? seedsOfShard({ seeds: nextSeed - 1 - firstSeed, shard }) : tally.seeds;
+  const limits = { total: suite ? seedsOfShard(range) : total, replayed: 0 };
+  const showProgress = (): void => {
+    if (tally.seeds <= (journal?.size ?? 0)) limits.replayed = finishedSeeds();
+    hooks.listener.onProgress({ ...tally, seeds: finishedSeeds() }, limits, executor.workerStatus());
+  };
   const ticks = setInterval(() => {
     showProgress();
     if (performance.now() - begin >= duration && tally.seeds >= required) executor.abortQueuedSeeds?.();
@@ -167,14 +180,16 @@ async function runTests<Details>(
     duration,
     journal,
     groupLimits: { groups: MAX_KEPT_RUNS },
-    describe: ({ testCase, outcome }) => ({
-      ...testCase,
+    describe: ({ testCase: { test, seed, selection }, outcome }) => ({
+      test,
+      seed,
+      ...(selection && { selection }),
       ...('output' in outcome && { output: outcome.output }),
     }),
     endsAt: ({ status }) => settings.failFast === true && status === 'invalid',
     omits: ({ test }) => hungTests.has(test),
     isOver: () =>
-      (total === Infinity && (hungTests.size === subject.tests.length || keptRuns >= MAX_KEPT_RUNS)) ||
+      (limits.total === Infinity && (hungTests.size === subject.tests.length || keptRuns >= MAX_KEPT_RUNS)) ||
       // A shard runs on, or `merge` would count too few unknown runs.
       (shard.of === 1 && isHopeless(tally, total, subject.tests.length, maxUnknown)),
     onCase(counted, soFar) {
@@ -183,9 +198,10 @@ async function runTests<Details>(
       if (outcome.kind !== 'judged') return;
       // A known hang must not keep the other seeds from showing something new.
       if (outcome.isHung && status === 'invalid' && index >= required) hungTests.add(testCase.test);
-      if (outcome.folder !== undefined && ++keptRuns === MAX_KEPT_RUNS && total === Infinity)
+      if (outcome.folder !== undefined && ++keptRuns === MAX_KEPT_RUNS && limits.total === Infinity)
         hooks.listener.onNote(`stopping early, because ${formatWithCommas(keptRuns)} runs have not passed`);
-      if (index >= required) nextSeed = testCase.seed + 1;
+      if (index >= required) nextSeed = Math.max(nextSeed, testCase.seed + 1);
+      suite?.add(testCase, outcome);
       for (const note of outcome.holdNotes ?? []) holdNotes?.addNote(note);
       carryOver.add(counted);
       hooks.onRun({ ...counted, outcome }, soFar);
@@ -205,6 +221,7 @@ async function runTests<Details>(
       command: subject.spec.command,
       folder: relative(settings.out, subject.folder),
       ...(total < Infinity && { total }),
+      ...(suite && { searched: suite.searched }),
       notes: hooks.notes(),
       holdNotes: holdNotes?.lines ?? [],
       optionError: tally.seeds === 0 ? undefined : holdNotes?.ineffectiveOptionError,
@@ -226,7 +243,7 @@ async function runTests<Details>(
 }
 
 function startOf(
-  { spec, name, folder, sources }: TestSubject,
+  { spec, name, folder, sources, suite }: TestSubject,
   settings: TestCampaignSettings,
 ): CampaignStart {
   const { seed, shard, resume, from } = settings;
@@ -236,6 +253,12 @@ function startOf(
     ),
     ...(sources !== undefined && { 'the source code': sources }),
     ...(shard && { 'the shard': shardName(shard) }),
+    // The journal has outcomes by the index of their case, and these decide the cases of a suite.
+    ...(suite && {
+      'the list of tests': String(crc32(JSON.stringify(suite.tests))),
+      '--seeds': String(settings.seeds),
+      '--for': String(patienceOf(settings.for)),
+    }),
   };
   const start = findStart({
     command: spec.command,

@@ -1,7 +1,8 @@
 /** The findings in the report of `exec` or `go-test`, as their text, JSON and test cases list them. */
 import { signatureOf } from '../../judge/findings/finding.ts';
+import { selectionText } from '../../run/runners/suite/suite.ts';
 import { groupKey, type FailureGroup } from '../report/failures.ts';
-import { unitOf, type CampaignReport } from '../report/report.ts';
+import type { CampaignReport } from '../report/report.ts';
 
 export interface TestFinding extends FailureGroup {
   readonly isKnown: boolean;
@@ -15,6 +16,8 @@ export interface ListedFinding {
   readonly seeds: readonly number[];
   readonly output: string;
   readonly repeat: string;
+  /** The same text for all findings with one cause. */
+  readonly sharedCause: string | undefined;
 }
 
 const firstSeedOf = ({ failures }: FailureGroup): number => failures[0]?.seed ?? 0;
@@ -39,9 +42,22 @@ export function uniqueBySignature<Group extends FailureGroup>(groups: readonly G
   return groups.filter((group) => !seen.has(signatureOf(group)) && seen.add(signatureOf(group)));
 }
 
+/** Divides findings into those of each proven cause. A finding without one stays alone. */
+export function byCause<Item>(
+  items: readonly Item[],
+  groupOf: (item: Item) => FailureGroup,
+): readonly (readonly Item[])[] {
+  const lists = new Map<string | Item, readonly Item[]>();
+  for (const item of items) {
+    const key = groupOf(item).cause ?? item;
+    lists.set(key, [...(lists.get(key) ?? []), item]);
+  }
+  return [...lists.values()];
+}
+
 /** In ascending order. */
 export function seedsOf({ failures }: FailureGroup): readonly number[] {
-  return failures.map(({ seed }) => seed).sort((a, b) => a - b);
+  return [...new Set(failures.map(({ seed }) => seed))].sort((a, b) => a - b);
 }
 
 export function findingText({ summary, place }: Pick<FailureGroup, 'summary' | 'place'>): string {
@@ -56,6 +72,7 @@ export function listedFindings(report: CampaignReport): readonly ListedFinding[]
     seeds: seedsOf(group),
     output: group.failures[0]!.output!,
     repeat: group.repeat!,
+    sharedCause: group.cause,
   }));
 }
 
@@ -64,6 +81,6 @@ export function firstUnknownText(report: CampaignReport): string | undefined {
   const [group] = report.unknowns.toSorted((a, b) => firstSeedOf(a) - firstSeedOf(b));
   return (
     group &&
-    `seed ${firstSeedOf(group)}${unitOf(report) === 'run' ? ` of ${group.test}` : ''}: ${group.summary}`
+    `seed ${firstSeedOf(group)}${report.tests?.command === 'go-test' ? ` of ${group.test}` : selectionText(group.failures[0]?.selection)}: ${group.summary}`
   );
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { elideMiddle } from '../../../platform/text/text.ts';
 import type { TestCase } from '../../run/command/engine.ts';
-import { lastLines } from '../../run/command/output-file.ts';
+import { excerptOf } from '../../run/command/excerpt.ts';
 import type { TestSubject } from '../../run/command/test-subject.ts';
 import type { CampaignResults } from '../campaign.ts';
 import type { FailureGroup } from '../report/failures.ts';
@@ -19,7 +19,6 @@ type TestFields = Pick<
   'maxUnknown' | 'first' | 'interrupted' | 'jobs' | 'elapsed' | 'tests' | 'earlier'
 >;
 
-/** Each finding gets what a reader needs to see and repeat its first seed, even without the seed's folder. */
 export function buildTestReport(
   { spec, name, host, folder }: TestSubject,
   results: CampaignResults,
@@ -31,11 +30,14 @@ export function buildTestReport(
       .replace(/[^\w.-]/g, '-')
       .replace(/^[^A-Za-z0-9]+/, '') || spec.command;
   const report = buildReport(results, { ...PLAN_FIELDS, plan, file: name, host, ...fields });
-  const withExample = (group: FailureGroup): FailureGroup => {
-    const { seed, output } = group.failures[0]!;
-    const lines = output !== undefined && existsSync(output) ? lastLines(output, EXCERPT_LINES) : [];
-    const excerpt = lines.map((line) => elideMiddle(line, MAX_EXCERPT_WIDTH));
-    return { ...group, repeat: rerunCommand({ test: group.test ?? '', seed }), excerpt };
-  };
-  return { ...report, failures: report.failures.map(withExample), known: report.known?.map(withExample) };
+  const complete = (group: FailureGroup): FailureGroup => withExample(group, rerunCommand);
+  return { ...report, failures: report.failures.map(complete), known: report.known?.map(complete) };
+}
+
+/** Gives a finding what a reader needs to see and repeat its first seed, even without the seed's folder. */
+export function withExample(group: FailureGroup, rerunCommand: (testCase: TestCase) => string): FailureGroup {
+  const { seed, selection, output } = group.failures[0]!;
+  const lines = output !== undefined && existsSync(output) ? excerptOf(output, group, EXCERPT_LINES) : [];
+  const excerpt = lines.map((line) => elideMiddle(line, MAX_EXCERPT_WIDTH));
+  return { ...group, repeat: rerunCommand({ test: group.test ?? '', seed, selection }), excerpt };
 }

@@ -4,6 +4,7 @@ import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest, TestSubject } from '../../run/command/test-subject.ts';
 import type { CaseStrategy } from '../campaign.ts';
 import type { CarryOver, CaseCodec } from '../folder/carry-over.ts';
+import { selectionSchema } from '../report/searched-tests.ts';
 import { belongsToShard, placeInCampaign, type Shard } from '../shards/shard.ts';
 
 export interface TestStrategy extends CaseStrategy<TestCase, JudgedTest> {
@@ -12,13 +13,20 @@ export interface TestStrategy extends CaseStrategy<TestCase, JudgedTest> {
   readonly total: number;
 }
 
-interface SeedRange {
+export interface SeedRange {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly shard: Shard;
 }
 
-const testCaseSchema = z.object({ test: z.string(), seed: z.int().min(0) });
+const testCaseSchema = z.object({
+  test: z.string(),
+  seed: z.int().min(0),
+  selection: selectionSchema.optional(),
+});
+
+export const seedsOfShard = ({ seeds, shard }: Omit<SeedRange, 'firstSeed'>): number =>
+  Math.max(0, Math.ceil((seeds - placeInCampaign(shard, 0)) / shard.of));
 
 /** Shards divide the seeds, so that each runs every test. The cases of earlier findings come first, and run only once. */
 export function everyTestWithEverySeed(
@@ -36,7 +44,7 @@ export function everyTestWithEverySeed(
     }
   }
   const cases = listCases();
-  const ownSeeds = Math.max(0, Math.ceil((seeds - placeInCampaign(shard, 0)) / shard.of));
+  const ownSeeds = seedsOfShard({ seeds, shard });
   const repeated = allReruns.filter(
     ({ seed }) => seed >= firstSeed && seed - firstSeed < seeds && belongsToShard(shard, seed - firstSeed),
   );
@@ -47,11 +55,16 @@ export function everyTestWithEverySeed(
   };
 }
 
-export function testCaseCodec({ spec, tests }: TestSubject): CaseCodec<TestCase> {
+export function testCaseCodec({ spec, tests, suite }: TestSubject): CaseCodec<TestCase> {
+  const names = new Set(
+    suite?.tests.flatMap((test) => [test, ...(test.parts ?? [])].map(({ name }) => name)),
+  );
   return {
-    save: (testCase) => testCase,
+    save: ({ test, seed, selection }) => ({ test, seed, ...(selection && { selection }) }),
     restore(saved) {
       const testCase = testCaseSchema.safeParse(saved).data;
+      const { only, skip = [] } = testCase?.selection ?? {};
+      if (![only ?? skip].flat().every((name) => names.has(name))) return undefined;
       if (testCase === undefined || tests.includes(testCase.test)) return testCase;
       // The only test of a command is named after its program, and a new build may have another name.
       return spec.command === 'exec' && tests.length === 1 ? { ...testCase, test: tests[0]! } : undefined;

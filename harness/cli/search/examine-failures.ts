@@ -13,8 +13,8 @@ export interface FailedSeed {
   readonly shrinks: boolean;
 }
 
-/** No run starts after this many ms. */
-const BUDGET_MS = 60_000;
+/** No run starts after this many ms for one failure, or after that many for all. */
+const [BUDGET_MS, TOTAL_BUDGET_MS] = [60_000, 150_000];
 const LOG_EVERY_MS = 10_000;
 
 /** Returns the results by folder. The first failure becomes the latest run in `out`. */
@@ -23,13 +23,13 @@ export async function examineFailures(
   out: string,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, ExaminedFailure>> {
-  const deadline = performance.now() + BUDGET_MS;
+  const deadline = performance.now() + TOTAL_BUDGET_MS;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const examined = new Map<string, ExaminedFailure>();
   if (failures[0] !== undefined) updateLatestLink(resolve(out), resolve(failures[0].folder));
   for (const { folder, name, shrinks } of failures) {
     if (examined.has(folder)) continue;
-    const budget = deadline - performance.now();
+    const budget = Math.min(BUDGET_MS, deadline - performance.now());
     const onProgress = (holds: number, runs: number): void =>
       status.show(() => shrinkProgressText(name, holds, runs));
     examined.set(

@@ -1,28 +1,36 @@
-/** The engine of `faultline exec`: its only test is a command. It keeps the folder of each seed that does not pass. */
+/** The engine of `faultline exec`: it runs a command, or a part of its tests. It keeps the folder of each seed that does not pass. */
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE, compareRuns, dropStackImages, type Comparison } from '../../../tracer/index.ts';
 import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
-import type { Engine, SeedRun } from './engine.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { Engine, RunEffort, SeedRun, TestCase } from './engine.ts';
+import { failsOnlyInIsolation } from './isolation-check.ts';
 import { hadSettings, keepSeed, type SavedCommand } from './saved-command.ts';
 import { ShownSeeds } from './shown-seeds.ts';
 import type { HoldDropReason } from './sound-run.ts';
 import {
   createTracedRuns,
   type SeedSettings,
+  type TracedRun,
   type TracedRunOptions,
   type TracedRuns,
 } from './traced-runs.ts';
 import { folderSeries } from '../../store/seed-folders.ts';
 import { buildTests, needsBuildStep } from '../runners/build/build-tests.ts';
 import { withTestReport } from '../runners/runners.ts';
+import { builtSuite, selectTests, suiteOf, type Selection, type Suite } from '../runners/suite/suite.ts';
 import { digestOfSources } from './sources.ts';
+
+/** Of a test's name in that of a folder. */
+const MAX_NAME_LENGTH = 60;
 
 export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
   readonly hash: string;
   readonly inputs: InputDigests;
+  readonly effort: RunEffort;
   /** The file with the command's output. Absent for a seed that passed. */
   readonly output?: string;
   /** The comparison with an earlier failure of this seed. */
@@ -43,58 +51,120 @@ export function commandFolder(argv: readonly string[], resultsFolder: string): s
   return join(resultsFolder, 'exec', `${basename(argv[0]!)}-${id}`);
 }
 
-export type PreparedCommand = Pick<SavedCommand, 'argv' | 'builtBy' | 'sources'>;
+type BuiltCommand = Pick<SavedCommand, 'argv' | 'builtBy' | 'sources'>;
 
-/** Builds the tests into `parent` if the command has a build step, and returns what each seed runs. */
+export interface PreparedCommand extends BuiltCommand {
+  /** Looking for the suite may read the whole program, so it is done only on demand. */
+  suite(): Suite | undefined;
+}
+
+/** Builds the tests into `parent` if the command has a build step. */
 export async function prepareCommand(
   argv: readonly string[],
   parent: string,
   signal: AbortSignal,
   cwd = process.cwd(),
 ): Promise<PreparedCommand> {
+  let suite: Suite | undefined;
   if (!needsBuildStep(argv)) {
     const reporting = withTestReport(argv);
-    return reporting === argv ? { argv } : { argv: reporting, builtBy: argv };
+    const command = reporting === argv ? { argv } : { argv: reporting, builtBy: argv };
+    return { ...command, suite: () => (suite ??= suiteOf(reporting, cwd)) };
   }
   const sources = digestOfSources(cwd);
-  return { argv: await buildTests(argv, join(parent, 'build'), signal, cwd), builtBy: argv, sources };
+  const build = await buildTests(argv, join(parent, 'build'), signal, cwd);
+  return {
+    argv: build.argv,
+    builtBy: argv,
+    sources,
+    suite: () => (suite ??= builtSuite(build, cwd)),
+  };
+}
+
+/** Returns what a seed runs. Throws `SetupError` if the command cannot run such a part of its tests. */
+export function selectedCommand({ suite, ...command }: PreparedCommand, selection: Selection): BuiltCommand {
+  if (selection.only === undefined && selection.skip === undefined) return command;
+  return { ...command, argv: selectTests(suite(), selection), builtBy: command.builtBy ?? command.argv };
+}
+
+/** Returns the settings of a run with the selection of a case, which lies within that of the user. */
+export function withSelection<Settings extends Selection>(
+  settings: Settings,
+  selection: Selection | undefined,
+): Settings {
+  if (selection === undefined) return settings;
+  const { only, skip } = selection;
+  return { ...settings, only, skip: skip && [...(settings.skip ?? []), ...skip] };
 }
 
 export function commandEngine(
-  command: PreparedCommand,
-  settings: SeedSettings,
+  prepared: PreparedCommand,
+  commonSettings: SeedSettings,
   { parent, onOutput }: Pick<TracedRunOptions, 'parent' | 'onOutput'>,
 ): CommandEngine {
-  const { argv } = command;
-  const runs = createTracedRuns(settings, { parent, onOutput, dumps: true });
+  const name = basename(selectedCommand(prepared, commonSettings).argv[0]!);
+  const runs = createTracedRuns(commonSettings, { parent, onOutput, dumps: true });
   const shownSeeds = new ShownSeeds();
-  return {
-    runs,
-    tests: [basename(argv[0]!)],
-    run: ({ test, seed }, signal) =>
-      runs.run(argv, seed, signal, (traced) => {
-        const { virtualMs, steps, hash, folder, holds, holdDropReason } = traced;
-        const first = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
-        const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
-        const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
-        const outcome = determineCommandOutcome(traced, settings.timeout, settings.failOnCrash === true);
-        const run = {
-          test,
-          seed,
-          ...outcome,
-          virtualMs,
-          steps,
-          hash,
-          inputs: inputDigestsOf(folder),
-          ...(comparisonWithEarlier && { comparisonWithEarlier }),
-          holds: holds?.count ?? 0,
-          ...(holdDropReason && { holdsDropped: holdDropReason }),
-        };
-        if (run.status === 'passed') return run;
-        if (!shownSeeds.admit(run)) dropStackImages(folder);
-        const saved = { ...command, cwd: process.cwd(), seed, settings };
-        return { ...run, output: join(keepSeed(folder, first, saved, runs.surroundings).path, OUTPUT_FILE) };
-      }),
-    close: runs.close,
-  };
+  const judge = (traced: TracedRun): CommandOutcome =>
+    determineCommandOutcome(traced, commonSettings.timeout, commonSettings.failOnCrash === true);
+
+  function runCase(testCase: TestCase, signal: AbortSignal): Promise<CommandRun> {
+    const { test, seed, selection, limit, confirmed, measuresActivity } = testCase;
+    const settings = withSelection(commonSettings, selection);
+    const command = selectedCommand(prepared, settings);
+    const cpuLimit = limit?.cpuMs;
+    const runControl = (offset: number) =>
+      runs.run(command.argv, seed + offset, signal, (run) => ({ ...judge(run), cpuMs: run.cpuMs }), {
+        cpuLimit,
+        role: 'control',
+      });
+
+    async function finish(traced: TracedRun): Promise<CommandRun> {
+      const { virtualMs, steps, cpuMs, activity, hash, folder, holds, holdDropReason } = traced;
+      const first = join(parent, seedFolderName(seed, settings));
+      const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
+      const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
+      const outcome = judge(traced);
+      const isCut = traced.end.kind === 'unsupported' && traced.end.isCut === true;
+      const needsOthers =
+        confirmed !== undefined &&
+        outcome.status === 'failed' &&
+        (await failsOnlyInIsolation(outcome, confirmed, runControl));
+      const unconfirmed = needsOthers ? outcome.findings.map(signatureOf) : undefined;
+      const run = {
+        test,
+        seed,
+        ...(selection && { selection }),
+        ...outcome,
+        virtualMs,
+        hash,
+        inputs: inputDigestsOf(folder),
+        steps,
+        effort: { cpuMs, activity, isCut, unconfirmed },
+        ...(comparisonWithEarlier && { comparisonWithEarlier }),
+        holds: holds?.count ?? 0,
+        ...(holdDropReason && { holdsDropped: holdDropReason }),
+      };
+      if (needsOthers || (isCut && limit?.isFinal === false))
+        return { ...run, status: 'skipped', findings: [] };
+      if (run.status === 'passed' || (run.status === 'skipped' && selection !== undefined)) return run;
+      if (!shownSeeds.admit(run)) dropStackImages(folder);
+      const saved = { ...command, cwd: process.cwd(), seed, settings };
+      return { ...run, output: join(keepSeed(folder, first, saved, runs.surroundings).path, OUTPUT_FILE) };
+    }
+
+    return runs.run(command.argv, seed, signal, finish, {
+      cpuLimit,
+      measuresActivity,
+      role: selection && 'part',
+    });
+  }
+
+  return { runs, tests: [name], run: runCase, close: runs.close };
+}
+
+function seedFolderName(seed: number, { only, skip, holdsFrom }: SeedSettings): string {
+  const part =
+    only?.replaceAll(/\W+/g, '-').slice(-MAX_NAME_LENGTH).replaceAll(/^-|-$/g, '') ?? (skip && 'part');
+  return ['seed', String(seed), part, holdsFrom && 'listed'].filter(Boolean).join('-');
 }

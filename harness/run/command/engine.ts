@@ -1,10 +1,29 @@
 /** The interface between the seed loop and a way of running tests. */
 import type { Finding } from '../../judge/findings/finding.ts';
+import type { Selection } from '../runners/suite/suite.ts';
+import type { Activity } from '../runners/suite/test-selector.ts';
 
 export interface TestCase {
   /** A top-level Go test, or the name of a command. */
   readonly test: string;
   readonly seed: number;
+  /** This field and the following are for the search of a suite. */
+  readonly selection?: Selection | undefined;
+  /** A run that reaches the limit is unknown if it `isFinal`, and otherwise does not count. */
+  readonly limit?: { readonly cpuMs: number; readonly isFinal: boolean };
+  /** Set while the selection may need the other tests: the signatures that the whole command has shown. */
+  readonly confirmed?: readonly string[];
+  readonly measuresActivity?: boolean;
+}
+
+/** What the search of a suite learns from a run, besides its verdict. */
+export interface RunEffort {
+  readonly cpuMs: number;
+  readonly activity?: Activity | undefined;
+  /** Whether the run reached its limit of CPU time. */
+  readonly isCut: boolean;
+  /** The signatures of a failure that does not count, because the selection may need the other tests. */
+  readonly unconfirmed?: readonly string[] | undefined;
 }
 
 export interface SeedFinding extends Finding {
@@ -12,7 +31,7 @@ export interface SeedFinding extends Finding {
   readonly place?: string;
 }
 
-export interface SeedRun extends TestCase {
+export interface SeedRun extends Pick<TestCase, 'test' | 'seed' | 'selection'> {
   /** `hung` is a failure in which the test used up its CPU time without blocking. */
   readonly status: 'passed' | 'failed' | 'hung' | 'unknown' | 'skipped';
   /** A failed run has at least one. An unknown run has those that it showed before it ended. */

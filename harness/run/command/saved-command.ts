@@ -44,6 +44,8 @@ const savedCommandSchema = z.object({
     holdsIn: z.array(z.string()).readonly().exactOptional(),
     holdsFrom: z.string().exactOptional(),
     failOnCrash: z.boolean().exactOptional(),
+    only: z.string().optional(),
+    skip: z.array(z.string()).readonly().optional(),
     branches: z
       .array(z.object({ at: z.number(), seed: z.int() }))
       .readonly()

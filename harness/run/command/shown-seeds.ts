@@ -5,9 +5,9 @@ import type { SeedRun } from './engine.ts';
 export class ShownSeeds {
   readonly #lowestSeeds = new Map<string, number>();
 
-  /** Call for each seed that did not pass. Returns whether it is the lowest so far of its status or of a finding. */
-  admit({ seed, status, findings }: SeedRun): boolean {
-    const keys = [status, ...findings.map(signatureOf)];
+  /** Call for each seed that did not pass. Returns whether it is the lowest so far of its status or of a finding, in its test. */
+  admit({ seed, status, findings, selection }: SeedRun): boolean {
+    const keys = [status, ...findings.map(signatureOf)].map((key) => `${key}\n${selection?.only}`);
     const lowered = keys.filter((key) => seed < (this.#lowestSeeds.get(key) ?? Infinity));
     for (const key of lowered) this.#lowestSeeds.set(key, seed);
     return lowered.length > 0;

@@ -8,11 +8,12 @@ import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
+import { listSuite } from './list-suite.ts';
 import type { SeedFiles } from './seed-files.ts';
 import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
 import type { TracedRunOptions } from './traced-runs.ts';
 
-export type CommandDetails = Omit<CommandRun, 'inputs'>;
+export type CommandDetails = Omit<CommandRun, 'inputs' | 'effort'>;
 
 export type CommandSubject = TestSubject<CommandDetails> & { readonly files: SeedFiles };
 
@@ -25,10 +26,15 @@ export interface OpenOptions {
   readonly onNote: (line: string) => void;
 }
 
+interface CommandOptions extends OpenOptions, Pick<TracedRunOptions, 'onOutput'> {
+  /** Whether to list the tests, if the command is a suite. */
+  readonly splits?: boolean;
+}
+
 /** Builds the tests if the command has a build step. Rejects with `BuildError` or `HoldSettingsError`. */
 export async function openCommand(
   spec: Extract<TestSpec, { command: 'exec' }>,
-  { out, signal, onNote, onOutput }: OpenOptions & Pick<TracedRunOptions, 'onOutput'>,
+  { out, signal, onNote, onOutput, splits }: CommandOptions,
 ): Promise<CommandSubject> {
   const { argv, settings } = spec;
   const parent = commandFolder(argv, out);
@@ -36,6 +42,13 @@ export async function openCommand(
   if (needsBuildStep(argv)) onNote('building once, outside the seeds');
   const command = await prepareCommand(argv, parent, signal);
   const engine = commandEngine(command, settings, { parent, onOutput });
+  const found = splits === true ? command.suite() : undefined;
+  const suite =
+    found &&
+    (await listSuite(found, settings.skip ?? [], engine.runs, signal).catch(async (error: unknown) => {
+      await engine.close();
+      throw error;
+    }));
   const { notes } = engine.runs;
   const newInputs = createNewInputFilter();
   return {
@@ -44,12 +57,14 @@ export async function openCommand(
     name: argv.map(shellWord).join(' '),
     host: 'lockstep',
     tests: engine.tests,
+    suite,
     folder: parent,
     holdNotes: notes,
     files: engine.runs.files,
     run: (testCase, runSignal) =>
-      outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, ...run }) => ({
+      outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, effort, ...run }) => ({
         details: run,
+        effort,
         inputs: newInputs(inputs),
         holdNotes: notes.drain(),
         ...(run.output !== undefined && { output: run.output, folder: dirname(run.output) }),

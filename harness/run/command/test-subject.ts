@@ -1,7 +1,8 @@
 /** What the subjects of `exec` and `go-test` have in common. */
 import { deriveFindingKind } from '../../judge/findings/finding.ts';
 import type { Judged, Outcome, Subject } from '../subject.ts';
-import type { RunSettings, SeedRun, TestCase } from './engine.ts';
+import type { ListedTest } from '../runners/suite/test-selector.ts';
+import type { RunEffort, RunSettings, SeedRun, TestCase } from './engine.ts';
 import type { HoldNote, HoldNotes } from './hold-notes.ts';
 import type { SeedSettings } from './traced-runs.ts';
 
@@ -32,7 +33,17 @@ export interface JudgedTest<Details = unknown> extends Judged {
   /** The file with the output of a run that did not pass. */
   readonly output?: string;
   readonly holdNotes?: readonly HoldNote[];
+  readonly effort?: RunEffort;
   readonly details: Details;
+}
+
+export interface ListedSuite {
+  readonly tests: readonly ListedTest[];
+  /** The CPU time of the listing, if the runner starts slowly. It differs after `--resume`, so it may decide only limits. */
+  readonly listingMs: number;
+  readonly startsSlowly?: true | undefined;
+  /** Whether the runner can leave out tests. */
+  readonly canSkip: boolean;
 }
 
 export interface TestSubject<Details = unknown> extends Subject<TestCase, JudgedTest<Details>> {
@@ -41,6 +52,8 @@ export interface TestSubject<Details = unknown> extends Subject<TestCase, Judged
   readonly name: string;
   readonly host: 'lockstep' | 'wasm';
   readonly tests: readonly string[];
+  /** Set if the only test is a command that is searched test by test. */
+  readonly suite?: ListedSuite | undefined;
   /** The folder below which runs and campaigns are stored. */
   readonly folder: string;
   /** A digest of the sources, if the subject has compiled them. */
@@ -54,7 +67,9 @@ export interface TestSubject<Details = unknown> extends Subject<TestCase, Judged
 export async function outcomeOfTest<Run extends SeedRun, Details>(
   running: Promise<Run>,
   signal: AbortSignal,
-  describe: (run: Run) => Pick<JudgedTest<Details>, 'details' | 'output' | 'folder' | 'holdNotes' | 'inputs'>,
+  describe: (
+    run: Run,
+  ) => Pick<JudgedTest<Details>, 'details' | 'output' | 'folder' | 'holdNotes' | 'inputs' | 'effort'>,
 ): Promise<Outcome<JudgedTest<Details>>> {
   let run: Run;
   try {

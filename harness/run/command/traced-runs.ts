@@ -14,6 +14,7 @@ import { recordCommandSurroundings, type CommandSurroundings } from '../plan/san
 import { makeFolder } from '../../store/make-folder.ts';
 import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import { testContextWriter } from '../runners/read-reports.ts';
+import type { Selection } from '../runners/suite/suite.ts';
 import { hasCommandPassed } from './command-findings.ts';
 import type { RunSettings } from './engine.ts';
 import { HoldNotes } from './hold-notes.ts';
@@ -24,7 +25,7 @@ import { SeedFiles } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
-export interface SeedSettings extends RunSettings, Pick<CommandOptions, 'branches'> {
+export interface SeedSettings extends RunSettings, Selection, Pick<CommandOptions, 'branches'> {
   /** Whether a crash in the output fails a command that exits with 0. */
   readonly failOnCrash?: boolean;
   /** Whether the seeds work on the real files. Runs with other holds, and those of a recording, never do. */
@@ -63,7 +64,15 @@ type SingleRunFunction = (
 ) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
-type RunVariation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
+type RunVariation = Pick<
+  CommandOptions,
+  'branches' | 'coverage' | 'timeout' | 'tools' | 'cpuLimit' | 'measuresActivity'
+>;
+
+interface SeedOptions extends Pick<RunVariation, 'cpuLimit' | 'measuresActivity'> {
+  /** The changes of a `part` of the command are never applied to the user's files. A `control` adds no notes either. */
+  readonly role?: 'part' | 'control' | undefined;
+}
 
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
@@ -77,6 +86,7 @@ export interface TracedRuns {
     seed: number,
     signal: AbortSignal | undefined,
     use: RunCallback<T>,
+    options?: SeedOptions,
   ): Promise<T>;
   /** Runs a seed once with other holds, and without showing its output. */
   runWithHolds<T>(
@@ -148,6 +158,8 @@ export function createTracedRuns(
         signal?.throwIfAborted();
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
+        // The further runs of a seed check its failure, and one that is cut short would seem to refute it.
+        if (summary.end.kind !== 'unsupported') variation &&= { ...variation, cpuLimit: undefined };
         const run = { ...summary, folder, outputFile };
         saveTestContext(argv, run);
         return { ...run, hasPassed: hasCommandPassed(run, settings.failOnCrash === true) };
@@ -170,23 +182,29 @@ export function createTracedRuns(
         files.save(folder);
       },
     },
-    run: (argv, seed, signal, use) =>
-      withRuns(argv, seed, signal, async (runOnce) => {
-        const first = configured && { ...configured, locates: onOutput !== undefined };
-        let shownRun: Promise<TracedRun> | undefined;
-        const { run, holdDropReason } = await runWithHoldFallback(first, loopRuns, (holds, control) => {
-          const started = runOnce(holds, { isShown: shownRun === undefined, dumps, control });
-          shownRun ??= started;
-          return started;
-        });
-        notes.add([seed, ...argv].join('\0'), run, holdDropReason);
-        if (run.folder !== (await shownRun)?.folder && onOutput !== undefined) {
-          onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
-          followOutput(run.outputFile, onOutput)();
-        }
-        files.addResult(run.folder, seed, run.hasPassed);
-        return use({ ...run, holdDropReason });
-      }),
+    run: (argv, seed, signal, use, { role, ...variation } = {}) =>
+      withRuns(
+        argv,
+        seed,
+        signal,
+        async (runOnce) => {
+          const first = configured && { ...configured, locates: onOutput !== undefined };
+          let shownRun: Promise<TracedRun> | undefined;
+          const { run, holdDropReason } = await runWithHoldFallback(first, loopRuns, (holds, control) => {
+            const started = runOnce(holds, { isShown: shownRun === undefined, dumps, control });
+            shownRun ??= started;
+            return started;
+          });
+          if (role !== 'control') notes.add([seed, ...argv].join('\0'), run, holdDropReason);
+          if (run.folder !== (await shownRun)?.folder && onOutput !== undefined) {
+            onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
+            followOutput(run.outputFile, onOutput)();
+          }
+          if (role === undefined) files.addResult(run.folder, seed, run.hasPassed);
+          return use({ ...run, holdDropReason });
+        },
+        variation,
+      ),
     runWithHolds: (argv, seed, holds, signal, use, variation) =>
       withRuns(
         argv,

@@ -21,6 +21,7 @@ import {
 import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport, type TestsReport } from '../../campaign/report/report.ts';
 import {
+  byCause,
   findingText,
   firstUnknownText,
   seedsOf,
@@ -33,7 +34,7 @@ import { seedList } from '../terminal/campaign/test-lines.ts';
 export function campaignCases(report: CampaignReport, folder: string | undefined): readonly TestCase[] {
   const { file, failures, known = [], tests } = report;
   const suite = tests === undefined ? report.plan : file;
-  const caseOf = (group: FailureGroup, isKnown: boolean): TestCase =>
+  const caseOf = (group: FailureGroup, isKnown: boolean, others: readonly FailureGroup[] = []): TestCase =>
     testCaseForFinding(group, {
       file,
       suite,
@@ -42,12 +43,14 @@ export function campaignCases(report: CampaignReport, folder: string | undefined
       failure: isKnown
         ? NO_FAILURE
         : tests
-          ? summarizeTestFinding(group)
+          ? summarizeTestFinding(group, others)
           : summarizeFailureGroup(group, report),
     });
   if (tests !== undefined)
     return [
-      ...uniqueBySignature(testFindings(report)).map((group) => caseOf(group, group.isKnown)),
+      ...byCause(uniqueBySignature(testFindings(report)), (group) => group).map(([first, ...others]) =>
+        caseOf(first!, first!.isKnown, others),
+      ),
       conclusivenessCase(report, tests),
     ];
   const fresh = failures.filter(({ checker }) => hasVerdict(checker));
@@ -114,9 +117,15 @@ function conclusivenessCase(report: CampaignReport, { command, notes, holdNotes 
   };
 }
 
-function summarizeTestFinding(group: FailureGroup): FailureSummary {
+/** `others` have the same cause. */
+function summarizeTestFinding(group: FailureGroup, others: readonly FailureGroup[]): FailureSummary {
   return {
-    reasons: [findingText(group), `in ${plural(group.count, 'seed')}: ${seedList(seedsOf(group), 10)}`],
+    reasons: [
+      findingText(group),
+      `in ${plural(seedsOf(group).length, 'seed')}: ${seedList(seedsOf(group), 10)}`,
+      ...(group.cause === undefined ? [] : [`caused by ${group.cause}`]),
+      ...others.map((other) => `with the same cause: ${findingText(other)}`),
+    ],
     proof: group.excerpt ?? [],
     commands: group.repeat === undefined ? [] : [group.repeat],
     folder: group.failures[0]?.output,

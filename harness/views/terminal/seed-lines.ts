@@ -13,7 +13,7 @@ import { holdLines, readHolds, stackLines, type HeldThread } from '../../../trac
 import type { ExaminedFailure } from '../../diagnose/replay/confirm.ts';
 import type { ExplainedSeed } from '../../diagnose/cause/explain-seed.ts';
 import { quotedSignature } from '../../judge/findings/finding.ts';
-import { lastLines } from '../../run/command/output-file.ts';
+import { excerptOf } from '../../run/command/excerpt.ts';
 import { shrunkHoldsOf, type StoredSeed } from '../../run/stored-seed.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import { seedCommands } from '../report/run-commands.ts';
@@ -45,7 +45,7 @@ export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): re
       `    signature: ${printableLine(quotedSignature(finding))}`,
     ]),
     ...seedDetailLines(seed),
-    ...lastLines(outputFile, outputLines).map(
+    ...excerptOf(outputFile, findings[0], outputLines).map(
       (line) =>
         `  ${chalk.dim('│')} ${printableLine(elideMiddle(stripVTControlCharacters(line).replaceAll('\t', '    ')))}`,
     ),

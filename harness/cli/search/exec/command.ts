@@ -19,6 +19,15 @@ export function execCommand(): Command {
     limit: 'CPU time for which a thread may run without a system call',
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
   })
+    .addOption(
+      new Option('--only <test>', 'run only this test of a suite, as the summary names it').conflicts('skip'),
+    )
+    .option(
+      '--skip <test>',
+      'leave out this test of a suite; can be repeated',
+      (name, names: string[] = []) => [...names, name],
+    )
+    .option('--no-split', 'run the whole command with each seed, instead of searching test by test')
     .option(
       '--fail-on-crash',
       'fail a seed that prints a panic, an uncaught exception or a sanitizer report, even if it exits with 0',
@@ -42,11 +51,14 @@ exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The 
 network and /tmp, no other network, and no input. Requires Linux on x86-64.
 
 Every seed starts from the same files, in a copy-on-write view. At the end, the changes of the only seed, or else
-of the first that passed, are applied, except to files that have changed meanwhile.
+of the first whole run that passed, are applied, except to files that have changed meanwhile.
 
 Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
 For the first failure, the holds that it needs are named with their functions and lines. "go test" and
 "cargo test" build once, and each seed runs only the tests.
+
+With several seeds, the tests of Go, cargo, GoogleTest, CTest, pytest and "node --test" run one by one, and
+together in every fourth seed. Slow tests, and those without threads or waits, get fewer seeds.
 
 Examples:
   faultline exec --seeds 200 -- ./server.test -test.run Election
@@ -60,8 +72,8 @@ Examples:
   faultline exec --seeds 50 --known known.yaml --reporter junit=junit.xml -- ./server.test
 
 Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 too many seeds were unknown, because the
-command used an unsupported system call or a thread ran longer than --limit without one; 130 interrupted;
-254 invalid arguments or not supported on this machine; 255 internal error.`,
+command used an unsupported system call or a thread ran longer than --limit without one, or a test was too slow
+to finish; 130 interrupted; 254 invalid arguments or not supported on this machine; 255 internal error.`,
     )
     .action(async (argv: string[], options: ExecOptions) => {
       const { exec } = await import('./exec.ts');

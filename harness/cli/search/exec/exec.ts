@@ -1,7 +1,10 @@
 /** Implements `faultline exec`. */
 import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
-import { listedFindings } from '../../../campaign/tests/test-findings.ts';
+import { examplesOf, groupByCause, withCauses } from '../../../campaign/tests/shared-causes.ts';
+import { withSelection } from '../../../run/command/command-engine.ts';
+import type { TestCase } from '../../../run/command/engine.ts';
+import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { openCommand, whyCannotRun, type CommandSubject } from '../../../run/command/subject.ts';
 import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
 import { testNotes } from '../../../run/command/command-findings.ts';
@@ -17,7 +20,8 @@ import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
 import { applyChanges, type FileOptions } from './apply-changes.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
-import { failedSeedLines, repetitionLines } from '../../../views/terminal/seed-lines.ts';
+import { failedSeedLines } from '../../../views/terminal/seed-lines.ts';
+import { causeListLines, runName } from '../../../views/terminal/campaign/exec-finding-lines.ts';
 import { examineFailures } from '../examine-failures.ts';
 import {
   campaignLines,
@@ -29,7 +33,11 @@ import {
   type SeedResult,
 } from '../../../views/terminal/campaign/exec-lines.ts';
 
-export interface ExecOptions extends SeedOptions, FileOptions {
+/** Further findings only run a second time. */
+const MAX_EXPLAINED_RUNS = 20;
+
+export interface ExecOptions extends SeedOptions, FileOptions, Selection {
+  readonly split?: boolean;
   readonly failOnCrash?: boolean;
 }
 
@@ -45,7 +53,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   const output = humanOutput(options.json);
   let subject: CommandSubject | undefined;
   try {
-    const { failOnCrash, shareFiles } = options;
+    const { failOnCrash, shareFiles, only, skip } = options;
     subject = await openCommand(
       {
         command: 'exec',
@@ -54,11 +62,14 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
           ...runSettingsOf(options),
           ...(failOnCrash && { failOnCrash }),
           ...(shareFiles && { shareFiles }),
+          ...(only !== undefined && { only }),
+          ...(skip && { skip }),
         },
       },
       {
         ...settings,
         signal,
+        splits: isSplit(options, settings),
         onNote: output.line,
         onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
       },
@@ -78,6 +89,14 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   }
 }
 
+/** Seeds that share files or repeat a list of holds depend on all that the command does. */
+function isSplit(
+  { split, only, shareFiles, holdsFrom }: ExecOptions,
+  { seeds }: TestCampaignSettings,
+): boolean {
+  return split !== false && seeds > 1 && only === undefined && shareFiles !== true && holdsFrom === undefined;
+}
+
 interface Context {
   readonly subject: CommandSubject;
   /** The command as the user gave it. */
@@ -93,38 +112,51 @@ async function runAndReport(
   const output = humanOutput(options.json);
   const progress = createTestProgress(stderr, output.line, { unit: 'seed', duration: settings.for });
   const results: SeedResult[] = [];
-  const rerunCommand = ({ seed }: { readonly seed: number }): string =>
-    formatExecCommand(argv, seed, options);
+  const seeds = new Set<number>();
+  const rerunCommand = ({ seed, selection }: TestCase): string =>
+    formatExecCommand(argv, seed, withSelection(options, selection));
   const campaign = await runTestCampaign(subject, settings, {
     signal,
     listener: progress,
     rerunCommand,
     notes: () => [...crashNotes(results), ...skipNotes(results), ...testNotes(argv, results)],
     onRun({ outcome: { details: run }, status }, { tally }) {
-      results.push({ ...run, result: status });
+      // A night has millions of runs of single tests, and the report has counted them.
+      if (run.selection === undefined || run.output !== undefined || run.ignoredCrash !== undefined)
+        results.push({ ...run, result: status });
+      seeds.add(run.seed);
       const isListed =
         (status === 'invalid' || status === 'unknown') && tally.invalid + tally.unknown <= MAX_LISTED_SEEDS;
-      if (isListed && !settings.isSingleSeed) progress.onNote(`seed ${run.seed}: ${elideMiddle(run.reason)}`);
+      if (isListed && !settings.isSingleSeed) progress.onNote(`${runName(run)}: ${elideMiddle(run.reason)}`);
     },
   }).finally(progress.clear);
   const { report } = campaign;
   results.sort((a, b) => a.seed - b.seed);
-  output.lines((settings.isSingleSeed ? perSeedLines : campaignLines)(results, report));
-  const [first] = decisiveSeeds(results, report);
-  const examples = listedFindings(report).flatMap(({ known, output }) =>
-    known ? [] : results.filter((run) => run.output === output),
+  output.lines(
+    settings.isSingleSeed ? perSeedLines(results, report) : campaignLines(results, report, seeds.size),
   );
-  const failedSeeds = [...new Set([...(first ? [first] : []), ...examples])].map((run) => ({
+  const examples = examplesOf(report, results);
+  const shown =
+    examples.length > 0
+      ? [...new Set(examples.map(({ runs }) => runs[0]!))]
+      : decisiveSeeds(results, report).slice(0, 1);
+  const failedSeeds = shown.map((run, index) => ({
     folder: dirname(run.output!),
-    name: `seed ${run.seed}`,
-    shrinks: run === first && !settings.isSingleSeed && options.shrink === true,
+    name: runName(run),
+    shrinks: index < MAX_EXPLAINED_RUNS && !settings.isSingleSeed && options.shrink === true,
   }));
   const examined = await examineFailures(failedSeeds, options.out, signal);
-  if (first !== undefined)
-    output.lines(failedSeedLines(first, examined.get(failedSeeds[0]!.folder)!, rerunCommand(first), options));
-  for (const { folder, name } of failedSeeds.slice(1))
-    output.lines(repetitionLines(examined.get(folder)!, name));
+  const examinedOf = (run: SeedResult) => examined.get(dirname(run.output!))!;
+  const linesOf = (run: SeedResult) => failedSeedLines(run, examinedOf(run), rerunCommand(run), options);
+  const causes =
+    examples.length > 0
+      ? groupByCause(examples, (run) => examinedOf(run).cause)
+      : shown.map((run) => ({ name: undefined, findings: [], run }));
+  output.lines(settings.isSingleSeed ? shown.flatMap(linesOf) : causeListLines(causes, linesOf));
   output.lines(report.tests!.holdNotes);
-  if (options.json === true) stdout.json(execJson(argv, campaign, results, examined, rerunCommand));
-  return finishTestCampaign(campaign, subject, settings, options);
+  const explained = { ...campaign, report: withCauses(report, examples, causes, rerunCommand) };
+  campaign.saveReport(explained.report);
+  if (options.json === true)
+    stdout.json(execJson(argv, explained, { results, seeds: seeds.size, examined }, rerunCommand));
+  return finishTestCampaign(explained, subject, settings, options);
 }

@@ -1,3 +1,4 @@
+import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { formatRerunCommand } from '../../options/seed-options.ts';
 import type { FileOptions } from './apply-changes.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
@@ -6,10 +7,14 @@ import { EXEC_DEFAULTS } from './defaults.ts';
 export function formatExecCommand(
   argv: readonly string[],
   seed: number,
-  options: Parameters<typeof formatRerunCommand>[2] & FileOptions & { readonly failOnCrash?: boolean },
+  options: Parameters<typeof formatRerunCommand>[2] &
+    FileOptions &
+    Selection & { readonly failOnCrash?: boolean },
 ): string {
   const head = [
     'exec',
+    ...(options.only === undefined ? [] : ['--only', options.only]),
+    ...(options.skip ?? []).flatMap((name) => ['--skip', name]),
     ...(options.failOnCrash === true ? ['--fail-on-crash'] : []),
     ...(options.discardChanges === true ? ['--discard-changes'] : []),
     ...(options.shareFiles === true ? ['--share-files'] : []),

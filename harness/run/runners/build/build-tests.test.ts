@@ -38,7 +38,8 @@ function write(files: Record<string, string>): void {
   }
 }
 
-const build = (...argv: string[]) => buildTests(argv, results, new AbortController().signal);
+const build = async (...argv: string[]) =>
+  (await buildTests(argv, results, new AbortController().signal)).argv;
 const run = ([shell, script]: readonly string[]) => execa(shell!, [script!], { reject: false, all: true });
 
 function textOfResults(): string {

@@ -21,6 +21,12 @@ const BUILD_TOOLS = [GO_BUILD, CARGO_BUILD, NEXTEST_BUILD];
 /** Names a program of the package that its tests may start. */
 const HELPER_VARIABLE = /^(?:CARGO|NEXTEST)_BIN_EXE_/;
 
+export interface TestBuild {
+  /** The command that runs the programs. */
+  readonly argv: readonly string[];
+  readonly programs: readonly TestProgram[];
+}
+
 export const needsBuildStep = (argv: readonly string[]): boolean => parseBuildCommand(argv) !== undefined;
 
 /**
@@ -32,7 +38,7 @@ export async function buildTests(
   folder: string,
   signal: AbortSignal,
   cwd = process.cwd(),
-): Promise<readonly string[]> {
+): Promise<TestBuild> {
   const command = parseBuildCommand(argv)!;
   return recordBuild(command, { cwd, signal }, (finished) => {
     const found = command.tool.testPrograms(finished);
@@ -62,7 +68,7 @@ export async function buildTests(
       throw new BuildError(`cannot store the build: ${(error as Error).message}${hint}`, { cause: error });
     }
     removeUnusedBuilds(resolve(folder));
-    return ['sh', join(build, SCRIPT_FILE)];
+    return { argv: ['sh', join(build, SCRIPT_FILE)], programs };
   });
 }
 

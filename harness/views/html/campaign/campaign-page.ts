@@ -3,6 +3,7 @@ import { parseStartTime } from '../../../campaign/folder/find-campaigns.ts';
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
+import { byCause } from '../../../campaign/tests/test-findings.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import {
   callout,
@@ -26,6 +27,7 @@ import { coverageSection, coverageGrowthChart, neverReachedSection } from './cov
 import { findingSection, seedList, whyChartId } from './finding-section.ts';
 import { listCampaignFindings, groupByCause, listRecordedRuns, type CampaignFinding } from './findings.ts';
 import { causeSection, earlierSection, overviewSection } from './overview-sections.ts';
+import { searchedSection } from './searched-section.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
 import { firstStoredSeed, testFindingSection } from './test-finding-section.ts';
 
@@ -65,12 +67,15 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
     sections: [
       overviewSection(report, groups, findings.slice(MAX_SECTIONS)),
       earlierSection(report),
-      ...groups.flatMap((group, index) => [
-        causeSection(group, index),
-        ...group.findings.map((finding) =>
-          (tests === undefined ? findingSection : testFindingSection)(finding, campaign, links),
-        ),
-      ]),
+      ...(tests === undefined
+        ? groups.flatMap((group, index) => [
+            causeSection(group, index),
+            ...group.findings.map((finding) => findingSection(finding, campaign, links)),
+          ])
+        : byCause(detailed, ({ group }) => group).map(([finding, ...others]) =>
+            testFindingSection(finding!, campaign, links, others),
+          )),
+      searchedSection(report),
       reasonsSection(
         { id: 'errors', title: 'Seeds without a verdict', label: 'Errors' },
         errors,

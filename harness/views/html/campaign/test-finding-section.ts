@@ -23,6 +23,8 @@ export function testFindingSection(
   finding: CampaignFinding,
   campaign: StoredCampaign,
   links: Links,
+  /** The other findings with the same cause. */
+  others: readonly CampaignFinding[],
 ): Section {
   const { id, signature, group, status } = finding;
   const { report } = campaign;
@@ -34,8 +36,15 @@ export function testFindingSection(
   const body = [
     markup`<p>${badge(status)} ${share} · first seed ${failures[0]?.seed}${page && [' · ', link(page, `Open the run of seed ${stored.seed}`)]}</p>`,
     callout(status.tone, undefined, [truncateText(findingText(group))]),
+    others.length > 0 && [
+      markup`<h3>Other failures from ${group.cause}</h3>`,
+      others.map((other) => [
+        markup`<p id="${other.id}">${truncateText(findingText(other.group))}</p>`,
+        copyableText(quotedSignature(other.group), 'For --known'),
+      ]),
+    ],
     excerpt.length > 0 && [
-      markup`<h3>The end of its output</h3>`,
+      markup`<h3>From its output</h3>`,
       codeBlock(excerpt.map((line) => printableProgramLine(stripVTControlCharacters(line)))),
     ],
     details.length > 0 && collapsible('The stacks and holds of this run', codeBlock(details)),

@@ -5,6 +5,7 @@ import { inconclusiveReason, verdictOf } from '../../../campaign/report/campaign
 import type { FailureGroup } from '../../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
 import {
+  byCause,
   findingText,
   firstUnknownText,
   seedsOf,
@@ -16,6 +17,7 @@ import type { ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
 import { formatPathArgument } from '../../../store/follow-up-commands.ts';
 import { explanationLines, repetitionLines } from '../seed-lines.ts';
 import { earlierLines } from './earlier-lines.ts';
+import { searchedLines } from './searched-lines.ts';
 
 const SHOWN_SEEDS = 8;
 
@@ -37,9 +39,10 @@ export function caveatLines(report: CampaignReport, notes = report.tests?.notes 
   const [unit, firstUnknown, reason] = [unitOf(report), firstUnknownText(report), inconclusiveReason(report)];
   const isSingle = report.tests?.total === 1;
   return [
+    ...searchedLines(report.tests?.searched),
     ...testFindings(report)
       .filter(({ isKnown }) => isKnown)
-      .map((group) => chalk.dim(`known, in ${plural(group.count, 'seed')}: ${signatureOf(group)}`)),
+      .map((group) => chalk.dim(`known, in ${plural(seedsOf(group).length, 'seed')}: ${signatureOf(group)}`)),
     ...earlierLines(report),
     ...notes,
     ...(firstUnknown === undefined || isSingle
@@ -66,7 +69,7 @@ export function findingGroupLines(
   const isExplainable =
     first?.folder !== undefined && (examined === undefined || examined.repeats === 'exactly');
   return [
-    `${chalk.red('✗')} ${chalk.bold(name)} failed with ${plural(group.count, 'seed')}: ${seedList(seedsOf(group))}`,
+    `${chalk.red('✗')} ${chalk.bold(name)} failed with ${plural(seedsOf(group).length, 'seed')}: ${seedList(seedsOf(group))}`,
     `    ${findingText(group)}`,
     `    signature: ${quotedSignature(group)}`,
     ...details.map((line) => `    ${line}`),
@@ -101,11 +104,18 @@ export function verdictLine(report: CampaignReport): string {
 export function mergedTestLines(report: CampaignReport): readonly string[] {
   const { notes = [], holdNotes = [] } = report.tests ?? {};
   return [
-    ...testFindings(report).flatMap((group) =>
-      group.isKnown
-        ? []
-        : findingGroupLines(group, undefined, report.tests?.command === 'exec' ? 'the command' : undefined),
-    ),
+    ...byCause(
+      testFindings(report).filter(({ isKnown }) => !isKnown),
+      (group) => group,
+    ).flatMap(([first, ...others]) => {
+      const name =
+        report.tests?.command === 'exec' ? (first!.failures[0]?.selection?.only ?? 'the command') : undefined;
+      const more = others.flatMap((other) => [
+        `    also from ${other.cause}: ${findingText(other)}`,
+        `    signature: ${quotedSignature(other)}`,
+      ]);
+      return findingGroupLines(first!, undefined, name).toSpliced(-1, 0, ...more);
+    }),
     ...caveatLines(report, [...notes, ...holdNotes]),
     verdictLine(report),
   ];

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import type { Cause } from '../../store/cause.ts';
+import { groupByCause } from './shared-causes.ts';
+
+const frame = (name: string) => ({ function: name, file: 'shop.c', line: name.length, address: 'shop+0x1' });
+
+/** `caller` reads and then writes through accessors, and another thread writes in between. */
+function raceIn(name: string, caller: string): Cause {
+  const step = (actor: string, action: string, isSwapped: boolean) => ({
+    actor,
+    action,
+    isSwapped,
+    stack: [action, caller, name].map(frame),
+  });
+  const steps = [
+    step('thread 2', 'read', false),
+    step('thread 3', 'write', true),
+    step('thread 2', 'write', true),
+  ];
+  return {
+    kind: 'race',
+    signature: `test: ${name}`,
+    steps,
+    proof: { runs: 1, failed: 1, failedWithChange: 0 },
+  };
+}
+
+test.each([
+  ['the same race are one finding', ['take', 'take'], [2]],
+  ['different races through the same accessors stay apart', ['take', 'refill'], [1, 1]],
+  ['no proven cause stay apart', [undefined, undefined], [1, 1]],
+])('two failures with %s', (_, callers, sizes) => {
+  const examples = callers.map((caller, index) => {
+    const finding = { checker: 'test', kind: `Test${index}`, summary: '', count: 1, failures: [] };
+    return {
+      finding,
+      runs: [{ findings: [finding], cause: caller === undefined ? undefined : raceIn(finding.kind, caller) }],
+    };
+  });
+  expect(groupByCause(examples, ({ cause }) => cause).map(({ findings }) => findings.length)).toEqual(sizes);
+});

@@ -1,0 +1,130 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import type { TestCase } from '../../run/command/engine.ts';
+import type { JudgedTest } from '../../run/command/test-subject.ts';
+import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
+import { runCampaign } from '../campaign.ts';
+import { mergedSearches, whySuiteInconclusive } from '../report/searched-tests.ts';
+import { WHOLE_CAMPAIGN } from '../shards/shard.ts';
+import { SuiteStrategy } from './suite-strategy.ts';
+
+/** A test behaves as its name says. */
+const COSTS: Readonly<Record<string, number>> = { slow: 10_000, endless: Infinity };
+const listed = (name: string): ListedTest => ({
+  name,
+  isQuiet: () => name.split('+').every((part) => part.startsWith('quiet')),
+  ...(name.includes('+') && { parts: name.split('+').map(listed) }),
+});
+
+function outcomeOf(
+  names: readonly string[],
+  { selection: { only, skip } = {}, limit }: TestCase,
+): JudgedTest {
+  const running = only === undefined ? names.filter((name) => !skip?.includes(name)) : [only];
+  const cpuMs = Math.min(
+    limit!.cpuMs,
+    running.reduce((sum, name) => sum + (COSTS[name] ?? 100), 0),
+  );
+  const isCut = cpuMs === limit!.cpuMs;
+  const unconfirmed = only === 'dependent' ? ['test: dependent'] : undefined;
+  const isSkipped = unconfirmed !== undefined || (isCut && !limit!.isFinal);
+  const activity = { threads: 0, processes: 1, waits: 0, cpus: 1 };
+  return {
+    ...{ kind: 'judged', findings: [], undecided: [], virtual: 0, details: undefined },
+    verdict: isCut || isSkipped || running.includes('unsupported') ? 'unknown' : 'valid',
+    ...(isSkipped && { isSkipped }),
+    effort: { cpuMs, activity, isCut, unconfirmed },
+  };
+}
+
+async function search(
+  names: readonly string[],
+  { seeds = 100, jobs = 1, shard = WHOLE_CAMPAIGN, reruns = [] as TestCase[] } = {},
+) {
+  const suite = { tests: names.map(listed), listingMs: 0, canSkip: true };
+  const strategy = new SuiteStrategy(
+    'suite',
+    suite,
+    { firstSeed: 1, seeds, shard, duration: Infinity },
+    reruns,
+    () => undefined,
+  );
+  const cases: TestCase[] = [];
+  const run = async (testCase: TestCase): Promise<JudgedTest> => {
+    if (testCase.seed % 3 === 1) await setImmediate();
+    return outcomeOf(names, testCase);
+  };
+  await runCampaign<TestCase, JudgedTest>({
+    ...{ subject: { run }, strategy, jobs, duration: Infinity, signal: new AbortController().signal },
+    knownSignatures: new Set(),
+    describe: ({ testCase }) => testCase,
+    onCase({ testCase, outcome }) {
+      cases.push(testCase);
+      strategy.add(testCase, outcome as JudgedTest);
+    },
+  });
+  const rows = strategy.searched;
+  const counts = Object.fromEntries(
+    rows.map(({ only, skip, seeds }) => [only ?? (skip ? 'rest' : 'whole'), seeds]),
+  );
+  return { cases, rows, counts, problem: whySuiteInconclusive(rows) };
+}
+
+test('a test with threads gets every seed, a quiet one two, and the whole suite every fourth', async () => {
+  const { counts, problem } = await search(['busy', 'quiet']);
+  expect([counts, problem]).toEqual([{ busy: 100, quiet: 2, whole: 25 }, undefined]);
+});
+
+test('a file is divided into its tests only if it is not quiet', async () => {
+  expect((await search(['busy+quiet1', 'quiet2+quiet3'])).counts).toEqual({
+    busy: 100,
+    quiet1: 2,
+    'quiet2+quiet3': 2,
+    whole: 25,
+  });
+});
+
+test('a slow test runs to its end only after the others have had their seeds', async () => {
+  const { cases, counts, problem } = await search(['slow', 'busy', 'quiet'], { seeds: 10 });
+  expect([counts, problem]).toEqual([{ slow: 1, busy: 10, quiet: 2, rest: 3, whole: 1 }, undefined]);
+  expect(cases.findIndex(({ limit }) => limit!.isFinal)).toBe(cases.length - 2);
+});
+
+test.each([
+  ['endless', /^endless did not end/],
+  ['unsupported', /^unsupported was unknown in 4 of 4 seeds/],
+])('a suite with an %s test has no verdict, although the others are searched', async (name, reason) => {
+  const { counts, problem } = await search([name, 'busy']);
+  expect([counts['busy'], problem]).toEqual([100, expect.stringMatching(reason)]);
+});
+
+test('the whole suite gets every seed if a test cannot run alone', async () => {
+  expect((await search(['busy', 'dependent'])).counts).toEqual({ busy: 100, dependent: 0, whole: 100 });
+});
+
+test('a search without a number of seeds ends if nothing is left to run', async () => {
+  expect((await search(['endless', 'quiet'], { seeds: Infinity })).problem).toMatch(/^endless/);
+});
+
+test('the cases are the same with any number of jobs', async () => {
+  const names = ['slow', 'busy+quiet', 'dependent'];
+  expect((await search(names, { jobs: 7 })).cases).toEqual((await search(names)).cases);
+});
+
+test('the case of an earlier finding runs first and only once', async () => {
+  const rerun = { test: 'suite', seed: 5, selection: { only: 'busy' } };
+  const { cases, counts } = await search(['busy', 'quiet'], { reruns: [rerun] });
+  expect([cases[0], counts['busy']]).toMatchObject([rerun, 100]);
+});
+
+test('the shards of a search give a test each seed once', async () => {
+  const shards = await Promise.all(
+    [1, 2].map((index) => search(['busy', 'quiet'], { shard: { index, of: 2 } })),
+  );
+  const seeds = shards.flatMap(({ cases }) =>
+    cases.flatMap(({ seed, selection }) => (selection?.only === 'busy' ? seed : [])),
+  );
+  expect([new Set(seeds).size, mergedSearches(shards.flatMap(({ rows }) => rows))[0]!.seeds]).toEqual([
+    100, 100,
+  ]);
+});

@@ -1,0 +1,226 @@
+/**
+ * Chooses the cases of `exec` for a suite. In each *round*, the tests whose budgets allow it run alone with the round's
+ * seed, and some rounds also run the tests together. Cases are chosen in *batches*, each from the outcomes of all
+ * earlier ones, so the same outcomes give the same cases with any number of jobs.
+ */
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { TestCase } from '../../run/command/engine.ts';
+import type { JudgedTest, ListedSuite } from '../../run/command/test-subject.ts';
+import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
+import type { SearchedTest } from '../report/searched-tests.ts';
+import { placeInCampaign } from '../shards/shard.ts';
+import { TestBudget } from './test-budget.ts';
+import { seedsOfShard, type SeedRange, type TestStrategy } from './test-strategy.ts';
+
+/** A run is postponed after this many ms of CPU time, and given up after that many. */
+const [SHORT_LIMIT, LONG_LIMIT] = [3000, 120_000];
+/** The limits are higher by this many times the expected cost. */
+const LIMIT_FACTOR = 3;
+/** The tests run together in one of this many rounds, or in each if too few run alone. */
+const TOGETHER_INTERVAL = 4;
+/** How many tests run alone in an average round if their runner starts slowly. */
+const MAX_SLOW_STARTS = 8;
+/** Batches double in length up to this many rounds. */
+const MAX_BATCH_ROUNDS = 128;
+/** Postponed runs wait for this round, or until the others have cost `patienceOf`. */
+const LONG_RUNS_ROUND = 32;
+/** What a test is expected to add to the first run of the whole command. */
+const TYPICAL_TEST_MS = 10;
+const MAX_CONFIRMED_SIGNATURES = 200;
+
+interface SuiteRange extends SeedRange {
+  /** The campaign's time limit, in ms. */
+  readonly duration: number;
+}
+
+/** The CPU time after which postponed runs get their turn. A short campaign must leave time for them. */
+export const patienceOf = (duration = Infinity): number => Math.min(LONG_LIMIT, duration / 4);
+
+const keyOf = ({ seed, selection }: TestCase): string =>
+  JSON.stringify([seed, selection?.only, selection?.skip]);
+
+export class SuiteStrategy implements TestStrategy {
+  readonly required: number;
+  readonly total = Infinity;
+  readonly #command: string;
+  readonly #suite: ListedSuite;
+  readonly #range: SuiteRange;
+  readonly #onSlow: (name: string) => void;
+  /** The cases of earlier findings, which do not run a second time. */
+  readonly #reruns: ReadonlySet<string>;
+  readonly #whole: TestBudget;
+  /** The runs without the slow tests, by the list of those. */
+  readonly #rests = new Map<string, TestBudget>();
+  readonly #owners = new WeakMap<TestCase, TestBudget>();
+  readonly #confirmed = new Set<string>();
+  readonly #batches: Iterator<readonly TestCase[], undefined>;
+  /** The cheapest run that has passed shows what an interpreter needs to start. */
+  #cheapestRun: number | undefined;
+  readonly #startCost = (): number => (this.#suite.startsSlowly ? (this.#cheapestRun ?? 0) : 0);
+  #tests: readonly TestBudget[];
+  /** The rest of the batch, last case first. */
+  #batch: TestCase[] = [];
+
+  constructor(
+    command: string,
+    suite: ListedSuite,
+    range: SuiteRange,
+    reruns: readonly TestCase[],
+    onSlow: (name: string) => void,
+  ) {
+    [this.#command, this.#suite, this.#range, this.#onSlow] = [command, suite, range, onSlow];
+    this.required = reruns.length;
+    this.#reruns = new Set(reruns.map(keyOf));
+    this.#whole = new TestBudget(undefined, this.#startCost);
+    this.#tests = suite.tests.map((test) => this.#budgetOf(test));
+    this.#batches = this.#listBatches(reruns);
+  }
+
+  awaitsOutcomes(): boolean {
+    return this.#batch.length === 0;
+  }
+
+  caseAt(): TestCase | undefined {
+    while (this.#batch.length === 0) {
+      const { value } = this.#batches.next();
+      if (value === undefined) return undefined;
+      this.#batch = value.toReversed();
+    }
+    return this.#batch.pop();
+  }
+
+  /** Call for each case, in order. */
+  add(testCase: TestCase, outcome: JudgedTest): void {
+    const budget = this.#owners.get(testCase);
+    if (budget === undefined) return;
+    if (testCase.limit?.isFinal === true) budget.postponed = undefined;
+    if (outcome.verdict === 'valid')
+      this.#cheapestRun = Math.min(this.#cheapestRun ?? Infinity, outcome.effort!.cpuMs);
+    const before = budget.search;
+    budget.add(testCase, outcome);
+    if (before !== 'slow' && budget.search === 'slow' && budget.test && !budget.test.parts)
+      this.#onSlow(budget.test.name);
+    for (const signature of budget === this.#whole ? outcome.findings.map(signatureOf) : []) {
+      if (this.#confirmed.has(signature) || this.#confirmed.size === MAX_CONFIRMED_SIGNATURES) continue;
+      this.#confirmed.add(signature);
+      for (const other of this.#all) other.confirm(this.#confirmed);
+    }
+  }
+
+  get searched(): readonly SearchedTest[] {
+    return this.#all.map(({ row }) => row);
+  }
+
+  get #all(): readonly TestBudget[] {
+    return [...this.#tests, ...this.#rests.values(), this.#whole];
+  }
+
+  *#listBatches(reruns: readonly TestCase[]): Generator<readonly TestCase[], undefined> {
+    const rounds = seedsOfShard(this.#range);
+    yield reruns.map((rerun) => this.#rerunOf(rerun));
+    if (rounds === 0) return;
+    yield this.#choose(this.#whole, 0);
+    for (let round = 0; round < rounds;) {
+      const end = Math.min(rounds, round + Math.max(1, Math.min(round, MAX_BATCH_ROUNDS)));
+      const batch: TestCase[] = [];
+      const intervals = [...this.#testIntervals(), ...(round === 0 ? [] : this.#togetherIntervals())];
+      for (; round < end; round++)
+        for (const [budget, interval] of intervals)
+          if (interval < Infinity && round - budget.lastRound >= interval)
+            batch.push(...this.#choose(budget, round));
+      yield batch;
+      yield this.#divideFiles().flatMap((part) => this.#choose(part, end - 1));
+      const cpuMs = this.searched.reduce((sum, row) => sum + row.cpuMs, 0);
+      const isEarly = round < Math.min(rounds, LONG_RUNS_ROUND) && cpuMs < patienceOf(this.#range.duration);
+      if (isEarly && this.#tests.some(({ postponed }) => postponed)) continue;
+      yield this.#longRuns([...this.#tests, ...this.#rests.values()]);
+      // The whole command would not get past such a test either.
+      if (this.#tests.every(({ search }) => search !== 'unfinished')) yield this.#longRuns([this.#whole]);
+      if (
+        [...this.#testIntervals(), ...this.#togetherIntervals()].every(
+          ([, interval]) => interval === Infinity,
+        )
+      )
+        return;
+    }
+  }
+
+  #testIntervals(): readonly (readonly [TestBudget, number])[] {
+    const least = this.#leastTestInterval;
+    return this.#tests.map((test) => [test, Math.max(least, test.interval())]);
+  }
+
+  get #leastTestInterval(): number {
+    const starts = this.#suite.startsSlowly ? this.#tests.filter(({ isActive }) => isActive).length : 0;
+    return Math.ceil(starts / MAX_SLOW_STARTS);
+  }
+
+  /** If some tests are slow, the others run together without them, and the whole command only as often as the slowest. */
+  #togetherIntervals(): readonly (readonly [TestBudget, number])[] {
+    const tests = this.#tests;
+    const slow = tests.filter(({ search }) => search === 'slow' || search === 'unfinished');
+    const isOnlySearch =
+      tests.some(({ search }) => search === 'needs others') || tests.every(({ isActive }) => !isActive);
+    const least = isOnlySearch || this.#leastTestInterval > 1 ? 1 : TOGETHER_INTERVAL;
+    const whole = [this.#whole, least * this.#whole.interval(slow.length || tests.length)] as const;
+    if (slow.length === 0 || tests.length - slow.length < 2 || !this.#suite.canSkip) return [whole];
+    const skip = slow.map(({ test }) => test!.name);
+    const rest = this.#rests.get(skip.join('\n')) ?? new TestBudget({ skip }, this.#startCost);
+    this.#rests.set(skip.join('\n'), rest);
+    return [whole, [rest, least * rest.interval(tests.length)]];
+  }
+
+  /** Replaces the files that are not quiet by their tests, and returns those. */
+  #divideFiles(): readonly TestBudget[] {
+    const before = new Set(this.#tests);
+    this.#tests = this.#tests.flatMap(
+      (budget) =>
+        (budget.isActive ? budget.test?.parts?.map((part) => this.#budgetOf(part)) : undefined) ?? budget,
+    );
+    return this.#tests.filter((budget) => !before.has(budget));
+  }
+
+  #longRuns(budgets: readonly TestBudget[]): readonly TestCase[] {
+    return budgets.flatMap((budget) =>
+      budget.postponed ? this.#caseOf(budget, budget.postponed.seed, LONG_LIMIT) : [],
+    );
+  }
+
+  #rerunOf({ seed, selection }: TestCase): TestCase {
+    const own = this.#all.find((budget) => JSON.stringify(budget.selection) === JSON.stringify(selection));
+    return this.#caseOf(own ?? new TestBudget(selection, this.#startCost), seed, LONG_LIMIT);
+  }
+
+  #choose(budget: TestBudget, round: number): readonly TestCase[] {
+    const { firstSeed, shard } = this.#range;
+    const testCase = this.#caseOf(budget, firstSeed + placeInCampaign(shard, round), SHORT_LIMIT);
+    budget.lastRound = round;
+    budget.chosen++;
+    return this.#reruns.has(keyOf(testCase)) ? [] : [testCase];
+  }
+
+  #caseOf(budget: TestBudget, seed: number, limit: number): TestCase {
+    const { selection, test } = budget;
+    const included = test ? [] : this.#tests.filter((other) => !selection?.skip?.includes(other.test!.name));
+    const expectedCost = included.reduce((sum, { meanCost }) => sum + meanCost + TYPICAL_TEST_MS, 0);
+    const testCase = {
+      test: this.#command,
+      seed,
+      limit: {
+        cpuMs: Math.ceil(
+          limit + LIMIT_FACTOR * (this.#suite.listingMs + Math.max(expectedCost, budget.meanCost)),
+        ),
+        isFinal: limit === LONG_LIMIT,
+      },
+      ...(selection && { selection }),
+      ...(selection && !budget.isIndependent && { confirmed: [...this.#confirmed] }),
+      ...(test && !budget.isActive && { measuresActivity: true }),
+    };
+    this.#owners.set(testCase, budget);
+    return testCase;
+  }
+
+  #budgetOf(test: ListedTest): TestBudget {
+    return new TestBudget({ only: test.name }, this.#startCost, test);
+  }
+}

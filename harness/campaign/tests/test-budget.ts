@@ -1,0 +1,100 @@
+/**
+ * What the search of a suite knows about one test, or about the tests together, and how many seeds that earns it. Costs
+ * are in ms of CPU time, because a step of the tracer can take microseconds or seconds.
+ */
+import type { TestCase } from '../../run/command/engine.ts';
+import type { JudgedTest } from '../../run/command/test-subject.ts';
+import type { Selection } from '../../run/runners/suite/suite.ts';
+import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
+import type { SearchedTest } from '../report/searched-tests.ts';
+
+/** What a test may cost per seed of the campaign. One that costs n times as much gets every nth seed. */
+const MS_PER_SEED = 400;
+/** A first run may pay for a new tracer or for the sites of a library, so this much of a test's total is free. */
+const WARM_UP_MS = 1000;
+/** The seeds of a quiet test, and of one that is always skipped or unknown. A test may skip itself on one processor. */
+const [QUIET_SEEDS, FRUITLESS_SEEDS] = [2, 4];
+
+export class TestBudget {
+  readonly selection: Selection | undefined;
+  readonly test: ListedTest | undefined;
+  /** A case that has reached the short limit, and has not run again. */
+  postponed: TestCase | undefined;
+  /** The round of the last case that was chosen, and the number of chosen cases. */
+  lastRound = -Infinity;
+  chosen = 0;
+  #isActive = false;
+  /** The signatures with which the selection has failed in every seed, and which the whole command has not shown. */
+  #unconfirmed: readonly string[] = [];
+  #unfinishedSeed: number | undefined;
+  readonly #counts = { seeds: 0, failed: 0, unknown: 0, skipped: 0, cpuMs: 0 };
+  #cost = 0;
+  readonly #startCost: () => number;
+
+  /** `startCost` returns what the runner needs to start, which is not held against the test. */
+  constructor(selection: Selection | undefined, startCost: () => number, test?: ListedTest) {
+    [this.selection, this.#startCost, this.test] = [selection, startCost, test];
+  }
+
+  /** Whether a run has started a thread or waited for an event. */
+  get isActive(): boolean {
+    return this.#isActive;
+  }
+
+  /** Whether a run has shown that the selection works without the other tests. */
+  get isIndependent(): boolean {
+    return this.#counts.seeds > this.#counts.unknown;
+  }
+
+  get meanCost(): number {
+    return Math.max(0, (this.#cost - WARM_UP_MS) / Math.max(1, this.#counts.seeds) - this.#startCost());
+  }
+
+  get search(): SearchedTest['search'] {
+    const { seeds, skipped } = this.#counts;
+    if (this.#unfinishedSeed !== undefined) return 'unfinished';
+    if (this.#unconfirmed.length > 0 && !this.isIndependent) return 'needs others';
+    if (seeds === 0) return this.postponed ? 'slow' : skipped > 0 ? 'skipped' : 'not run';
+    if (this.test === undefined) return 'full';
+    return this.meanCost > MS_PER_SEED ? 'slow' : this.#isActive ? 'full' : 'quiet';
+  }
+
+  /** Every how many rounds the test runs, if it has the budget of `tests` tests. Infinite while it gets no seeds. */
+  interval(tests = 1): number {
+    const { search, chosen } = this;
+    if (this.postponed && this.#counts.seeds === 0) return Infinity;
+    if (search === 'unfinished' || search === 'needs others') return Infinity;
+    if (!this.isIndependent) return chosen < FRUITLESS_SEEDS ? 1 : Infinity;
+    if (this.test !== undefined && !this.#isActive && chosen >= QUIET_SEEDS) return Infinity;
+    return Math.max(1, Math.ceil(this.meanCost / (tests * MS_PER_SEED)));
+  }
+
+  /** `signatures` are those of the whole command. A test that fails in the same way there may run alone again. */
+  confirm(signatures: ReadonlySet<string>): void {
+    this.#unconfirmed = this.#unconfirmed.filter((signature) => !signatures.has(signature));
+  }
+
+  add(testCase: TestCase, { verdict, isSkipped, effort }: JudgedTest): void {
+    const { cpuMs = 0, activity, isCut, unconfirmed } = effort ?? {};
+    const counts = this.#counts;
+    counts.cpuMs += cpuMs;
+    if (!isSkipped || isCut) this.#cost += cpuMs;
+    this.#isActive ||= isCut === true || verdict === 'invalid' || (verdict === 'unknown' && !isSkipped);
+    this.#isActive ||= activity !== undefined && this.test?.isQuiet(activity) === false;
+    if (isCut && isSkipped) this.postponed ??= testCase;
+    else if (unconfirmed) this.#unconfirmed = unconfirmed;
+    else if (isSkipped) counts.skipped++;
+    else {
+      if (isCut) this.#unfinishedSeed ??= testCase.seed;
+      counts.seeds++;
+      if (verdict !== 'valid') counts[verdict === 'invalid' ? 'failed' : 'unknown']++;
+    }
+  }
+
+  get row(): SearchedTest {
+    const { seeds, failed, unknown, cpuMs } = this.#counts;
+    const tests = this.test && (this.test.parts?.length ?? 1);
+    const unfinishedSeed = this.#unfinishedSeed ?? this.postponed?.seed;
+    return { ...this.selection, tests, search: this.search, seeds, failed, unknown, cpuMs, unfinishedSeed };
+  }
+}

@@ -1,0 +1,94 @@
+/** The search of a suite, test by test. In the fixture, `TestClose` needs `TestOpen`, and one race breaks two other tests. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
+import type { SearchedTest } from '../../../campaign/report/searched-tests.ts';
+import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
+import { faultlineIn } from '../../testing/in-process.ts';
+
+const GO_TEST = ['--', 'go', 'test', '-vet=off'];
+
+function copyShop(): string {
+  const cwd = mkdtempSync(join(tmpdir(), 'faultline-suite-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  cpSync(join(import.meta.dirname, 'fixtures', 'shop'), cwd, { recursive: true });
+  return cwd;
+}
+
+const searchesOf = (json: string): object =>
+  Object.fromEntries(JSON.parse(json).tests.map(({ only = 'all', search }: SearchedTest) => [only, search]));
+
+describe.runIf((await lockstepAvailability()).available)('exec on a suite', { tags: ['deep'] }, () => {
+  test.runIf(isInstalled('go'))(
+    'passes a test that needs its predecessor, and applies the files of a whole run',
+    async () => {
+      const cwd = copyShop();
+      const { stdout, exitCode } = await faultlineIn(
+        cwd,
+        'exec',
+        '--seeds',
+        '2',
+        '--no-holds',
+        '--skip',
+        'TestCrowd',
+        '--json',
+        ...GO_TEST,
+      );
+      expect(searchesOf(stdout)).toEqual({
+        TestOpen: 'quiet',
+        TestClose: 'needs others',
+        TestPair: 'full',
+        all: 'full',
+      });
+      expect([exitCode, readFileSync(join(cwd, 'state'), 'utf8')]).toEqual([0, 'closed']);
+    },
+  );
+
+  test.runIf(isInstalled('go'))(
+    'prints a command that repeats the failure of a test that ran alone',
+    async () => {
+      const cwd = copyShop();
+      const command = [...GO_TEST, '-run', 'Close|Pair'];
+      const found = await faultlineIn(cwd, 'exec', '--seeds', '2', '--no-holds', '--no-shrink', ...command);
+      expect(found.stdout).toMatch(/to reproduce: .* exec --only TestClose --seed 1 --no-holds -- go/);
+      const again = await faultlineIn(
+        cwd,
+        'exec',
+        '--only',
+        'TestClose',
+        '--seed',
+        '1',
+        '--no-holds',
+        ...command,
+      );
+      expect(again.stdout).toMatch(/the shop is not open[^]*the same [\d,]+ steps/);
+      expect([found.exitCode, again.stdout.includes('TestPair')]).toEqual([1, false]);
+    },
+  );
+
+  test('tells the tests of Node.js that wait from those that do not', async () => {
+    const cwd = copyShop();
+    const source = `import { describe, it } from 'node:test';
+      it('adds 1 + 1', () => {});
+      describe('timers', () => { it('waits', (_, done) => void setTimeout(done, 5)); });`;
+    writeFileSync(join(cwd, 'a.test.mjs'), source);
+    const { stdout } = await faultlineIn(
+      cwd,
+      'exec',
+      '--seeds',
+      '2',
+      '--no-holds',
+      '--json',
+      '--',
+      'node',
+      '--test',
+    );
+    expect(searchesOf(stdout)).toEqual({
+      'a.test.mjs:adds 1 + 1': 'quiet',
+      'a.test.mjs:waits': 'full',
+      all: 'full',
+    });
+  });
+});

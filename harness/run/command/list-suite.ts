@@ -1,0 +1,44 @@
+/** Lists the tests of a command, so that a campaign can search them one by one. */
+import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { outputLines, readRunFile } from '../runners/read-reports.ts';
+import { listTests, type Suite } from '../runners/suite/suite.ts';
+import type { ListedTest, Listing } from '../runners/suite/test-selector.ts';
+import type { ListedSuite } from './test-subject.ts';
+import type { TracedRun, TracedRuns } from './traced-runs.ts';
+
+const LISTING_OPTIONS = { cpuLimit: 30_000, measuresActivity: true };
+/** All shards must get the same list. */
+const LISTING_SEED = 0;
+
+/** Returns undefined for fewer than two tests. Throws `SetupError` if `skip` has the name of none. */
+export async function listSuite(
+  suite: Suite,
+  skip: readonly string[],
+  runs: TracedRuns,
+  signal: AbortSignal,
+): Promise<ListedSuite | undefined> {
+  let listingMs = LISTING_OPTIONS.cpuLimit;
+  const read = (run: TracedRun): Listing => {
+    const hasExited = run.end.kind === 'exited';
+    listingMs = Math.min(listingMs, run.cpuMs);
+    const lines = Array.from(outputLines(run), ({ text }) => text);
+    const report = readRunFile(run.folder, TEST_REPORT_FILE) ?? '';
+    return { hasPassed: run.hasPassed, hasExited, lines, report, activity: run.activity! };
+  };
+  const all = await listTests(suite, (argv) =>
+    runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, LISTING_OPTIONS),
+  );
+  const isSkipped = ({ name }: ListedTest): boolean => skip.some((skipped) => isWithin(name, skipped));
+  const divided = all.flatMap((test) => (test.parts?.some(isSkipped) === true ? test.parts : test));
+  const unknown = skip.find((skipped) => !divided.some(({ name }) => isWithin(name, skipped)));
+  if (unknown !== undefined && all.length > 0)
+    throw new SetupError(`--skip: there is no test ${unknown}; the first test is named ${all[0]!.name}`);
+  const tests = divided.filter((test) => !isSkipped(test));
+  if (tests.flatMap((test) => test.parts ?? test).length < 2) return undefined;
+  const { startsSlowly, except } = suite.selector;
+  return { tests, listingMs: startsSlowly ? listingMs : 0, startsSlowly, canSkip: except !== undefined };
+}
+
+/** The name of a test may start with that of its program or file. */
+const isWithin = (name: string, other: string): boolean => name === other || name.startsWith(`${other}:`);

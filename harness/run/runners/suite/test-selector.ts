@@ -1,0 +1,59 @@
+/** The interface for listing the tests of a runner, and for making it run only some of them. */
+import type { TracerSummary } from '../../../../tracer/index.ts';
+
+export type Activity = NonNullable<TracerSummary['activity']>;
+export type Words = readonly string[];
+
+export interface ListedTest {
+  readonly name: string;
+  /** Returns whether a run of this test alone has started no thread and waited for no event, apart from its runner. */
+  isQuiet(activity: Activity): boolean;
+  /** Set for a file of tests. A runner that starts slowly runs its tests one by one only if the file is not quiet. */
+  readonly parts?: readonly ListedTest[];
+}
+
+export interface Listing {
+  readonly hasPassed: boolean;
+  /** False if the run was ended before it exited. */
+  readonly hasExited: boolean;
+  readonly lines: readonly string[];
+  /** What the run wrote to `TEST_REPORT_FILE`. */
+  readonly report: string;
+  readonly activity: Activity;
+}
+
+/** Runs under the tracer, so that listing changes no file and cannot hang. */
+export type RunListing = (words: Words) => Promise<Listing>;
+
+/** Each function takes the arguments that the user has given the runner, and keeps to the tests that they select. */
+export interface TestSelector {
+  /** Set for an interpreter, whose start costs far more than most tests. */
+  readonly startsSlowly?: true;
+  /** Returns no tests if they cannot be told apart. */
+  list(args: Words, run: RunListing): Promise<readonly ListedTest[]>;
+  only(args: Words, name: string): Words;
+  /** Absent if the runner cannot leave out a test. */
+  readonly except?: ((args: Words, names: Words) => Words) | undefined;
+}
+
+/** Returns a regular expression for exactly these names, in the syntax that Go, CMake and JavaScript share. */
+export const exactPattern = (names: Words): string =>
+  names.map((name) => `^${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`).join('|');
+
+/** Removes an option that is written as `NAME=VALUE` or `NAME VALUE`, and returns its last value. */
+export function takeOption(args: Words, name: RegExp): { value: string | undefined; rest: Words } {
+  const rest: string[] = [];
+  let value: string | undefined;
+  for (let at = 0; at < args.length; at++) {
+    const [option = '', attached] = args[at]!.split(/=(.*)/s);
+    if (name.test(option)) value = attached ?? args[++at];
+    else rest.push(args[at]!);
+  }
+  return { value, rest };
+}
+
+/** Returns a test for the activity of a run, given what the runner causes itself. */
+export const isAtMost =
+  (own: Activity) =>
+  (activity: Activity): boolean =>
+    activity.threads <= own.threads && activity.processes <= own.processes && activity.waits <= own.waits;

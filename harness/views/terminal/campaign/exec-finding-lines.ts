@@ -1,0 +1,69 @@
+/** The findings of `faultline exec`, as text: each cause once, with the failures that it leads to. */
+import chalk from 'chalk';
+import { existsSync } from 'node:fs';
+import { elideMiddle, elidedSummary, plural } from '../../../../platform/text/text.ts';
+import type { FailureGroup } from '../../../campaign/report/failures.ts';
+import type { SharedCause } from '../../../campaign/tests/shared-causes.ts';
+import { findingText, seedsOf } from '../../../campaign/tests/test-findings.ts';
+import { quotedSignature } from '../../../judge/findings/finding.ts';
+import { excerptOf } from '../../../run/command/excerpt.ts';
+import type { CommandDetails } from '../../../run/command/subject.ts';
+import { selectionText } from '../../../run/runners/suite/suite.ts';
+import { seedList } from './test-lines.ts';
+
+const MAX_LISTED = 10;
+const SHOWN_LINES = 15;
+
+export const runName = ({ seed, selection }: CommandDetails): string =>
+  `seed ${seed}${selectionText(selection)}`;
+
+/** `explain` returns what the reruns of a run have shown. */
+export function causeListLines<Run extends CommandDetails>(
+  causes: readonly SharedCause<Run>[],
+  explain: (run: Run) => readonly string[],
+): readonly string[] {
+  const lines = causes.slice(0, MAX_LISTED).flatMap(({ name, findings, run }) => {
+    // The run's explanation is about one of its findings, and must not appear below another.
+    const owner = causes.find((other) => other.run === run && other.name !== undefined);
+    return [
+      '',
+      ...(name === undefined || findings.length === 1
+        ? findingLines(findings, true)
+        : [
+            `${chalk.red('✗')} ${findings.length} failures have one cause, ${name}:`,
+            ...findingLines(findings, true, '  -'),
+          ]),
+      `${runName(run)}: ${run.reason}`,
+      ...(existsSync(run.output!) ? excerptOf(run.output!, findings[0], SHOWN_LINES) : []).map(
+        (line) => `  ${chalk.dim('│')} ${elideMiddle(line.replaceAll('\t', '    '))}`,
+      ),
+      ...(name === undefined && owner !== undefined ? [`output:        ${run.output}`] : explain(run)),
+    ];
+  });
+  return [...lines, ...omissionLines(causes.length)];
+}
+
+export function findingLines(
+  findings: readonly FailureGroup[],
+  listsSeeds: boolean,
+  mark = chalk.red('✗'),
+): readonly string[] {
+  const lines = findings.slice(0, MAX_LISTED).flatMap((finding) => {
+    const seeds = seedsOf(finding);
+    // The message of a crash or a deadlock does not name its test.
+    const tests =
+      finding.checker === 'test'
+        ? []
+        : [...new Set(finding.failures.flatMap(({ selection }) => selection?.only ?? []))];
+    return [
+      `${mark} ${elidedSummary(findingText(finding))}`,
+      ...(tests.length > 0 ? [`    in ${elideMiddle(tests.join(', '))}`] : []),
+      ...(listsSeeds ? [`    ${plural(seeds.length, 'seed')}: ${seedList(seeds)}`] : []),
+      `    signature: ${quotedSignature(finding)}`,
+    ];
+  });
+  return [...lines, ...omissionLines(findings.length)];
+}
+
+const omissionLines = (count: number): readonly string[] =>
+  count > MAX_LISTED ? [`and ${plural(count - MAX_LISTED, 'more finding')}; --json lists all`] : [];
