@@ -27,6 +27,8 @@ const SHORTER = [
   [/--budget \S+/, '--budget 3s'],
   [/--time \d+s\b/, '--time 2s'],
   [/^faultline shrink$/, '$& --budget 3s'],
+  [/--challenge 3\w/, '$& --node-count 5 --time-limit 2 --settle 1'],
+  [/--reach/, '$& --time 3s --jobs 1'],
   // A seed that has started runs to its end, and a finding would be shrunk.
   [/^faultline explore etcd/, '$& --seed 1 --jobs 1 --no-shrink'],
   [/(-n|--times) \d+/, '$1 1'],
