@@ -74,3 +74,7 @@ system:
     put: { do: 'PUT /test/{key}', body: '{value|pad:4000}', ok: 200 }
     get: { do: 'GET /test/{key}', ok: { 200: text | trim, 404: null } }
 checks: [regular-register]
+# A crash, because a power loss can undo an acknowledged write to Garage's metadata, and a finding ends the measurement.
+schedule:
+  - { at: 500ms, for: 1500ms, fault: partition, links: [n1-n2, n1-n3], mode: stall }
+  - { at: 2500ms, for: 500ms, fault: crash, nodes: [n2] }
