@@ -62,6 +62,7 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
       if (thread.isDriver)
         return parkThread(thread, { deadline: world.clock.deadlineAfter(MILLISECOND) }, context);
+      if (world.holds?.holdBeforeCall(thread) === true) return;
       if (isPolling(thread))
         return parkThread(thread, { deadline: world.clock.deadlineAfter(MILLISECOND) }, context);
       if (policy.preempts(thread, calls)) return;

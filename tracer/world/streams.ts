@@ -16,6 +16,8 @@ const STREAM_NAMES = [
   'processors',
   /** Where and for how long threads are held. */
   'holds',
+  /** Which file calls and TCP data are late. */
+  'events',
 ] as const;
 
 export type RandomStreams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;

@@ -69,7 +69,7 @@ export class InProcessCalls implements RecordListener<Process> {
     else if ((kind === 'threadId' || kind === 'processId') && !this.#world.threads.ids.areReal)
       thread.finishSyscall((kind === 'threadId' ? thread : process).id);
     else if (kind === 'write' && budget === BUDGET.step) {
-      const length = thread.execute();
+      const length = this.#sendLate(thread) ?? thread.execute();
       if (length > 0)
         this.onWrite(process, thread.intArg(0), length, hashOfBytes(memory.read(thread.arg(1), length)));
       thread.finishSyscall(length);
@@ -77,6 +77,17 @@ export class InProcessCalls implements RecordListener<Process> {
     if (this.usesDetours && memory.code.countStop(thread.callSite) === STOPS_BEFORE_DETOUR)
       addDetour(thread, this.#world.breakpoints);
     return true;
+  }
+
+  /** Returns the result of a write whose data is late, or follows late data. */
+  #sendLate(thread: Thread): number | undefined {
+    const { holds, network } = this.#world;
+    const socket = holds?.delaysSends === true ? thread.descriptor(0) : undefined;
+    if (socket?.kind !== 'socket') return undefined;
+    const bytes = thread.memory.loadReadablePrefix(thread.arg(1), thread.arg(2));
+    if (bytes.length === 0) return undefined;
+    if (network.lateSends.has(socket)) return network.lateSends.send(socket, bytes);
+    return holds!.sendLate(thread, socket, bytes) ? bytes.length : undefined;
   }
 
   onWrite({ descriptors }: Process, fd: number, length: number, hash: number): void {

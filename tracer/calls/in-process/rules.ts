@@ -45,11 +45,12 @@ export function budgetOfCall(thread: Thread, kind: CallKind, world: World): Budg
   if (descriptor === undefined || descriptor.substitute !== undefined) return budgets[index] as Budget;
   const budget = (budgets[index] = (kind === 'write' ? writeBudget : readBudget)(descriptor, thread, world));
   // Without a network namespace, the tracer must await the delivery before the thread can read the other end.
+  // It must also see each write that may be late.
   if (
     kind === 'write' &&
     descriptor.kind === 'socket' &&
     world.control === undefined &&
-    !world.isolation.network
+    (!world.isolation.network || world.holds?.delaysSends === true)
   )
     budgets[index] = BUDGET.none;
   // The handler must see the first read of a file, to set its access time and to translate a header.

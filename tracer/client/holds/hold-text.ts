@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { plural } from '../../../platform/text/text.ts';
 import { shortName } from '../../binaries/function-names.ts';
 import type { CodeFrame } from '../order/protocol.ts';
+import { isLateEvent, type Hold } from '../settings/holds.ts';
 import { MAX_CONCURRENT_THREADS, type HeldThread } from './hold.ts';
 
 const MAX_SHOWN_LINES = 5;
@@ -10,6 +11,8 @@ const MAX_SHOWN_LINES = 5;
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
 export function holdText(heldThread: HeldThread): string {
   const { hold, thread, lasted } = heldThread;
+  if (isLateEvent(hold.at))
+    return `${lateEventText(hold)}${hold.node === undefined ? '' : ` of ${hold.node}`} was ${formatHoldDuration(lasted)} late`;
   const threadText = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
   return `${threadText} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(heldThread)}${describeConcurrentThreads(heldThread)}`;
 }
@@ -50,7 +53,14 @@ export function unmatchedText(setting: string, names: readonly string[] = []): s
   );
 }
 
-export function formatHoldLocation({ hold: { at }, path, location = {} }: HeldThread): string {
+function lateEventText({ at, binary: name }: Hold): string {
+  if (at === 'file') return `\`${name}\``;
+  return `${at === 'split' ? 'the second part of ' : ''}the data sent on ${name}`;
+}
+
+export function formatHoldLocation({ hold, path, location = {} }: HeldThread): string {
+  const { at } = hold;
+  if (isLateEvent(at)) return `before ${lateEventText(hold)}`;
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;

@@ -22,7 +22,7 @@ export interface ThreadName {
 /** A hold that took place. */
 export interface HeldThread extends ThreadName {
   readonly hold: Hold;
-  /** The path of the executable or library. */
+  /** The path of the executable or library. Empty for a late event. */
   readonly path: string;
   readonly location?: Location | undefined;
   /** The virtual time at which the hold began, in ms. */

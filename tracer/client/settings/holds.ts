@@ -1,13 +1,19 @@
 /** Which threads a run holds. `tracer/client/holds/` implements holds. */
 
+/** A file call, the data of a TCP write, or the second part of that data. */
+export type LateEvent = 'file' | 'send' | 'split';
+
+export const isLateEvent = (at: Hold['at']): at is LateEvent =>
+  at === 'file' || at === 'send' || at === 'split';
+
 /** Identifies a hold without naming a thread, so that it still applies when other holds are removed. */
 export interface Hold {
   /** The node whose thread is held. Absent for a command. */
   readonly node?: string | undefined;
-  /** The id of the executable or library (`Binary.id`). */
+  /** The id of the executable or library (`Binary.id`), or the name of a late event, such as `openat state.tmp`. */
   readonly binary: string;
-  /** The address of the instruction in that file; or the start of a new thread, or the exit of the process. */
-  readonly at: number | 'start' | 'exit';
+  /** The address of the instruction in that file; or the start of a new thread, the exit of the process, or a late event. */
+  readonly at: number | 'start' | 'exit' | LateEvent;
   /** The virtual time from which passes are counted, in ms. */
   readonly from: number;
   /** The number of the pass at which the thread is held, starting at 1. */

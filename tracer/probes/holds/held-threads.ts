@@ -2,7 +2,7 @@
 import { MAX_CONCURRENT_THREADS, type Hold, type ThreadName } from '../../client/holds/hold.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
-import type { Thread, Wait } from '../../world/thread.ts';
+import type { Thread } from '../../world/thread.ts';
 import {
   HeldTimeCounter,
   PROGRAM_LIMITS,
@@ -15,7 +15,8 @@ const MIN_HOLD_NS = 5000;
 
 export interface HeldThreadRecord extends ThreadName {
   readonly hold: Hold;
-  readonly file: LoadedFile;
+  /** Undefined for a late event. */
+  readonly file: LoadedFile | undefined;
   /** In ns. */
   readonly start: number;
   end: number;
@@ -34,9 +35,15 @@ export class HoldBudget {
   }
 }
 
+/** A parked thread, or data that is held back. */
+interface Delay {
+  readonly thread?: Thread;
+  hasten(end: number): void;
+  isPending(): boolean;
+}
+
 interface ActiveHold {
-  readonly thread: Thread;
-  readonly wait: Wait;
+  readonly delay: Delay;
   readonly record: HeldThreadRecord;
   readonly budget: HoldBudget | undefined;
 }
@@ -62,26 +69,28 @@ export class HeldThreads {
     );
   }
 
-  /** Returns undefined if the limits leave no time. */
+  /** Returns undefined if the limits leave no time. With `holdData`, the thread continues, and only its data waits. */
   holdThread(
     thread: Thread,
     hold: Hold,
-    file: LoadedFile,
+    file: LoadedFile | undefined,
     budget: HoldBudget | undefined,
+    holdData?: (end: number) => Delay,
   ): HeldThreadRecord | undefined {
     const { now } = this.#clock;
     if (budget?.isSpent(now) === true) return undefined;
     const left = budget === undefined ? Infinity : PROGRAM_LIMITS.heldTime - budget.time.totalBefore(now);
     // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
-    const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
+    const used =
+      holdData !== undefined || (file?.binary.isGo === true && this.#cpus > 1)
+        ? undefined
+        : thread.heldSinceClockRead;
     const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
     const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
     if (end - now < MIN_HOLD_NS) return undefined;
     if (used !== undefined) thread.heldSinceClockRead = used + end - now;
-    const wait = { deadline: end, ignoresSignals: true };
     const record = { ...identifyThread(thread), hold, file, start: now, end, meanwhile: [] };
-    thread.park(wait, end);
-    this.#activeHolds.push({ thread, wait, record, budget });
+    this.#activeHolds.push({ delay: holdData?.(end) ?? park(thread, end), record, budget });
     for (const time of [this.#heldTime, budget?.time]) time?.setEnd(now, Math.max(time.lastHoldEnd, end));
     if (budget !== undefined) budget.holds++;
     return record;
@@ -96,8 +105,11 @@ export class HeldThreads {
     if (wait !== undefined) thread.heldSinceClockRead = undefined;
     if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
     if (this.#activeHolds.length === 0) return;
-    for (const { thread: other, wait, record } of this.#activeHolds) {
-      if (other === thread || other.wait !== wait) continue;
+    for (const { delay, record } of this.#activeHolds) {
+      const other = delay.thread;
+      // A sender that fills its buffer releases its data early.
+      if (other === undefined && !delay.isPending()) record.end = Math.min(record.end, now);
+      if (other === undefined || other === thread || !delay.isPending()) continue;
       const name = identifyThread(thread);
       const isListed = record.meanwhile.some(
         (otherThread) => otherThread.pid === name.pid && otherThread.thread === name.thread,
@@ -106,7 +118,7 @@ export class HeldThreads {
       if (other.hasEnded) record.end = Math.min(record.end, now);
     }
     this.#activeHolds = this.#activeHolds.filter(
-      ({ thread: other, wait }) => other.wait === wait && !other.hasEnded,
+      ({ delay }) => delay.isPending() && delay.thread?.hasEnded !== true,
     );
     if (until !== undefined) this.#shortenHolds(this.#latestEnd());
   }
@@ -117,13 +129,19 @@ export class HeldThreads {
   }
 
   #shortenHolds(end: number): void {
-    for (const { thread, wait, record, budget } of this.#activeHolds) {
+    for (const { delay, record, budget } of this.#activeHolds) {
       if (record.end <= end) continue;
       record.end = end;
-      thread.park(wait, end);
+      delay.hasten(end);
       for (const time of [this.#heldTime, budget?.time]) time?.setEnd(this.#clock.now, end);
     }
   }
+}
+
+function park(thread: Thread, end: number): Delay {
+  const wait = { deadline: end, ignoresSignals: true };
+  thread.park(wait, end);
+  return { thread, hasten: (earlier) => thread.park(wait, earlier), isPending: () => thread.wait === wait };
 }
 
 function identifyThread({ process, number }: Thread): ThreadName {

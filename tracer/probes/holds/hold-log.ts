@@ -24,6 +24,7 @@ export class HoldLog {
 
   add(held: HeldThreadRecord, thread: Thread): void {
     this.#heldRecords.push(held);
+    if (held.file === undefined) return;
     const { binary, source, base } = held.file;
     if (binary instanceof JavaLibrary) return;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
@@ -54,8 +55,10 @@ export class HoldLog {
       const { file, start, end, ...rest } = record;
       const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
       const location =
-        file.binary instanceof JavaLibrary ? file.binary.locate(Number(rest.hold.at)) : locations.get(record);
-      return { ...rest, path: file.path, location, time, lasted };
+        file?.binary instanceof JavaLibrary
+          ? file.binary.locate(Number(rest.hold.at))
+          : locations.get(record);
+      return { ...rest, path: file?.path ?? '', location, time, lasted };
     });
   }
 }

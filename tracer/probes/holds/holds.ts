@@ -23,6 +23,10 @@ import type { Group, Thread } from '../../world/thread.ts';
 import type { Threads } from '../../world/threads.ts';
 import type { Timers } from '../../world/timers.ts';
 import { hasProgramThreads, type Jvms } from '../../java/jvms.ts';
+import type { LateEvent } from '../../client/settings/holds.ts';
+import type { Descriptor } from '../../world/descriptors.ts';
+import type { LateData } from '../../world/network/late-sends.ts';
+import type { Network } from '../../world/network/network.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
@@ -30,6 +34,7 @@ import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import { RandomHoldsWithJava } from './java-holds.ts';
+import { LateEvents, maySendLate, nameOfFileCall, UNSPLIT_BYTES } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { isCompiler, Scope } from './scope.ts';
 
@@ -46,6 +51,7 @@ interface HoldsWorld {
   readonly clock: Clock;
   readonly breakpoints: Breakpoints;
   readonly jvms: Jvms;
+  readonly network: Network;
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: RandomStreams;
@@ -79,6 +85,7 @@ export class Holds implements Probe, Observer {
   readonly #isDryRun: boolean;
   readonly #scope: Scope;
   readonly #holdSource: HoldSource | undefined;
+  readonly #lateEvents: LateEvents | undefined;
   readonly #log: HoldLog;
   readonly #groups = new Map<Group, GroupState>();
   readonly #addressSpaces = new WeakMap<AddressSpace, AddressSpaceState>();
@@ -115,6 +122,9 @@ export class Holds implements Probe, Observer {
       this.#holdSource = new RandomHoldsWithJava(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
+    if (list !== undefined) this.#lateEvents = LateEvents.listed(list);
+    else if (policy !== undefined && !scope.isLimited)
+      this.#lateEvents = LateEvents.drawn(world.streams.events, isForNodes);
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -161,7 +171,7 @@ export class Holds implements Probe, Observer {
       return false;
     }
     armed?.onPass(site, (request) =>
-      this.#tryHold(thread, space, file, file.binary.sites.addresses[site]!, request),
+      this.#tryHold(thread, file, file.binary.sites.addresses[site]!, request),
     );
     return armed?.sites.has(site) === true;
   }
@@ -181,7 +191,33 @@ export class Holds implements Probe, Observer {
     const pass = (events.get(key) ?? 0) + 1;
     events.set(key, pass);
     const duration = this.#holdSource.delay(at, executable, group, pass);
-    if (duration !== undefined) this.#tryHold(thread, space, executable, at, { from: 0, pass, duration });
+    if (duration !== undefined) this.#tryHold(thread, executable, at, { from: 0, pass, duration });
+  }
+
+  /** Call when a thread has reached a system call. Returns whether it was parked. */
+  holdBeforeCall(thread: Thread): boolean {
+    const name = this.#lateEvents?.includes('file') === true ? nameOfFileCall(thread) : undefined;
+    const hold = name === undefined ? undefined : this.#onEvent(thread, 'file', name);
+    return hold !== undefined && this.#start(thread, hold, undefined);
+  }
+
+  get delaysSends(): boolean {
+    return this.#lateEvents?.includes('send') === true || this.#lateEvents?.includes('split') === true;
+  }
+
+  /** Call before a write to a stream. Returns true if the bytes were taken, to be delivered late. */
+  sendLate(thread: Thread, socket: Descriptor, bytes: Buffer): boolean {
+    const { network } = this.#world;
+    if (!this.delaysSends || thread.isDriver || !maySendLate(network, socket, bytes)) return false;
+    const name = `TCP descriptor ${thread.intArg(0)}`;
+    const whole = this.#onEvent(thread, 'send', name);
+    const split = bytes.length > UNSPLIT_BYTES ? this.#onEvent(thread, 'split', name) : undefined;
+    const [hold, promptBytes] =
+      split === undefined ? [whole, 0] : [split, Math.max(UNSPLIT_BYTES, bytes.length >> 1)];
+    return (
+      hold !== undefined &&
+      this.#start(thread, hold, undefined, (end) => network.lateSends.start(socket, bytes, promptBytes, end))
+    );
   }
 
   onStep({ thread }: ObservedStep): void {
@@ -234,31 +270,54 @@ export class Holds implements Probe, Observer {
     };
   }
 
+  #onEvent(thread: Thread, at: LateEvent, name: string): Hold | undefined {
+    const { process } = thread;
+    if (!this.#getAddressSpaceState(this.#world.breakpoints.getAddressSpace(process), thread).isIncluded)
+      return undefined;
+    const hold = this.#lateEvents!.onEvent(at, name, this.#tracesNodes ? process.group.name : undefined);
+    return this.#mayHold(thread) ? hold : undefined;
+  }
+
+  #mayHold({ wait, process }: Thread): boolean {
+    return (
+      !this.#isDryRun &&
+      wait === undefined &&
+      this.#world.clock.now >= this.#groupOf(process.group).pausedUntil
+    );
+  }
+
   /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */
-  #tryHold(
-    thread: Thread,
-    space: AddressSpace,
-    file: LoadedFile,
-    at: Hold['at'],
-    request: HoldRequest,
-  ): boolean {
-    const { now } = this.#world.clock;
-    const { isFixed, pause } = this.#holdSource!;
-    const { group } = thread.process;
-    const state = this.#groupOf(group);
-    if (this.#isDryRun || thread.wait !== undefined || now < state.pausedUntil) return false;
+  #tryHold(thread: Thread, file: LoadedFile, at: Hold['at'], request: HoldRequest): boolean {
+    if (!this.#mayHold(thread)) return false;
     if (typeof at === 'number' && this.#holdSource!.exemptsThread?.(thread, file) === true) return false;
-    if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
     const hold: Hold = {
-      ...(this.#tracesNodes && { node: group.name }),
+      ...(this.#tracesNodes && { node: thread.process.group.name }),
       binary: file.binary.id,
       at,
       from: request.from / MILLISECOND,
       pass: request.pass,
       for: request.duration / MILLISECOND,
     };
-    this.#lastHoldBudget = this.#getHoldBudget(space);
-    const held = state.threads.holdThread(thread, hold, file, this.#lastHoldBudget);
+    return this.#start(thread, hold, file);
+  }
+
+  #start(
+    thread: Thread,
+    hold: Hold,
+    file: LoadedFile | undefined,
+    holdData?: (end: number) => LateData,
+  ): boolean {
+    const { now } = this.#world.clock;
+    const { isFixed, pause } = this.#holdSource!;
+    const state = this.#groupOf(thread.process.group);
+    if (
+      !isFixed &&
+      holdData === undefined &&
+      !this.#canAnotherRun(thread, now + Math.round(hold.for * MILLISECOND))
+    )
+      return false;
+    this.#lastHoldBudget = this.#getHoldBudget(this.#world.breakpoints.getAddressSpace(thread.process));
+    const held = state.threads.holdThread(thread, hold, file, this.#lastHoldBudget, holdData);
     if (held === undefined) return false;
     this.#log.add(held, thread);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;

@@ -15,6 +15,7 @@ import { MILLISECOND, type Clock } from '../clock.ts';
 import { DelayedDatagrams } from './delayed-datagrams.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { errno, sys } from '../../kernel/libc.ts';
+import { LateSends } from './late-sends.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
 import { Outbox } from './outbox.ts';
@@ -43,6 +44,7 @@ export class Network {
   readonly links = new Links(this.router);
   readonly moments = new NetworkMoments(this.links);
   readonly datagrams: DelayedDatagrams;
+  readonly lateSends: LateSends;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
@@ -55,6 +57,7 @@ export class Network {
     this.#clock = clock;
     this.#timers = timers;
     this.#random = random;
+    this.lateSends = new LateSends(clock, timers);
     this.datagrams = new DelayedDatagrams(timers);
   }
 
@@ -108,7 +111,7 @@ export class Network {
   /** Sends on a TCP connection. Returns the number of bytes accepted, or a negative error number. */
   sendStream(socket: Descriptor, bytes: Buffer): number {
     const link = this.links.linkOfConnection(socket);
-    if (link === undefined) return send(socket, bytes);
+    if (link === undefined) return this.lateSends.send(socket, bytes);
     if (link.cutMode === 'reset') {
       link.offeredBytes += bytes.length;
       disconnect(socket);
@@ -174,18 +177,22 @@ export class Network {
   /** Returns true if the shutdown will happen later, behind the held data. */
   holdShutdown(socket: Descriptor, how: number): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#queueInOutbox(socket, link, how);
+    return link === undefined
+      ? this.lateSends.holdShutdown(socket, how)
+      : this.#queueInOutbox(socket, link, how);
   }
 
   /** Call before a descriptor is closed. Returns true if the tracer keeps the connection open for now. */
   beforeClose(socket: Descriptor): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#queueInOutbox(socket, link, Buffer.alloc(0));
+    return link === undefined
+      ? this.lateSends.has(socket)
+      : this.#queueInOutbox(socket, link, Buffer.alloc(0));
   }
 
   /** Whether closing or shutting down any socket could have to wait. */
   get mayDelayClose(): boolean {
-    return this.#outboxes.size > 0 || this.links.hasFaults;
+    return this.#outboxes.size > 0 || this.links.hasFaults || !this.lateSends.isEmpty;
   }
 
   #linkOfStream(socket: Descriptor): LinkState | undefined {

@@ -6,15 +6,17 @@ import type { LinkState } from './links.ts';
 import { disconnect, send } from './sockets.ts';
 import type { Timers } from '../timers.ts';
 
+type OutboxLink = Pick<LinkState, 'cutMode' | 'deliveredBytes'>;
+
 interface OutboxItem {
-  readonly at: number;
+  at: number;
   /** A number is the argument of `shutdown`. Empty bytes only keep the socket open, which delays its FIN. */
   content: Buffer | number;
 }
 
 export class Outbox {
   readonly #socket: Descriptor;
-  readonly #link: LinkState;
+  readonly #link: OutboxLink;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #onEmpty: () => void;
@@ -22,7 +24,7 @@ export class Outbox {
   #cancelTimer: (() => void) | undefined;
 
   /** Keeps its own copy of `socket`, so that the data still arrives if the sender closes it or crashes. */
-  constructor(socket: Descriptor, link: LinkState, clock: Clock, timers: Timers, onEmpty: () => void) {
+  constructor(socket: Descriptor, link: OutboxLink, clock: Clock, timers: Timers, onEmpty: () => void) {
     this.#socket = socket.duplicate();
     this.#link = link;
     this.#clock = clock;
@@ -32,6 +34,12 @@ export class Outbox {
 
   add(content: Buffer | number, at: number): void {
     if (this.#items.push({ at, content }) === 1) this.#flushAt(at);
+  }
+
+  /** Makes everything due by `at`. */
+  hasten(at: number): void {
+    for (const item of this.#items) item.at = Math.min(item.at, at);
+    this.#flushAt(at);
   }
 
   /** Delivers what is due, in order. Call again when the link changes. */

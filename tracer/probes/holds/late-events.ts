@@ -1,0 +1,130 @@
+/**
+ * Chooses *late events*: a file call that a thread other than the first makes late, and TCP data that arrives late or in two
+ * parts. They reorder the callbacks of an event loop, whose code has no sites.
+ */
+import { basename } from 'node:path';
+import type { Random } from '../../../nemesis/random.ts';
+import { isLateEvent, type Hold, type LateEvent } from '../../client/settings/holds.ts';
+import { splitWords, syscallName, syscallNumber } from '../../client/syscall-names.ts';
+import { shownName } from '../../kernel/file-names.ts';
+import { MILLISECOND } from '../../world/clock.ts';
+import type { Thread } from '../../world/thread.ts';
+import { POLLOUT } from '../../kernel/libc.ts';
+import type { Descriptor } from '../../world/descriptors.ts';
+import { MAX_LATE_BYTES } from '../../world/network/late-sends.ts';
+import type { Network } from '../../world/network/network.ts';
+import {
+  IPPROTO_TCP,
+  isInternetSocket,
+  readIntegerOption,
+  socketTypeOf,
+} from '../../world/network/sockets.ts';
+import { interpolateLogarithmically, randomFraction } from './hold-policy.ts';
+
+/** The argument with the path. The others take a descriptor first. */
+const PATH_ARGUMENTS = new Map(
+  (
+    [
+      ['open stat lstat access rename link mkdir unlink rmdir truncate', 0],
+      ['openat statx newfstatat faccessat faccessat2 renameat renameat2 linkat mkdirat unlinkat', 1],
+      ['read readv write writev pwrite64 pwritev fsync fdatasync ftruncate', undefined],
+    ] as const
+  ).flatMap(([names, index]) => splitWords(names).map((name) => [syscallNumber(name), index] as const)),
+);
+/** Loading code would use up a run's events before the program has begun. */
+const CODE_OR_SYSTEM_FILE =
+  /^$|^\/(?:proc|sys|dev|etc|lib\w*|usr\/(?:lib|share))\/|\/node_modules\b|\.(?:[cm]?[jt]sx?|pyc?|class|jar|so)$| \(deleted\)$/;
+const [TCP_INFO, TCP_ESTABLISHED] = [11, 1];
+const LAST_STANDARD_DESCRIPTOR = 2;
+/** TCP's default segment size. No network splits a shorter message, and many tests rely on that. */
+export const UNSPLIT_BYTES = 536;
+/** For each kind of event, a seed delays one in this many at first. 0 stands for none. */
+const ODDS = { command: [0, 0, 2, 4, 16], node: [0, 0, 0, 64] } as const;
+/** In ms. */
+const LONGEST_DELAYS = [2, 20, 20];
+/** In a command, events become half as likely after this many, so that they reach the end of a long run. */
+const EVENTS_PER_HALVING = 4;
+
+export class LateEvents {
+  readonly #kinds: ReadonlySet<Hold['at']>;
+  readonly #durationOf: (event: Omit<Hold, 'for'>) => number | undefined;
+  readonly #passes = new Map<string, number>();
+
+  static drawn(random: Random, isForNodes: boolean): LateEvents {
+    const pick = (choices: readonly number[]): number => choices[random.int(choices.length)]!;
+    const odds = new Map<Hold['at'], number>(
+      (['file', 'send', 'split'] as const).map((at) => [at, pick(isForNodes ? ODDS.node : ODDS.command)]),
+    );
+    const longest = pick(LONGEST_DELAYS);
+    const kinds = [...odds.keys()].filter((at) => odds.get(at) !== 0);
+    return new LateEvents(kinds, ({ at }) => {
+      if (randomFraction(random) * odds.get(at)! >= 1) return undefined;
+      if (!isForNodes) odds.set(at, odds.get(at)! * 2 ** (1 / EVENTS_PER_HALVING));
+      return (
+        Math.round(interpolateLogarithmically(longest / 10, longest, randomFraction(random)) * MILLISECOND) /
+        MILLISECOND
+      );
+    });
+  }
+
+  static listed(holds: readonly Hold[]): LateEvents {
+    const durations = new Map(holds.map((hold) => [`${keyOf(hold)} ${hold.pass}`, hold.for]));
+    return new LateEvents(holds.map(({ at }) => at).filter(isLateEvent), (event) =>
+      durations.get(`${keyOf(event)} ${event.pass}`),
+    );
+  }
+
+  private constructor(
+    kinds: readonly Hold['at'][],
+    durationOf: (event: Omit<Hold, 'for'>) => number | undefined,
+  ) {
+    this.#kinds = new Set(kinds);
+    this.#durationOf = durationOf;
+  }
+
+  includes(at: LateEvent): boolean {
+    return this.#kinds.has(at);
+  }
+
+  /** Counts an event. Returns its hold if it is to be late. */
+  onEvent(at: LateEvent, name: string, node: string | undefined): Hold | undefined {
+    if (!this.includes(at)) return undefined;
+    const place = { ...(node !== undefined && { node }), binary: name, at };
+    const event = { ...place, from: 0, pass: (this.#passes.get(keyOf(place)) ?? 0) + 1 };
+    this.#passes.set(keyOf(place), event.pass);
+    const duration = this.#durationOf(event);
+    return duration === undefined ? undefined : { ...event, for: duration };
+  }
+}
+
+const keyOf = ({ node, binary, at }: Pick<Hold, 'node' | 'binary' | 'at'>): string =>
+  `${node} ${at} ${binary}`;
+
+/** Returns a name such as `openat state.tmp` if the thread stands before a file call that may be late. */
+export function nameOfFileCall(thread: Thread): string | undefined {
+  const { syscall } = thread;
+  if (thread.number === 1 || thread.isRuntimeService || !PATH_ARGUMENTS.has(syscall)) return undefined;
+  const index = PATH_ARGUMENTS.get(syscall);
+  const path = index === undefined ? pathOfDescriptor(thread) : thread.memory.readString(thread.arg(index));
+  return CODE_OR_SYSTEM_FILE.test(path) ? undefined : `${syscallName(syscall)} ${basename(path)}`;
+}
+
+/** Faults delay the links between nodes. A write that the kernel would refuse must get its error. */
+export function maySendLate({ links, lateSends }: Network, socket: Descriptor, bytes: Buffer): boolean {
+  if (
+    !isInternetSocket(socket) ||
+    !socketTypeOf(socket).isStream ||
+    bytes.length > MAX_LATE_BYTES ||
+    lateSends.has(socket)
+  )
+    return false;
+  return isEstablished(socket) && socket.isReady(POLLOUT) && links.linkOfConnection(socket) === undefined;
+}
+
+const isEstablished = (socket: Descriptor): boolean =>
+  (readIntegerOption(socket, [IPPROTO_TCP, TCP_INFO]) & 0xff) === TCP_ESTABLISHED;
+
+function pathOfDescriptor(thread: Thread): string {
+  const file = thread.intArg(0) > LAST_STANDARD_DESCRIPTOR ? thread.descriptor(0) : undefined;
+  return file?.kind === 'file' ? shownName(file.path) : '';
+}
