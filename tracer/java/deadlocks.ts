@@ -4,6 +4,7 @@ import type { Clock } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
 import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
+import type { Frame } from '../client/stacks/dump.ts';
 import { readJavaThreads, threadsInCycles, type JavaThread } from './hotspot/threads.ts';
 import type { Jvms } from './jvms.ts';
 import { isProgramFrame } from './stacks.ts';
@@ -17,6 +18,10 @@ const STANDSTILL = 3 * SECOND;
 const CYCLE_BESIDE_TIMERS = 120 * SECOND;
 /** The checks of a long run become rarer. */
 const [MIN_INTERVAL, INTERVAL_FRACTION] = [SECOND, 1 / 16];
+
+/** A finalizer runs the program's code in a thread of the JVM, and a program may name its own pool like such a thread. */
+const worksForProgram = (frame: Frame): boolean =>
+  isProgramFrame(frame) || /\.(?:ThreadPoolExecutor|ForkJoinPool|TimerThread)\./.test(frame.function!);
 
 interface DeadlockWorld {
   readonly clock: Clock;
@@ -52,9 +57,8 @@ export class JavaDeadlocks {
       }),
     );
     if (java.size === 0) return undefined;
-    // A finalizer or a cleaner runs the program's code in a thread of the JVM.
     const own = threads.allThreads.filter(
-      (thread) => !thread.isRuntimeService || java.get(thread)?.frames().some(isProgramFrame),
+      (thread) => !thread.isRuntimeService || java.get(thread)?.frames().some(worksForProgram),
     );
     this.#update(own, java);
     const haveWaited = (some: readonly Thread[], time: number): boolean =>

@@ -24,12 +24,19 @@ const PROT_EXEC = 4;
 const NAMING_STEPS = 24;
 /** About the time that the code between two traps of the budget takes without probes. */
 const COMPUTING_SLICE = MILLISECOND / 4;
+/** A longer loop probably waits for another thread, and is slowed down as a busy loop. */
+const FULL_SPEED_SLICES = 200;
 
 /** The parts of the world that JVMs depend on. */
 interface JavaWorld extends ProgramFiles {
   readonly clock: Clock;
   readonly breakpoints: Breakpoints;
-  readonly holds: { endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined } | undefined;
+  readonly holds:
+    | {
+        endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined;
+        endOfSlowdown(thread: Thread): number | undefined;
+      }
+    | undefined;
 }
 
 interface Jvm {
@@ -56,6 +63,8 @@ export class Jvms {
   readonly #spinLimit: number;
   /** By `Process.memoryId`, which changes at `exec`. */
   readonly #jvms = new WeakMap<object, Jvm>();
+  /** How often each thread was preempted since its last system call. */
+  readonly #slices = new WeakMap<Thread, number>();
 
   /** A thread may compute for `spinLimit` virtual seconds without a system call. */
   constructor(world: JavaWorld, spinLimit = DEFAULT_SPIN_LIMIT_SECONDS) {
@@ -145,10 +154,16 @@ export class Jvms {
   /** Lets others run beside a thread that loops: the one that it may be waiting for, and the JIT compiler. */
   #preempt(thread: Thread): void {
     const { clock, holds } = this.#world;
+    const slices = thread.spinningSince === undefined ? 0 : (this.#slices.get(thread) ?? 0) + 1;
+    thread.spinningSince ??= clock.now;
+    this.#slices.set(thread, slices);
     // Threads share the budget, so others may have spent most of the first one.
-    if (thread.spinningSince === undefined) return void (thread.spinningSince = clock.now);
-    if (clock.now - thread.spinningSince > this.#spinLimit) throw new StalledThreadError(true);
-    const deadline = holds?.endOfBusyWait(thread, true) ?? clock.deadlineAfter(COMPUTING_SLICE);
+    if (slices === 0) return;
+    if (slices * COMPUTING_SLICE > this.#spinLimit) throw new StalledThreadError(true);
+    const deadline =
+      holds?.endOfBusyWait(thread, true) ??
+      (slices > FULL_SPEED_SLICES ? holds?.endOfSlowdown(thread) : undefined) ??
+      clock.deadlineAfter(COMPUTING_SLICE);
     thread.park({ deadline, ignoresSignals: true }, deadline);
   }
 }

@@ -148,6 +148,7 @@ function actionOf(
   const callee = libraryCallOf(place);
   const statement = GO_STATEMENTS.find(([pattern]) => pattern.test(callee ?? ''))?.[1];
   if (statement !== undefined) return `${statement} ${object ?? 'a channel'}`;
+  if (callee === 'monitorenter') return 'enters a synchronized block';
   if (callee === 'runtime.newproc') return 'starts a goroutine';
   if (object !== undefined && LOCKING_FUNCTION.test(callee ?? '')) return `locks ${object}`;
   if (kind === 'call' || callee !== undefined)

@@ -8,7 +8,7 @@ import { untestedTopics } from './topics.ts';
 const MAX_NAMED_FUNCTIONS = 10;
 /** Closures and initializers, whose names tell little. */
 const ANONYMOUS_FUNCTION =
-  /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
+  /\.lambda\$|\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
 
 const wholeNumber = z.number().int().min(0);
 const countFields = {
@@ -105,8 +105,12 @@ function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, Cov
   return new Map([...packages].map(([name, functions]) => [name, [...functions.values()]]));
 }
 
+const JAVA_PACKAGE = /^\w+(?:\.\w+)+$/;
+
 function neverEnteredFunctions(functions: readonly CoveredFunction[]): string[] {
-  return rankNeverEntered(functions).map(({ name }) => shortName(name!));
+  return rankNeverEntered(functions).map(({ name, package: home = '' }) =>
+    JAVA_PACKAGE.test(home) ? name!.replace(`${home}.`, '') : shortName(name!),
+  );
 }
 
 /** Only its first functions count, or the largest package would always lead. */

@@ -30,7 +30,7 @@ const INLINE_MATCH_LINE_COUNT = 3;
 export function coveredBinary(binary: ReachedBinary): CoveredBinary | undefined {
   const { path, map, blocks } = binary;
   if (map === undefined) return undefined;
-  const { functions, files } = unpackCodeMap(map);
+  const { functions, files, hasInlinedCode = true } = unpackCodeMap(map);
   const lines = files.map(() => new Map<number, boolean>());
   for (const func of functions) {
     func.lines?.forEach((pairs, block) => {
@@ -56,7 +56,8 @@ export function coveredBinary(binary: ReachedBinary): CoveredBinary | undefined 
     covered.reachedBlocks += reached;
     covered.nearness = Math.max(covered.nearness, nearness[index]!);
     covered.isEntered ||=
-      reached > 0 || firstLinesOf(func).some((first) => lines[file!]!.get(first) === true);
+      reached > 0 ||
+      (hasInlinedCode && firstLinesOf(func).some((first) => lines[file!]!.get(first) === true));
   }
   return {
     path,

@@ -25,6 +25,8 @@ export interface MappedFunction {
 export interface CodeMap {
   readonly functions: readonly MappedFunction[];
   readonly files: readonly string[];
+  /** False for Java, where a line that two methods share, as with a lambda, does not show that both have run. */
+  readonly hasInlinedCode?: boolean;
 }
 
 export const packCodeMap = (map: CodeMap): Buffer => gzipSync(JSON.stringify(map), { level: 1 });

@@ -99,7 +99,7 @@ export class JavaLibrary extends Binary {
           ? undefined
           : blockLines.map((lines) => lines.flatMap((line) => (line === 0 ? [] : [indexOf(file), line]))),
     }));
-    return { functions, files: [...files.keys()] };
+    return { functions, files: [...files.keys()], hasInlinedCode: false };
   }
 }
 

@@ -74,11 +74,10 @@ export class RandomHolds implements HoldSource {
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    const sites = eligibleSites(
-      this.#policy,
-      this.#scope.candidateSites(file, this.#policy),
-      file.binary.isGo,
-    );
+    const { isGo, methods } = file.binary;
+    const candidates = this.#scope.candidateSites(file, this.#policy);
+    // The order of classes in a jar does not tell which are the program's own.
+    const sites = methods === undefined ? eligibleSites(this.#policy, candidates, isGo) : candidates;
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
     const bursts = this.#hasBursts ? new HoldBursts(this.#random) : undefined;
     return new RandomSites(sites, this.#policy, this.#random, now, this.#branchTimes, bursts);

@@ -17,7 +17,7 @@ const RUNTIME_LIBRARIES = new RegExp(
 );
 /** The launchers and the native libraries of a JDK. */
 const JDK_FILE =
-  /\/bin\/(?:javac?|jar)$|\/lib\/(?:jli\/)?lib(?:jli|java|jimage|jsvml|zip|nio|net|extnet|verify|instrument|management\w*)\.so$/;
+  /\/bin\/(?:javac?|jar)$|\/jspawnhelper$|\/lib\/(?:jli\/)?lib(?:jli|java|jimage|jsvml|zip|nio|net|extnet|verify|instrument|management\w*)\.so$/;
 
 export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
 export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);

@@ -6,6 +6,8 @@ import { mappingsOf, type Mapping } from '../../kernel/maps.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { BreakpointHit } from '../breakpoints/probe.ts';
+import { JavaLibrary } from '../../java/classes/library.ts';
+import { javaEffect } from './java-points.ts';
 import { goFunctionsOf, selectedChannels } from './go-runtime.ts';
 
 const INSTRUCTION_BYTES = 32;
@@ -18,6 +20,7 @@ const sharedMappings = new WeakMap<AddressSpace, readonly Mapping[]>();
 /** The thread's registers must be loaded. */
 export function instructionEffect(thread: Thread, { space, file, site }: BreakpointHit): Effect {
   const { binary, base } = file;
+  if (binary instanceof JavaLibrary) return javaEffect(thread, binary, site) ?? NO_EFFECT;
   const [pc, flags] = [file.addressOf(site), binary.sites.flags[site]!];
   const bytes = thread.memory.readStruct(pc, INSTRUCTION_BYTES);
   const { length } = arch.breakpoint.instruction;

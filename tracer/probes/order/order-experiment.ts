@@ -11,12 +11,12 @@ import { Places } from './places.ts';
 import { Points } from './points.ts';
 import { TimerLog } from './timer-log.ts';
 
-const MANAGED_RUNTIME = /\/(?:java|node(?:js)?|deno|bun|dotnet|beam\.smp|(?:python|pypy|ruby|perl)[\d.]*t?)$/;
+const MANAGED_RUNTIME = /\/(?:node(?:js)?|deno|bun|dotnet|beam\.smp|(?:python|pypy|ruby|perl)[\d.]*t?)$/;
 
 export class OrderExperiment implements Observer {
   readonly #world: World;
   readonly #folder: string;
-  readonly #places = new Places();
+  readonly #places: Places;
   readonly #pauses: Pauses;
   readonly #operations: OperationLog;
   readonly #points: Points | undefined;
@@ -29,6 +29,7 @@ export class OrderExperiment implements Observer {
   constructor(world: World, folder: string, options: OrderOptions) {
     const { window, pauses = [], listsFrom, timers, lengthens, locates, listsSteps } = options;
     [this.#world, this.#folder] = [world, folder];
+    this.#places = new Places(world);
     this.#pauses = new Pauses(world, pauses);
     // With a tool, no call is served inside its process, so all experiments pass the same sites.
     world.tool = this.#operations = new OperationLog(world, this.#places, locates?.operations);

@@ -11,6 +11,8 @@ import { generalRegisters } from '../../kernel/registers.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { Thread } from '../../world/thread.ts';
 import { isRuntimeLibrary } from '../holds/scope.ts';
+import type { World } from '../../world/world.ts';
+import { javaPlace } from './java-points.ts';
 
 const MAX_FRAMES = 48;
 const ELF_HEADER_BYTES = 64;
@@ -26,9 +28,17 @@ export class Places {
   /** By path. The files stay open, because a run may delete them. */
   readonly #files = new Map<string, { readonly fd: number; readonly file: CodeFile | undefined }>();
   readonly #taken = new Map<object, Omit<CodePlace, 'stack'> & { readonly frames: readonly FileAddress[] }>();
+  readonly #javaPlaces = new Map<object, CodePlace>();
+  readonly #world: World;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
 
   /** Takes the stack for `owner`. `data` is the address that the thread is about to use. */
   take(owner: object, thread: Thread, isInCall: boolean, data?: number): void {
+    const java = javaPlace(this.#world, thread, isInCall);
+    if (java !== undefined) return void this.#javaPlaces.set(owner, java);
     const bytes = generalRegisters(thread.tid);
     if (bytes === undefined) return;
     const mappings = mappingsOf(thread.tid).filter(isCode);
@@ -62,12 +72,13 @@ export class Places {
       }),
     );
     for (const { fd } of this.#files.values()) if (fd >= 0) closeSync(fd);
-    return new Map(
+    const native = new Map(
       [...this.#taken].map(([owner, { frames, ...names }]) => [
         owner,
         { ...names, stack: frames.flatMap(({ file, address }) => named.get(file)!.get(address)!) },
       ]),
     );
+    return new Map<object, CodePlace>([...native, ...this.#javaPlaces]);
   }
 
   #locate({ tid }: Thread, mappings: readonly Mapping[], pc: number): FileAddress | undefined {

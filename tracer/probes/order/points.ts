@@ -29,8 +29,6 @@ const LAST_PASSES = 600;
 const TIME_AFTER_PAUSE = MILLISECOND / 2;
 const POINT_FLAGS = SITE_FLAGS.entry | SITE_FLAGS.sync | SITE_FLAGS.memory;
 
-const isMachineCode = ({ binary }: LoadedFile): boolean => binary.segments.length > 0;
-
 const sitesByBinary = new WeakMap<Binary, Uint32Array>();
 
 /** Leaves out the stubs of library calls, so that the call itself is the last point before the library. */
@@ -86,11 +84,11 @@ export class Points implements Probe, Observer {
   beforeTurn(thread: Thread, space: AddressSpace): void {
     this.#updatePhase();
     const wasStopped = this.#stopped.delete(thread);
-    if (this.#phase === 'closed') return;
+    if (this.#phase === 'closed' || thread.isRuntimeService) return;
     if (thread.position === 'before' && thread.task === undefined && isOrderedCall(thread.syscall))
       this.#reach(thread, undefined);
     const found = wasStopped ? space.siteAt(thread.register(REGISTER.pc)) : undefined;
-    if (found !== undefined && isMachineCode(found.file)) this.#reach(thread, { space, ...found });
+    if (found !== undefined) this.#reach(thread, { space, ...found });
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -100,7 +98,7 @@ export class Points implements Probe, Observer {
     this.#owner = owner;
     this.#armedVersions.set(space, space.version);
     for (const file of space.scan((path) => !isRuntimeLibrary(path)))
-      if (isMachineCode(file)) file.add(thread.memory, owner, pointSites(file));
+      file.add(thread.memory, owner, pointSites(file));
   }
 
   onHit(thread: Thread, hit: BreakpointHit): boolean {

@@ -65,7 +65,7 @@ export class TimerLog implements Probe, Observer {
     if (wait === undefined || task === undefined || duration > MAX_DEADLINE || !TIMED_CALLS.has(syscall))
       return;
     const space = breakpoints.getAddressSpace(process);
-    if (wait.ignoresSignals === true || isGoProcess(thread, space)) return;
+    if (wait.ignoresSignals === true || thread.isRuntimeService || isGoProcess(thread, space)) return;
     const timer = this.#add(thread, space, Math.max(0, duration));
     this.#waits.set(thread, timer);
     if (this.#extensionOf(timer) > 0) thread.park(wait, thread.deadline + this.#extensionOf(timer));
