@@ -53,7 +53,7 @@ export function commandFolder(argv: readonly string[], resultsFolder: string): s
 
 type BuiltCommand = Pick<SavedCommand, 'argv' | 'builtBy' | 'sources'>;
 
-export interface PreparedCommand extends BuiltCommand {
+interface PreparedCommand extends BuiltCommand {
   /** Looking for the suite may read the whole program, so it is done only on demand. */
   suite(): Suite | undefined;
 }
