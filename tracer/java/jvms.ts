@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { CLIENTS } from '../../nemesis/host.ts';
 import { arch } from '../arch/index.ts';
-import { DEFAULT_SPIN_LIMIT_SECONDS } from '../client/protocol.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
 import { isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
@@ -67,7 +66,7 @@ export class Jvms {
   readonly #slices = new WeakMap<Thread, number>();
 
   /** A thread may compute for `spinLimit` virtual seconds without a system call. */
-  constructor(world: JavaWorld, spinLimit = DEFAULT_SPIN_LIMIT_SECONDS) {
+  constructor(world: JavaWorld, spinLimit: number) {
     this.#world = world;
     this.#spinLimit = spinLimit * 1000 * MILLISECOND;
   }

@@ -81,6 +81,7 @@ export class Run {
       cpus,
       startedAt,
       referenceTime: options.referenceTime ?? Math.ceil(startedAt / 1000),
+      spinLimit,
       queue,
       log: new StepLog(join(folder, STEPS_FILE)),
       ...isolateRun(

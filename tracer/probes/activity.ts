@@ -31,9 +31,11 @@ export class ActivityCounter implements Probe, Observer {
   readonly #ignored = new WeakSet<Process>();
   readonly #seen = new WeakSet<Thread>();
   #parallelTests = 0;
+  #javaThreads: Thread[] | undefined;
 
   result(cpus: number): Activity {
-    return { ...this.#counts, cpus };
+    const javaThreads = this.#javaThreads?.filter(({ isRuntimeService }) => !isRuntimeService).length;
+    return { ...this.#counts, javaThreads, cpus };
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -52,9 +54,11 @@ export class ActivityCounter implements Probe, Observer {
     return this.#counts.threads === 0;
   }
 
-  beforeTurn(thread: Thread): void {
+  beforeTurn(thread: Thread, space: AddressSpace): void {
+    if (space.javaLibraries.length > 0) this.#javaThreads ??= [];
     if (this.#seen.has(thread)) return;
     this.#seen.add(thread);
+    if (space.javaLibraries.length > 0) this.#javaThreads!.push(thread);
     if (thread.number === 1) this.#counts.processes++;
     else if (!this.#ignored.has(thread.process)) this.#counts.threads++;
   }

@@ -49,7 +49,7 @@ export interface WorldOptions {
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
   readonly referenceTime: number;
-  readonly spinLimit?: number;
+  readonly spinLimit: number;
   readonly isolation: Isolation;
   readonly numbering: IdNumbering;
   readonly mounts: Mounts;

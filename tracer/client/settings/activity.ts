@@ -2,6 +2,8 @@
 export interface Activity {
   /** Threads after the first of each process. A Go program has one if it starts any goroutine or timer. */
   readonly threads: number;
+  /** The threads that JVMs have started since they loaded the program's first class, without their own. Absent without Java. */
+  readonly javaThreads?: number | undefined;
   readonly processes: number;
   /** System calls that sleep or wait for descriptors or signals. */
   readonly waits: number;

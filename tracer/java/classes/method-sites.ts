@@ -26,7 +26,7 @@ export interface SiteUse {
   readonly member?: string;
 }
 
-export interface MethodSite {
+interface MethodSite {
   /** The position of the instruction that follows the probe. */
   readonly start: number;
   readonly flags: number;

@@ -57,7 +57,7 @@ Most seeds also hold threads between system calls, in executables and libraries 
 For the first failure, the holds that it needs are named with their functions and lines. "go test" and
 "cargo test" build once, and each seed runs only the tests.
 
-With several seeds, the tests of Go, cargo, GoogleTest, CTest, pytest and "node --test" run one by one, and
+With several seeds, the tests of Go, cargo, GoogleTest, CTest, JUnit, pytest and "node --test" run one by one, and
 together in every fourth seed. Slow tests, and those without threads or waits, get fewer seeds.
 
 Examples:

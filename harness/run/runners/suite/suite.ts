@@ -9,6 +9,7 @@ import { PYTEST } from '../formats/pytest.ts';
 import { runnerOf } from '../runners.ts';
 import { builtTests } from './built-suite.ts';
 import { CTEST_TESTS } from './ctest-tests.ts';
+import { junitSuite } from './junit-tests.ts';
 import { NODE_TESTS } from './node-tests.ts';
 import { pytestTests } from './pytest-tests.ts';
 import { selectorOfProgram } from './test-programs.ts';
@@ -36,6 +37,8 @@ export function builtSuite(build: TestBuild, cwd: string): Suite | undefined {
 export function suiteOf(argv: Words, cwd: string): Suite | undefined {
   const [index, runner] = [programIndex(argv), runnerOf(argv)];
   const program = argv[index] ?? '';
+  const junit = junitSuite(argv, index);
+  if (junit !== undefined) return junit;
   const selectors = new Map([
     [CTEST, CTEST_TESTS],
     [PYTEST, pytestTests(cwd)],
@@ -61,7 +64,7 @@ export async function listTests(
 export function selectTests(suite: Suite | undefined, { only, skip }: Selection): Words {
   if (suite === undefined)
     throw new SetupError(
-      '--only and --skip need go test, cargo test, ctest, pytest, node --test, or a test program of Go, Rust or GoogleTest',
+      '--only and --skip need go test, cargo test, ctest, pytest, node --test, JUnit, or a test program of Go, Rust or GoogleTest',
     );
   const { head, args, selector } = suite;
   const selected = only === undefined ? selector.except?.(args, skip!) : selector.only(args, only);
