@@ -29,10 +29,15 @@ const stepSchema = z.object({
   isMissed: z.boolean().optional(),
 });
 
-/** Of `runs` schedules, how many had the failure, and how many had it after the change. */
-const proofSchema = z.object({ runs: z.int(), failed: z.int(), failedWithChange: z.int() });
+/** Of `runs` schedules, how many had the failure, and how many had it or another after the change. */
+const proofSchema = z.object({
+  runs: z.int(),
+  failed: z.int(),
+  failedWithChange: z.int(),
+  failedOtherwise: z.int(),
+});
 
-const causeSchema = z.discriminatedUnion('kind', [
+export const causeSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('race'),
     signature: z.string(),
@@ -64,8 +69,10 @@ export type RaceStep = z.infer<typeof stepSchema>;
 export type CauseFrame = z.infer<typeof frameSchema>;
 export type Proof = z.infer<typeof proofSchema>;
 
+/** Keeps an earlier cause of the same finding. */
 export function saveCause(folder: string, cause: Cause): void {
   const file = join(folder, CAUSE_FILE);
+  if (readCause(folder)?.signature === cause.signature) return;
   try {
     // A folder from elsewhere may have a link of this name.
     rmSync(file, { force: true });

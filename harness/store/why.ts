@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { causeSchema } from './cause.ts';
 import { isSafeFile, replaceFileAtomically } from './run-files.ts';
 
 export const WHY_FILE = 'why.json';
@@ -117,6 +118,8 @@ const whyReportSchema = z.object({
   interrupted: z.boolean(),
   /** Present if the finding is a broken invariant of a program. */
   broken: brokenIntervalSchema.optional(),
+  /** Present if a race or a timer is proven to cause the failure of a seed. */
+  cause: causeSchema.optional(),
   /** Absent in real time. */
   timeline: timelineSchema.optional(),
   factors: z.array(factorSchema),
@@ -167,10 +170,11 @@ export function failingStartOf(timeline: WhyTimeline | undefined): WhyPoint | un
 }
 
 /** Returns whether the runs support any statement. */
-export function isDecided({ broken, timeline, factors }: WhyReport): boolean {
+export function isDecided({ cause, broken, timeline, factors }: WhyReport): boolean {
   const start = failingStartOf(timeline);
   return (
     Boolean(broken?.code?.length) ||
+    cause !== undefined ||
     Boolean(timeline?.interval) ||
     (start !== undefined && start.failed === start.runs) ||
     factors.some(({ conclusion }) => conclusion !== 'undecided')

@@ -1,5 +1,5 @@
 /** An open executable or library, for unwinding stacks that lead through several files and naming what is on them. */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { arch, operands } from '../arch/index.ts';
 import type { CodeFrame } from '../client/order/protocol.ts';
 import { createFrameStepper, type FrameRegisters, type FrameStepper } from './callers.ts';
@@ -54,11 +54,7 @@ export class CodeFile {
       return !isRuntime && (func === undefined || !isGoFunction(func));
     });
     const lines = debugPositions(separateDebugFile(this.elf, this.#source) ?? this.#source, native);
-    const tested = testedPackages(this.#goTable?.functions.map(({ name }) => name) ?? []);
-    const isOwnGo = ({ function: name }: SourcePosition): boolean =>
-      !GENERATED_GO_FUNCTION.test(name) &&
-      (tested.has(packageOf(name)) ||
-        !(isStandard(packageOf(name)) || GO_SYSTEM_PACKAGE.test(packageOf(name))));
+    const isOwnGo = this.#createGoClassifier();
     const framesOf = (at: number): CodeFrame[] => {
       if (stubSections(this.elf).some(({ start, size }) => start <= at && at < start + size)) return [];
       const [func, address] = [this.#functionAt(at), `${basename(this.#path)}+0x${at.toString(16)}`];
@@ -95,6 +91,21 @@ export class CodeFile {
     const symbol =
       slot === undefined ? (func?.start === target ? func?.name : undefined) : importAt(this.elf, slot);
     return symbol && plainName(symbol);
+  }
+
+  /** A closure of the standard library takes the name of the function into which it is inlined, so files count too. */
+  #createGoClassifier(): (position: SourcePosition) => boolean {
+    const functions = this.#goTable?.functions ?? [];
+    const tested = testedPackages(functions.map(({ name }) => name));
+    const main = functions.find(({ name }) => name === 'runtime.main');
+    const root =
+      main && this.#goTable!.positionsAt(main, main.start)[0]?.file.replace(/runtime\/proc\.go$/, '');
+    const isLibrary = (path: string): boolean =>
+      !tested.has(path) && (isStandard(path) || GO_SYSTEM_PACKAGE.test(path));
+    return ({ function: name, file }) =>
+      !GENERATED_GO_FUNCTION.test(name) &&
+      !isLibrary(packageOf(name)) &&
+      !(root !== undefined && file.startsWith(root) && isLibrary(dirname(file.slice(root.length))));
   }
 
   #slotOfStub(address: number): number | undefined {

@@ -21,7 +21,7 @@ function raceIn(name: string, caller: string): Cause {
     kind: 'race',
     signature: `test: ${name}`,
     steps,
-    proof: { runs: 1, failed: 1, failedWithChange: 0 },
+    proof: { runs: 1, failed: 1, failedWithChange: 0, failedOtherwise: 0 },
   };
 }
 

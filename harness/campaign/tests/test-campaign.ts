@@ -19,6 +19,7 @@ import { localTestExecutor, queuedTestExecutor, type TestExecutor } from './test
 import { buildTestReport } from './test-report.ts';
 import { patienceOf, SuiteStrategy } from './suite-strategy.ts';
 import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
+import { withTimingTriage } from './timing-triage.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 
 const FIRST_SEED = 1;
@@ -172,7 +173,7 @@ async function runTests<Details>(
   }, TICK_MS);
   showProgress();
   const results = await runCampaign<TestCase, JudgedTest<Details>>({
-    subject: executor,
+    subject: withTimingTriage(executor, settings.knownSignatures),
     strategy,
     signal: AbortSignal.any([hooks.signal, executor.failureSignal]),
     knownSignatures: settings.knownSignatures,

@@ -19,6 +19,7 @@ export interface SeedOptions extends RunSettings, KnownOptions, LastingOptions {
   readonly seeds?: number;
   readonly failFast?: boolean;
   readonly shrink?: boolean;
+  readonly allowTiming?: boolean;
   readonly jobs: number;
   readonly out: string;
   readonly for?: number;
@@ -57,6 +58,14 @@ const SETTING_OPTIONS: {
   holds: { option: (help) => new Option('--holds', help.holds), format: String },
   holdsIn: { option: holdsInOption, format: (patterns) => patterns.join(',') },
   holdsFrom: { option: holdsFromOption, format: String },
+  slowThreads: {
+    option: () =>
+      new Option(
+        '--slow-threads',
+        'also make threads 10 to 100 ms late, to find tests that fail on a slow machine',
+      ),
+    format: String,
+  },
 };
 const SETTING_NAMES = Object.keys(SETTING_OPTIONS) as (keyof RunSettings)[];
 const DEFAULT_OUT = 'results';
@@ -75,7 +84,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
   return addShardOption(
     command
       .option('--no-holds', 'switch threads only at system calls')
-      .option('--no-shrink', 'do not search for the holds that a failure needs'),
+      .option('--no-shrink', 'do not search for the cause of a failure'),
   )
     .addOption(testQueueOption())
     .addOption(resumeOption())
@@ -85,6 +94,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
       'YAML file with the signatures of known findings, which do not fail the command',
     )
     .option('--update-known', 'append the signatures of new findings to the --known file')
+    .option('--allow-timing', 'count a failure as known if a timeout or a sleep is proven to be its cause')
     .addOption(maxUnknownOption())
     .addOption(reporterOption('also report each finding as a test case: junit=FILE or github'))
     .option('--out <dir>', 'directory for the output of failing seeds', DEFAULT_OUT)

@@ -4,6 +4,7 @@ import { verdictOf } from '../../campaign/report/campaign-result.ts';
 import { saveCampaignShard } from '../../campaign/shards/save-shard.ts';
 import type { TestCampaign, TestCampaignSettings } from '../../campaign/tests/test-campaign.ts';
 import { testFindings, uniqueBySignature } from '../../campaign/tests/test-findings.ts';
+import { ANY_TIMING } from '../../campaign/tests/timing-triage.ts';
 import { addKnownFindings } from '../../judge/findings/known.ts';
 import { optionsOf, type TestSubject } from '../../run/command/test-subject.ts';
 import { campaignCases } from '../../views/ci/campaign-cases.ts';
@@ -26,9 +27,12 @@ export function campaignSettingsOf(
   if (seeds === undefined && needy !== undefined) return { problem: `--${needy} requires --seeds or --for` };
   const problem = whyUnwritable(options.reporter);
   const known = problem === undefined ? readKnownOption(options) : { problem };
-  return 'problem' in known
-    ? known
-    : { ...options, ...known, seeds: seeds ?? 1, isSingleSeed: seeds === undefined };
+  if ('problem' in known) return known;
+  const knownSignatures = new Set([
+    ...known.knownSignatures,
+    ...(options.allowTiming === true ? [ANY_TIMING] : []),
+  ]);
+  return { ...options, knownSignatures, seeds: seeds ?? 1, isSingleSeed: seeds === undefined };
 }
 
 /** Writes the known findings, the reports and the record of a shard, and returns the exit code. */

@@ -26,7 +26,7 @@ const LANGUAGES = [
     build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
     args: (name: string) => ['-test.v', `-test.run=Test${name}`],
     races: ['Lazy', 'Closed', 'Publish', 'Folder'],
-    timeouts: ['Prompt'],
+    timeouts: ['Prompt', 'Patient --slow-threads'],
   },
   {
     tool: 'rustc',
@@ -100,6 +100,32 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       );
 
       if (tool !== 'cc') return;
+
+      test('--allow-timing passes a sleep that is too short, but not a race that follows a sleep', async () => {
+        const exec = (name: string, seeds: string) =>
+          faultlineIn(
+            cwd,
+            'exec',
+            '--seeds',
+            seeds,
+            '--jobs',
+            '1',
+            '--fail-fast',
+            '--no-shrink',
+            '--slow-threads',
+            '--allow-timing',
+            '--',
+            './program',
+            name,
+          );
+        const timing = await exec('sleep', '20');
+        expect([timing.exitCode, timing.stdout]).toEqual([
+          0,
+          expect.stringMatching(/known, in .*: timing: .* sleep_and_check/),
+        ]);
+        const race = await exec('sleeper', '1000');
+        expect([race.exitCode, race.stdout]).toEqual([1, expect.not.stringContaining('timing:')]);
+      });
 
       test.each(['always', 'chance'])(
         'exec names no cause for the failure "%s", which the race beside it does not affect',

@@ -32,10 +32,14 @@ export async function findDecisiveStep(
 }
 
 /**
- * Returns lists of points at which to look for the early operation, the most promising first. Each has the points of one
- * thread, from a step in which it used an object that another thread used next.
+ * Returns the operations from which to look for the early one, the most promising first: system calls, and the starts of
+ * steps, that used an object which another thread used next.
  */
-export function suspectPoints(log: readonly Operation[], decisiveStep: number, limit: number): number[][] {
+export function suspectOperations(
+  log: readonly Operation[],
+  decisiveStep: number,
+  limit: number,
+): Operation[] {
   const turnOf = ({ step, actor }: Operation): string => `${step} ${actorKey(actor)}`;
   const lastUses = new Map<string, { readonly write?: Operation | undefined; readonly read?: Operation }>();
   const firstOfTurn = new Map<string, Operation>();
@@ -64,12 +68,5 @@ export function suspectPoints(log: readonly Operation[], decisiveStep: number, l
     ...nearest(suspects.memory),
     ...nearest(firstOfTurn.values()),
   ]);
-  return [...starts].map((start) => [
-    ...new Set(
-      log
-        .slice(log.indexOf(start))
-        .filter(isBy(start.actor))
-        .map(({ point }) => point),
-    ),
-  ]);
+  return [...starts];
 }

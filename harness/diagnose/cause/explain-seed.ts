@@ -1,8 +1,10 @@
 /** Shrinks the holds of a failing seed, and then finds its cause. */
-import { saveCause } from '../../store/cause.ts';
+import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { readCause, saveCause, type Cause } from '../../store/cause.ts';
+import { untilExact, type Experiment } from '../recording/recording.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { shrinkSeed, type SeedShrinkOptions, type ShrunkSeed } from '../shrink/seed-holds.ts';
-import { findCause, type CauseResult } from './find-cause.ts';
+import { findCause, type CauseOptions, type CauseResult } from './find-cause.ts';
 
 /** A cause can be found with holds that are not minimal, so shrinking gets only this share of the budget. */
 const SHRINKING_SHARE = 0.5;
@@ -15,9 +17,9 @@ export interface ExplainedSeed extends CauseResult {
 /** Explains the first of the findings. */
 export async function explainSeed(
   recording: SeedRecording,
-  options: SeedShrinkOptions,
+  options: SeedShrinkOptions & Pick<CauseOptions, 'isTimingOnly'>,
 ): Promise<ExplainedSeed> {
-  const { findings, budget, signal, onProgress } = options;
+  const { findings, budget, signal, onProgress, isTimingOnly } = options;
   const deadline = performance.now() + budget;
   const { held, isShrunk } = recording.seed;
   const shrunk =
@@ -29,9 +31,27 @@ export async function explainSeed(
   const result = await findCause(recording, findings[0]!, {
     holds,
     deadline,
+    isTimingOnly,
     signal,
     onRun: () => onProgress?.(holds.length, ++runs),
   });
   if (shrunk !== undefined && result.cause !== undefined) saveCause(shrunk.folder, result.cause);
   return { shrunk, ...result };
+}
+
+/** Returns the stored cause of a finding, or else searches for it without leaving a shrunk run. */
+export async function causeOf(
+  recording: SeedRecording,
+  finding: Finding,
+  options: Omit<SeedShrinkOptions, 'findings'>,
+): Promise<Cause | undefined> {
+  const stored = readCause(recording.folder);
+  if (stored?.signature === signatureOf(finding)) return stored;
+  const replay = (): Promise<Experiment> => recording.experiment(recording.recordedCase, options);
+  if (
+    recording.reorder === undefined ||
+    !(await untilExact(recording, replay, (run) => run.isExact())).isExact()
+  )
+    return undefined;
+  return (await explainSeed(recording, { ...options, findings: [finding], isTemporary: true })).cause;
 }

@@ -3,7 +3,8 @@ import type { HeldThread, Hold } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import { saveCause, type Cause, type RaceCause } from '../../store/cause.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
-import { findDecisiveStep, suspectPoints } from './decisive-step.ts';
+import { findDecisiveStep, suspectOperations } from './decisive-step.ts';
+import { isBy } from './operations.ts';
 import { explainSwap } from './race.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
 import { findTiming } from './timing.ts';
@@ -21,7 +22,7 @@ const TURN_MS = 2;
 export interface CauseOptions extends TrialLimits {
   /** The fewest holds with which the seed shows the finding. */
   readonly holds: readonly Hold[];
-  readonly isTimingOnly?: boolean;
+  readonly isTimingOnly?: boolean | undefined;
 }
 
 export interface CauseResult {
@@ -61,6 +62,8 @@ async function search(
   const failing = await trials.run({ listsSteps: true });
   const { held, stepTimes, outcome, threadCount } = failing;
   if (outcome !== 'failed' || threadCount < 2 || failing.hasManagedThreads) return {};
+  // A late event delays data instead of a thread, and its own description is the cause.
+  if (held.some(({ path }) => path === '')) return {};
   if (held.length > 0) {
     const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
     const cause =
@@ -77,18 +80,28 @@ async function search(
   return cause === undefined ? { lack: 'unproved' } : { cause };
 }
 
-async function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
+/** Prepares a search with this `quiet`. Resolves with undefined if it is not worth making. */
+type Lead = (quiet: number) => Promise<SwapSearch | undefined>;
+
+function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
   const lastOfEachSite = new Map(failing.held.map((held) => [`${held.hold.binary} ${held.hold.at}`, held]));
-  const holds = new Set([...[...lastOfEachSite.values()].reverse(), ...failing.held.toReversed()]);
-  const searches = [];
-  for (const held of [...holds].slice(0, MAX_HOLDS)) searches.push(await searchDuring(trials, held));
-  return firstRace(trials, failing, searches);
+  const holds = new Set([
+    ...failing.held.slice(-1),
+    ...[...lastOfEachSite.values()].reverse(),
+    ...failing.held.toReversed(),
+  ]);
+  return firstRace(
+    trials,
+    failing,
+    [...holds].slice(0, MAX_HOLDS).map((held) => (quiet) => searchDuring(trials, held, quiet)),
+  );
 }
 
 async function searchDuring(
   trials: Trials,
   { time, lasted, pid, thread }: HeldThread,
-): Promise<Omit<SwapSearch, 'quiet'>> {
+  quiet: number,
+): Promise<SwapSearch> {
   const window = { from: time, until: time + lasted + TURN_MS };
   const { operations, pointCount } = await trials.run({
     window: { ...window, endsWith: { pid, thread } },
@@ -98,7 +111,7 @@ async function searchDuring(
     ({ actor, point }) => actor.pid === pid && actor.thread === thread && point >= 0,
   );
   const points = Array.from({ length: resumed?.point ?? pointCount }, (_, point) => point);
-  return { window, points, held: { thread: { pid, thread }, until: resumed?.time ?? time + lasted } };
+  return { window, points, quiet, held: { thread: { pid, thread }, until: resumed?.time ?? time + lasted } };
 }
 
 async function findRaceAtStep(
@@ -107,33 +120,46 @@ async function findRaceAtStep(
   step: number,
 ): Promise<RaceCause | undefined> {
   const { stepTimes } = failing;
-  const window = {
-    from: stepTimes[step - STEPS.before] ?? 0,
-    until: stepTimes[step + STEPS.after] ?? stepTimes.at(-1)!,
-  };
-  const { operations } = await trials.run({ window, listsFrom: window.from });
-  return firstRace(
-    trials,
-    failing,
-    suspectPoints(operations, step, MAX_SUSPECTS).map((points) => ({ window, points })),
-  );
+  const [from, until] = [
+    stepTimes[step - STEPS.before] ?? 0,
+    stepTimes[step + STEPS.after] ?? stepTimes.at(-1)!,
+  ];
+  const { operations } = await trials.run({ window: { from, until }, listsFrom: from });
+  const leads = suspectOperations(operations, step, MAX_SUSPECTS).map((suspect): Lead => async (quiet) => {
+    // Each point costs time in every run, so the window starts anew at the suspect's step.
+    const window = { from: stepTimes[suspect.step - 1] ?? 0, until };
+    const first = Math.max(
+      0,
+      suspect.point - operations.find((one) => one.step === suspect.step && one.point >= 0)!.point,
+    );
+    const { outcome, pauses } = await trials.run({ window, pauses: [{ point: first, quiet }] });
+    if (outcome === 'failed' || pauses[0] === undefined) return undefined;
+    const own = (await trials.run({ window, listsFrom: window.from })).operations.filter(
+      isBy(pauses[0].actor),
+    );
+    return {
+      window,
+      quiet,
+      points: [...new Set(own.map(({ point }) => point))].filter((point) => point >= first),
+    };
+  });
+  return firstRace(trials, failing, leads);
 }
 
 async function firstRace(
   trials: Trials,
   { stepTimes }: TrialResult,
-  searches: readonly Omit<SwapSearch, 'quiet'>[],
+  leads: readonly Lead[],
 ): Promise<RaceCause | undefined> {
-  const rejected = new Set<string>();
   for (const quiet of QUIET_TIMES) {
-    for (const place of searches) {
-      const swap = await findSwap(trials, { ...place, quiet });
-      if (swap === undefined || rejected.has(JSON.stringify(swap))) continue;
+    for (const lead of leads) {
+      const place = await lead(quiet);
+      const swap = place && (await findSwap(trials, place));
+      if (place === undefined || swap === undefined) continue;
       const listsFrom =
         stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? 0;
       const cause = await explainSwap(trials, swap, listsFrom);
       if (cause !== undefined) return cause;
-      rejected.add(JSON.stringify(swap));
     }
   }
   return undefined;

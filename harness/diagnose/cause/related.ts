@@ -64,14 +64,15 @@ export function relatedOperations(
     const guarded = guardedConflict(criticalSection(sides[0], shared), criticalSection(sides[1], shared));
     if (guarded !== undefined)
       return found([...guarded.pair, ...historyOf(guarded.data, guarded.pair[0])], guarded.data);
+    // The late side's previous critical section, from its lock to its unlock.
+    if (earlyAfter.some(changes(shared)))
+      return found(lateBefore.slice(-NEARBY).filter(changes(shared)).slice(-2));
     // A deadlock: the early side has not released the lock, and waits for another.
     const takenBefore = (operation: Operation): Operation | undefined =>
       isPlain(operation)
         ? undefined
         : lateBefore.slice(-NEARBY).findLast((other) => !isPlain(other) && conflictOf(other, operation));
-    const waiting = earlyAfter.some(changes(shared))
-      ? undefined
-      : earlyAfter.slice(0, NEARBY).findLast(takenBefore);
+    const waiting = earlyAfter.slice(0, NEARBY).findLast(takenBefore);
     return found(waiting === undefined ? [] : [takenBefore(waiting), waiting]);
   }
   const history = shared === undefined ? [] : historyOf(shared, early);

@@ -8,7 +8,7 @@
 import type { OrderWindow, Pause, ThreadName } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
 import { findBoundary } from '../shrink/boundary.ts';
-import { type Trial, type Trials } from './trials.ts';
+import { prove, type Trial, type Trials } from './trials.ts';
 
 const PROOF_RUNS = 5;
 /** How many more schedules must fail in one order than in the other. */
@@ -69,13 +69,11 @@ export async function proveSwap(
   { failing, passing, tooLate }: Swap,
   hasObject: boolean,
 ): Promise<Proof | undefined> {
-  const count = async (trial: Trial): Promise<number> =>
-    trials.countFailures(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
-  const needed = hasObject ? MIN_DIFFERENCE : PROOF_RUNS;
-  const failed = await count(failing);
-  if (failed < needed) return undefined;
-  const failedWithChange = await count(passing);
-  if (failed - failedWithChange < needed) return undefined;
-  if (!hasObject && tooLate !== undefined && (await count(tooLate)) < PROOF_RUNS) return undefined;
-  return { runs: PROOF_RUNS, failed, failedWithChange };
+  const tally = async (trial: Trial): ReturnType<Trials['tally']> =>
+    trials.tally(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
+  const proof = await prove(hasObject ? MIN_DIFFERENCE : PROOF_RUNS, (hasChange) =>
+    tally(hasChange ? passing : failing),
+  );
+  if (proof === undefined || hasObject || tooLate === undefined) return proof;
+  return (await tally(tooLate))?.failed === PROOF_RUNS ? proof : undefined;
 }

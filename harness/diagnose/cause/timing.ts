@@ -8,7 +8,7 @@ import type { Actor, HeldThread, OrderWindow, TimerRecord } from '../../../trace
 import type { Proof, TimingCause } from '../../store/cause.ts';
 import { actorKey, actorName, isBy, libraryCallOf, ownStack } from './operations.ts';
 import { findBoundary } from '../shrink/boundary.ts';
-import { type Trial, type TrialResult, type Trials } from './trials.ts';
+import { prove, type Trial, type TrialResult, type Trials } from './trials.ts';
 
 const [MAX_TIMERS, MAX_LATE_ACTORS] = [4, 3];
 const PROOF_RUNS = 4;
@@ -162,10 +162,9 @@ async function proveTiming(
   after: number,
   lengthens: Trial['lengthens'],
 ): Promise<Proof | undefined> {
-  const failed = await trials.countFailures(delayed, after, PROOF_RUNS);
-  if (failed < PROOF_RUNS - 1) return undefined;
-  const failedWithChange = await trials.countFailures({ ...delayed, lengthens }, after, PROOF_RUNS);
-  return failed - failedWithChange >= PROOF_RUNS - 1
-    ? { runs: PROOF_RUNS, failed, failedWithChange }
-    : undefined;
+  const proof = await prove(PROOF_RUNS - 1, (hasChange) =>
+    trials.tally(hasChange ? { ...delayed, lengthens } : delayed, after, PROOF_RUNS),
+  );
+  // The timer must not excuse a failure that only changes its message.
+  return trials.isOnlyFinding && proof?.failedOtherwise === PROOF_RUNS ? undefined : proof;
 }

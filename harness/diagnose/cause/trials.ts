@@ -2,6 +2,7 @@
 import { addBranch } from '../../../nemesis/branching.ts';
 import type { HeldThread, Hold, OrderOptions, OrderRecord } from '../../../tracer/index.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import type { Proof } from '../../store/cause.ts';
 import type { FindingOutcome } from '../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
 
@@ -14,8 +15,11 @@ export interface Trial extends OrderOptions {
 
 export interface TrialResult extends OrderRecord {
   readonly outcome: FindingOutcome;
+  readonly isUnknown: boolean;
   readonly held: readonly HeldThread[];
 }
+
+type Tally = Readonly<Record<FindingOutcome, number>>;
 
 export interface TrialLimits {
   /** No run starts after this value of `performance.now()`. */
@@ -30,6 +34,7 @@ const NANOSECOND = 1e-6;
 
 export class Trials {
   readonly signature: string;
+  readonly isOnlyFinding: boolean;
   readonly #recording: SeedRecording;
   readonly #finding: Finding;
   readonly #holds: readonly Hold[];
@@ -39,6 +44,7 @@ export class Trials {
   /** The seed must show `finding` with `holds`. */
   constructor(recording: SeedRecording, finding: Finding, holds: readonly Hold[], limits: TrialLimits) {
     [this.#recording, this.#finding, this.#holds, this.#limits] = [recording, finding, holds, limits];
+    this.isOnlyFinding = recording.findings.length === 1;
     this.signature = signatureOf(finding);
   }
 
@@ -67,11 +73,33 @@ export class Trials {
     return (await this.run(trial)).outcome === 'failed';
   }
 
-  /** Returns in how many of `runs` schedules the finding occurs. They are the same until `after`, and the first is the trial's own. */
-  async countFailures(trial: Trial, after: number, runs: number): Promise<number> {
-    let failed = 0;
-    for (let seed = 0; seed < runs; seed++)
-      failed += Number(await this.fails({ ...trial, reschedules: { after, seed } }));
-    return failed;
+  /**
+   * Counts the outcomes of `runs` schedules. They are the same until `after`, and the first is the trial's own. Resolves with
+   * undefined if one could not run to its end, because that would look like a cure.
+   */
+  async tally(trial: Trial, after: number, runs: number): Promise<Tally | undefined> {
+    const tally = { failed: 0, passed: 0, undecided: 0 };
+    for (let seed = 0; seed < runs; seed++) {
+      const { outcome, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
+      if (isUnknown) return undefined;
+      tally[outcome]++;
+    }
+    return tally;
   }
+}
+
+/** Resolves with undefined unless at least `needed` more schedules fail without the change than with it. */
+export async function prove(
+  needed: number,
+  tallyOf: (hasChange: boolean) => Promise<Tally | undefined>,
+): Promise<Proof | undefined> {
+  const { failed = 0, passed = 0, undecided = 0 } = (await tallyOf(false)) ?? {};
+  const changed = failed < needed ? undefined : await tallyOf(true);
+  if (changed === undefined || failed - changed.failed < needed) return undefined;
+  return {
+    runs: failed + passed + undecided,
+    failed,
+    failedWithChange: changed.failed,
+    failedOtherwise: changed.undecided,
+  };
 }

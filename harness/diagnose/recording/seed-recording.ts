@@ -24,7 +24,11 @@ export interface SeedRecording extends Recording<SeedCase> {
   readonly kind: 'seed';
   readonly seed: StoredSeed;
   /** Runs an order experiment. Absent unless the seed ran under the tracer. */
-  reorder?(candidate: SeedCase, order: OrderOptions, signal: AbortSignal): Promise<Rerun & OrderRecord>;
+  reorder?(
+    candidate: SeedCase,
+    order: OrderOptions,
+    signal: AbortSignal,
+  ): Promise<Rerun & OrderRecord & { readonly isUnknown: boolean }>;
   /** Builds the present sources, and lets later runs use that build. For a seed that `hasChangedSources`. */
   rebuild(out: string, signal: AbortSignal): Promise<void>;
 }

@@ -138,9 +138,15 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
       ),
     reorder: (candidate, order, signal) =>
       withRuns(candidate, {}, (runs) =>
-        runCase(runs, candidate, signal, (run) => ({ ...judge(run), ...readOrder(run.folder) }), {
-          tools: { order },
-        }),
+        runCase(
+          runs,
+          candidate,
+          signal,
+          (run) => ({ ...judge(run), ...readOrder(run.folder), isUnknown: run.end.kind === 'unsupported' }),
+          {
+            tools: { order },
+          },
+        ),
       ),
     record(candidate, request) {
       const first = rerunFolderOf(seed, candidate, request);

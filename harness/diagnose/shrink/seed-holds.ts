@@ -25,6 +25,8 @@ export interface SeedShrinkOptions {
   readonly budget: number;
   /** Stops shrinking, which keeps the fewest holds so far. */
   readonly signal: AbortSignal;
+  /** Removes the folder of the result. */
+  readonly isTemporary?: boolean;
   readonly onProgress?: ((holds: number, runs: number) => void) | undefined;
 }
 
@@ -35,7 +37,7 @@ const holdsOf = ({ held }: Rerun): readonly Hold[] => held.map(({ hold }) => hol
 /** Resolves with undefined if the recorded findings do not occur again. */
 export async function shrinkSeed(
   recording: SeedRecording,
-  { findings, budget, signal, onProgress }: SeedShrinkOptions,
+  { findings, budget, signal, onProgress, isTemporary }: SeedShrinkOptions,
 ): Promise<ShrunkSeed | undefined> {
   const deadline = performance.now() + budget;
   const { recordedCase, holds } = recording;
@@ -67,6 +69,7 @@ export async function shrinkSeed(
     signal: new AbortController().signal,
   });
   if (!recurs(shrunk)) return void shrunk.discard();
+  if (isTemporary === true) shrunk.discard();
   const { folder, held } = shrunk;
   return { before: original.held.length, held, isMinimal, runs, folder, file: join(folder, HOLDS_FILE) };
 }

@@ -62,4 +62,6 @@ export interface RunSettings {
   readonly holdsIn?: readonly string[];
   /** A file with the holds to repeat, instead of those that the seed draws. */
   readonly holdsFrom?: string;
+  /** Whether holds may be as long as the delays of an overloaded machine. */
+  readonly slowThreads?: boolean;
 }

@@ -10,19 +10,22 @@ export class HoldSettingsError extends Error {
   override readonly name = 'HoldSettingsError';
 }
 
-export function shouldHoldThreads({ holds, holdsIn, holdsFrom }: RunSettings): boolean {
-  return holds === true || holdsIn !== undefined || holdsFrom !== undefined;
+export function shouldHoldThreads({ holds, holdsIn, holdsFrom, slowThreads }: RunSettings): boolean {
+  return holds === true || slowThreads === true || holdsIn !== undefined || holdsFrom !== undefined;
 }
 
 export function holdOptionsOf(settings: RunSettings): HoldOptions | undefined {
-  const { holds, holdsIn, holdsFrom } = settings;
+  const { holds, holdsIn, holdsFrom, slowThreads: slowsThreads } = settings;
   if (!shouldHoldThreads(settings)) return undefined;
+  if (holds === false && slowsThreads === true)
+    throw new HoldSettingsError('--no-holds cannot be used with --slow-threads');
   if (holds === false)
     throw new HoldSettingsError('--no-holds cannot be used with --holds-in or --holds-from');
-  if (holdsFrom === undefined) return { only: holdsIn };
+  if (holdsFrom === undefined) return { only: holdsIn, slowsThreads };
   try {
     return {
       only: holdsIn,
+      slowsThreads,
       list: recordedHoldsSchema
         .parse(JSON.parse(readFileSync(holdsFrom, 'utf8')))
         .held.map(({ hold }) => hold),

@@ -43,6 +43,7 @@ const savedCommandSchema = z.object({
     holds: z.boolean().exactOptional(),
     holdsIn: z.array(z.string()).readonly().exactOptional(),
     holdsFrom: z.string().exactOptional(),
+    slowThreads: z.boolean().exactOptional(),
     failOnCrash: z.boolean().exactOptional(),
     only: z.string().optional(),
     skip: z.array(z.string()).readonly().optional(),

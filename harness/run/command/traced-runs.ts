@@ -211,7 +211,16 @@ export function createTracedRuns(
         seed,
         signal,
         async (runOnce) =>
-          use(await runOnce(holds && { loops: recordedLoops, ...holds, only: configured?.only })),
+          use(
+            await runOnce(
+              holds && {
+                loops: recordedLoops,
+                ...holds,
+                only: configured?.only,
+                slowsThreads: configured?.slowsThreads,
+              },
+            ),
+          ),
         variation,
       ),
     close: () => endReuse().finally(() => files.close()),

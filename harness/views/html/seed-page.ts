@@ -62,7 +62,11 @@ export function seedPageHtml(seed: StoredSeed, links: Links): string {
             ]),
           ),
     sections: [
-      cause && { id: 'cause', title: 'Cause', body: codeBlock(causeLines({ cause })) },
+      cause && {
+        id: cause.kind,
+        title: cause.kind === 'race' ? 'Race' : 'Timing',
+        body: codeBlock(causeLines({ cause })),
+      },
       why && whySection(why),
       holdsSection(seed),
       stacks.length > 0 ? { id: 'stacks', title: 'Stacks', body: codeBlock(stacks) } : undefined,

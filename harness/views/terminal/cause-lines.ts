@@ -56,6 +56,10 @@ function placeLines(text: string, [first, ...callers]: readonly CauseFrame[]): s
   ];
 }
 
-function proofLine({ runs, failed, failedWithChange }: Proof, before: string, after: string): string {
-  return `Proof: this failure occurs in ${failed} of ${runs} schedules ${before}, and in ${failedWithChange} ${after}.`;
+function proofLine(
+  { runs, failed, failedWithChange, failedOtherwise }: Proof,
+  before: string,
+  after: string,
+): string {
+  return `Proof: this failure occurs in ${failed} of ${runs} schedules ${before}, and in ${failedWithChange} ${after}${failedOtherwise === 0 ? '' : ` (${failedOtherwise} then had another failure)`}.`;
 }

@@ -22,6 +22,7 @@ import {
   plural,
 } from '../../../platform/text/text.ts';
 import { intervalLines } from './interval-lines.ts';
+import { causeLines } from './cause-lines.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED_FACTORS = 6;
@@ -40,15 +41,20 @@ export function openingLines({ finding, broken }: Pick<WhyReport, 'finding' | 'b
 }
 
 export function whyLines(whyReport: WhyReport): readonly string[] {
-  const { broken, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
-  const isTimeOpen = broken !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
+  const { broken, cause, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
+  const isTimeOpen =
+    (broken ?? cause) !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
   const realTime = whyReport.isDeterministic
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
+    ...sectionLines('Cause', causeLines({ cause })),
     ...(timeline === undefined || isTimeOpen ? [] : sectionLines('When', timelineLines(timeline))),
-    ...sectionLines('What it needs', factorLines(factors)),
-    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(whyReport))),
+    // Holds and functions only hint at what a cause states, and may be those of a bystander.
+    ...(cause === undefined ? sectionLines('What it needs', factorLines(factors)) : []),
+    ...(timeline === undefined || cause !== undefined
+      ? []
+      : sectionLines('Functions', functionLines(whyReport))),
     '',
     ...notes,
     ...(isTimeOpen && timeline?.isCutShort === true

@@ -43,6 +43,8 @@ export interface HoldOptions {
   readonly list?: readonly Hold[] | undefined;
   /** Limits drawn holds to the executables, libraries and functions that match one of these patterns. */
   readonly only?: readonly string[] | undefined;
+  /** Draws long holds in most seeds, and lets holds outlast the program's timeouts. */
+  readonly slowsThreads?: boolean | undefined;
   /** Sets the breakpoints but holds no thread. The run then differs only if a program notices them. */
   readonly isDry?: boolean | undefined;
   readonly loops?: LoopOptions | undefined;

@@ -51,11 +51,13 @@ interface ActiveHold {
 export class HeldThreads {
   readonly #clock: Clock;
   readonly #cpus: number;
+  readonly #ignoresTimeouts: boolean;
   readonly #heldTime = new HeldTimeCounter();
   readonly #timeouts = new ObservedTimeouts();
   #activeHolds: ActiveHold[] = [];
 
-  constructor(clock: Clock, cpus: number) {
+  constructor(clock: Clock, cpus: number, ignoresTimeouts = false) {
+    this.#ignoresTimeouts = ignoresTimeouts;
     this.#clock = clock;
     this.#cpus = cpus;
   }
@@ -86,7 +88,10 @@ export class HeldThreads {
         ? undefined
         : thread.heldSinceClockRead;
     const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
-    const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
+    const end = Math.min(
+      now + Math.min(Math.round(hold.for * MILLISECOND), left, this.#ignoresTimeouts ? Infinity : unseen),
+      this.#latestEnd(),
+    );
     if (end - now < MIN_HOLD_NS) return undefined;
     if (used !== undefined) thread.heldSinceClockRead = used + end - now;
     const record = { ...identifyThread(thread), hold, file, start: now, end, meanwhile: [] };
@@ -103,7 +108,8 @@ export class HeldThreads {
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.deadline;
     if (wait !== undefined) thread.heldSinceClockRead = undefined;
-    if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
+    if (until !== undefined && !this.#ignoresTimeouts)
+      this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
     if (this.#activeHolds.length === 0) return;
     for (const { delay, record } of this.#activeHolds) {
       const other = delay.thread;

@@ -8,8 +8,9 @@ import { MILLISECOND } from '../../world/clock.ts';
  *  - `sparse`: a few sites hold every thread. Finds races that the next thread in the same code would repair.
  *  - `periodic`: sites are drawn anew again and again, and one thread is held at a time. Reaches all of a long run.
  *  - `frequent`: like `periodic`, with few sites that change quickly. Reaches the code that runs for every request.
+ *  - `slow`: one thread at a time is as late as on an overloaded machine. Finds timeouts and sleeps that are too short.
  */
-export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic' | 'frequent';
+export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic' | 'frequent' | 'slow';
 
 /** The passes at which a site holds a thread. */
 export type FiringPasses = 'first' | 'early' | 'late' | 'half' | 'every';
@@ -72,9 +73,16 @@ export const interpolateLogarithmically = (min: number, max: number, at: number)
   min * (max / min) ** at;
 
 /** Returns undefined for a seed without holds. */
-export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | undefined {
+export function drawPolicy(
+  random: Random,
+  isForNodes: boolean,
+  slowsThreads = false,
+): HoldPolicy | undefined {
   const pick = <Choice>(choices: readonly Choice[]): Choice => choices[random.int(choices.length)] as Choice;
-  const name = pick<PolicyName | undefined>(isForNodes ? NODE_POLICIES : COMMAND_POLICIES);
+  const name =
+    slowsThreads && random.int(3) > 0
+      ? 'slow'
+      : pick<PolicyName | undefined>(isForNodes ? NODE_POLICIES : COMMAND_POLICIES);
   if (name === undefined) return undefined;
   const upTo = (choices: readonly number[], range: number): Pick<HoldPolicy, 'shortest' | 'longest'> => {
     const longest = pick(choices) * MILLISECOND;
@@ -112,6 +120,18 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
         ...upTo([10], 10),
         hasSiteDurations: random.int(2) === 0,
         delaysThreads: random.int(2) === 0,
+      };
+    case 'slow':
+      // A little more than 10 and 100 ms, because timeouts are round numbers.
+      return {
+        ...common,
+        kind: pick(['sync', 'sync', 'memory'] as const),
+        firing: pick(['first', 'first', 'early', 'late'] as const),
+        shortest: pick([11, 11, 105]) * MILLISECOND,
+        longest: 110 * MILLISECOND,
+        spared: 'none',
+        delaysThreads: random.int(2) === 0,
+        pause: 0,
       };
     case 'frequent': {
       const durations = upTo([5, 10, 20], 10);
@@ -161,6 +181,7 @@ export function armedSiteFraction({ name, sparseness }: HoldPolicy, count: numbe
     case 'dense':
       return 1 / interpolateLogarithmically(1, Math.max(8, count / 64), sparseness);
     case 'sparse':
+    case 'slow':
       return 1 / interpolateLogarithmically(3, Math.max(12, count / 64), sparseness);
     case 'periodic':
     case 'frequent':

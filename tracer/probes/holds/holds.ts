@@ -83,6 +83,7 @@ export class Holds implements Probe, Observer {
   readonly #world: HoldsWorld;
   readonly #tracesNodes: boolean;
   readonly #isDryRun: boolean;
+  readonly #slowsThreads: boolean;
   readonly #scope: Scope;
   readonly #holdSource: HoldSource | undefined;
   readonly #lateEvents: LateEvents | undefined;
@@ -104,12 +105,13 @@ export class Holds implements Probe, Observer {
 
   constructor(
     world: HoldsWorld,
-    { list, only, isDry = false, locates = false, loops }: HoldOptions,
+    { list, only, isDry = false, locates = false, slowsThreads = false, loops }: HoldOptions,
     isForNodes: boolean,
   ) {
     [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
     const scope = (this.#scope = new Scope(only));
     this.#loopOptions = loops;
+    this.#slowsThreads = slowsThreads;
     if (loops?.slowFrom !== undefined) this.#busyLoops = new BusyLoops(loops.slowFrom * MILLISECOND);
     if (loops !== undefined && loops.endless.length > 0)
       this.loopPreemption = new LoopPreemption(
@@ -117,7 +119,7 @@ export class Holds implements Probe, Observer {
         (thread) => this.endOfSlowdown(thread) ?? world.clock.deadlineAfter(PREEMPTED_SLICE),
       );
     this.#log = new HoldLog(locates);
-    const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
+    const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes, slowsThreads) : undefined;
     if (policy !== undefined)
       this.#holdSource = new RandomHoldsWithJava(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
@@ -367,7 +369,7 @@ export class Holds implements Probe, Observer {
     let state = this.#groups.get(group);
     if (state === undefined) {
       state = {
-        threads: new HeldThreads(this.#world.clock, this.#world.processors.count),
+        threads: new HeldThreads(this.#world.clock, this.#world.processors.count, this.#slowsThreads),
         armedSites: new Map(),
         events: new Map(),
         pausedUntil: 0,

@@ -32,6 +32,8 @@ const TIMER_FUNCTIONS = new Map([
 interface GoFunctions {
   /** The address of `runtime.selectgo`. */
   readonly select: number | undefined;
+  /** The address of `runtime.selectnbrecv`, whose channel is its second argument. */
+  readonly tryReceive: number | undefined;
   /** The register with the duration, by the site at the entry of each function that sets a timer. */
   readonly timers: ReadonlyMap<number, number>;
 }
@@ -53,7 +55,8 @@ export function goFunctionsOf({ binary, source }: LoadedFile): GoFunctions {
       return site === undefined ? [] : [[site, operands.goArguments[argument!]!] as const];
     });
     const select = functions.find(({ name }) => name === 'runtime.selectgo')?.start;
-    functionsByBinary.set(binary, { select, timers: new Map(timers) });
+    const tryReceive = functions.find(({ name }) => name === 'runtime.selectnbrecv')?.start;
+    functionsByBinary.set(binary, { select, tryReceive, timers: new Map(timers) });
   }
   return functionsByBinary.get(binary)!;
 }

@@ -46,7 +46,8 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
     if (binary.isGo && !(binary.sites.addresses[binary.firstSiteFrom(callee)]! - callee > INSTRUCTION_BYTES))
       return NO_EFFECT;
     // Functions of locks, channels and streams take their object first.
-    const first = thread.register(binary.isGo ? operands.goArguments[0]! : operands.firstArgument);
+    const goArgument = operands.goArguments[callee === goFunctionsOf(file).tryReceive ? 1 : 0]!;
+    const first = thread.register(binary.isGo ? goArgument : operands.firstArgument);
     const isSelect = callee === goFunctionsOf(file).select;
     const candidates = isSelect ? selectedChannels(thread) : [first];
     const isMapped = (at: number): boolean => isVariable(at) && thread.memory.read(at, 1).length === 1;

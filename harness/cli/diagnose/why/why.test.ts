@@ -122,6 +122,7 @@ test.runIf(canHold)(
       expect.stringMatching(/^hold: in increment \(counter.c:\d+\)/),
     );
     expect(report.timeline!.interval).not.toBeNull();
+    expect(report.cause).toMatchObject({ kind: 'race' });
   },
 );
 

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { statusLine } from '../../../../platform/text/status-line.ts';
 import { plural } from '../../../../platform/text/text.ts';
+import { causeOf } from '../../../diagnose/cause/explain-seed.ts';
 import { chosenFinding } from '../../../diagnose/recording/open.ts';
 import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
@@ -29,6 +30,8 @@ export interface WhyOptions extends Pick<RecordingOptions, 'bin' | 'yes'> {
 
 /** The default of `--budget`, in ms. */
 const DEFAULT_BUDGET_MS = { cheap: 60_000, costly: 300_000 } as const;
+/** The most that a seed spends of it on a race or a timer. */
+const CAUSE_SHARE = 0.75;
 const LOG_EVERY_MS = 10_000;
 
 const seconds = (ms: number): number => Math.round(ms / 1000);
@@ -40,10 +43,20 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
       const finding = chosenFinding(path, recording.findings, options.finding);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       stderr.lines([...changedInputLines(recording.changedInputs()), ...recordedBuildLines(recording)]);
-      const report = await withTarget(recording, finding, (target) => {
+      const start = performance.now();
+      const cause =
+        recording.kind === 'seed'
+          ? await causeOf(recording, finding, {
+              budget: (givenBudget ?? DEFAULT_BUDGET_MS.costly) * CAUSE_SHARE,
+              signal,
+              onProgress: (_, runs) => status.show(() => `finding the cause · ${plural(runs, 'run')}`),
+            }).finally(status.clear)
+          : undefined;
+      const spent = performance.now() - start;
+      const analysis = await withTarget(recording, finding, (target) => {
         const budget = givenBudget ?? DEFAULT_BUDGET_MS[target.isCheap ? 'cheap' : 'costly'];
         return analyze(target, {
-          budget,
+          budget: Math.max(budget - spent, budget * (1 - CAUSE_SHARE)),
           signal,
           onBroken(broken) {
             status.clear();
@@ -55,7 +68,7 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
             status.show((ms) => `${phase} · ${plural(runs, 'run')} · ${seconds(ms)} of ${seconds(budget)} s`),
         });
       }).finally(status.clear);
-      if (report === undefined) {
+      if (analysis === undefined) {
         signal.throwIfAborted();
         printError(
           `the run does not replay exactly, so experiments would not be about it; see what differs: faultline replay ${shellWord(path)}`,
@@ -63,6 +76,7 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
         stderr.lines(otherBuildLines(recording));
         return EXIT.unknown;
       }
+      const report = { ...analysis, ...(cause && { cause }) };
       if (options.json) stdout.json(report);
       humanOutput(options.json).lines([
         ...(report.broken === undefined ? openingLines(report) : []),

@@ -23,7 +23,9 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
   test('exec finds a race inside a preempted loop, and the failing seed replays and can be traced', async () => {
     const cwd = await buildFixtures(STRESS_BUILD_COMMAND);
     const found = await execStress(cwd, 'lost-update', '--seeds', '100', '--fail-fast');
-    expect(found.stderr).toMatch(/an update was lost[^]*needs 1 hold:\n.* in work \(stress\.c:15\)/);
+    expect(found.stderr).toMatch(
+      /an update was lost[^]*(?:needs 1 hold:|Race between.*)\n.* in work \(stress\.c:15\)/,
+    );
     const [{ seed, output }] = JSON.parse(found.stdout).failures;
     expect(found.stderr).toContain(`In ${seed} seed`);
     const folder = dirname(output);
