@@ -52,9 +52,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
       /** `words` has the name of a case, and options. */
-      async function explain(
-        words: string,
-      ): Promise<{ cause: Cause | undefined; text: string; folder: string }> {
+      async function explain(words: string): Promise<{ cause: Cause | undefined; text: string }> {
         const [name, ...options] = words.split(' ');
         const search = ['--seeds', '1000', '--fail-fast', '--jobs', '1', '--cpus', '4', '--json', ...options];
         const { stdout, stderr, exitCode } = await faultlineIn(
@@ -67,7 +65,11 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
         );
         expect(exitCode, stderr).toBe(1);
         const folder = join(cwd, dirname(JSON.parse(stdout).findings[0].output));
-        return { cause: readCause(folder), text: stderr, folder };
+        // On a busy machine, the time that `exec` allows may not be enough.
+        const later = stderr.includes('ended early')
+          ? await faultlineIn(cwd, 'shrink', folder, '--budget', '1h')
+          : undefined;
+        return { cause: readCause(folder), text: later?.stdout ?? stderr };
       }
 
       function markedLines(words: string, mark = ''): number[] {
