@@ -40,7 +40,7 @@ import {
   type SeedCase,
   type SeedRecording,
 } from './seed-recording.ts';
-import { prepareCommand } from '../../run/command/command-engine.ts';
+import { prepareCommand, selectedCommand } from '../../run/command/command-engine.ts';
 
 /** The only release whose seeds do not name their build. */
 const FIRST_RELEASE = '0.1.0';
@@ -218,7 +218,11 @@ async function rebuiltCommand(
   signal: AbortSignal,
 ): Promise<SavedCommand> {
   const { argv, builtBy, goTest, cwd } = command;
-  if (goTest === undefined) return { ...command, ...(await prepareCommand(builtBy!, folder, signal, cwd)) };
+  if (goTest === undefined)
+    return {
+      ...command,
+      ...selectedCommand(await prepareCommand(builtBy!, folder, signal, cwd), command.settings),
+    };
   const sources = digestOfSources(resolve(cwd, goTest.package));
   const built = await stageTests(await openPackage(resolve(cwd, goTest.package), scratch, signal), {
     scratch,
