@@ -85,5 +85,7 @@ function refreshPages(mapped: MappedFile, range: Range): void {
 
 function snapshotPages(handle: number, { from, to }: Range): Pages | undefined {
   const { blocks, size } = fstatSync(handle);
-  return blocks * 512 > MAX_COPY_BYTES ? undefined : dataPages(handle, { from, to: Math.min(to, size) });
+  // A range that starts beyond the end of the file may still overlap its last page.
+  const range = { from: from - (from % PAGE_BYTES), to: Math.min(to, size) };
+  return blocks * 512 > MAX_COPY_BYTES ? undefined : dataPages(handle, range);
 }
