@@ -5,7 +5,8 @@ import { realName, shownName, withShownNames } from '../../kernel/file-names.ts'
 import type { Process } from '../../world/thread.ts';
 import { LoadedFile } from './loaded-file.ts';
 
-const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) \S+ (\d+) +(\/.*)$/gm;
+/** Starts with fixed text, which is found much faster than the start of a line. */
+const CODE_MAPPING = / r-xp(?<=^([\da-f]+)-([\da-f]+) r-xp) ([\da-f]+) \S+ (\d+) +(\/.*)$/gm;
 /** Shared mappings, except for the virtual clock and the C library's tables of locales. */
 const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
 const DELETED_SUFFIX = ' (deleted)';
@@ -35,6 +36,7 @@ export class AddressSpace {
   readonly #binaries: BinaryCache;
   /** By the inode and the address at which the file starts. */
   #mappings = new Map<string, Mapping>();
+  #executableFile: LoadedFile | undefined;
   #sharesMemory: boolean | undefined = false;
 
   constructor(process: Process, binaries: BinaryCache, parent?: AddressSpace) {
@@ -107,6 +109,11 @@ export class AddressSpace {
     for (const [key, mapping] of this.#mappings) if (!mappings.has(key)) mappings.set(key, mapping);
     this.#mappings = mappings;
     return [...files, ...this.javaLibraries.filter(({ path }) => isWanted(path))];
+  }
+
+  /** The executable is never unloaded, so this scans only once. */
+  get executableFile(): LoadedFile | undefined {
+    return (this.#executableFile ??= this.scan((path) => path === this.executable)[0]);
   }
 
   /** Returns the site at an address of the process. */

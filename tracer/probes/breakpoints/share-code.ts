@@ -4,6 +4,7 @@
  */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { arch } from '../../arch/index.ts';
+import { isLauncher } from '../../client/launchers.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { CALL_CODE_ADDRESS } from '../../kernel/clock-page.ts';
 import { nameCodeFile } from '../../kernel/file-names.ts';
@@ -13,7 +14,7 @@ import { encodeLongs } from '../../kernel/memory.ts';
 import { SharedCode } from '../../kernel/shared-code.ts';
 import type { Clock } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
-import { coversProgram } from '../coverage/scope.ts';
+import { isBuildTool, isRuntimeLibrary } from '../holds/scope.ts';
 
 const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) (\S+ \d+ +(\/.*))$/gm;
 /** A smaller program gets few breakpoints, and a larger one would take too much memory on every node. */
@@ -28,7 +29,7 @@ export function shareCode(thread: Thread, clock: Clock): void {
   const inject = (name: string, ...args: number[]): number =>
     thread.inject(SHARED_INSTRUCTION, syscallNumber(name), args);
   const executable = executableOf(tid);
-  if (!coversProgram(executable)) return;
+  if (isLauncher(executable) || isBuildTool(executable) || isRuntimeLibrary(executable)) return;
   const mapping = [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(CODE_MAPPING)].find(
     (match) => match[5] === executable,
   );

@@ -107,7 +107,8 @@ export class HeldThreads {
     const { now } = this.#clock;
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.deadline;
-    if (wait !== undefined) thread.heldSinceClockRead = undefined;
+    // A thread that yields after many readings of the clock is still watching its deadline.
+    if (wait !== undefined && !thread.isBusy) thread.heldSinceClockRead = undefined;
     if (until !== undefined && !this.#ignoresTimeouts)
       this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
     if (this.#activeHolds.length === 0) return;

@@ -184,7 +184,7 @@ export class Holds implements Probe, Observer {
       thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
     if ((!isNew && !isExit) || this.#holdSource === undefined || !this.#isConcurrent(thread, space)) return;
     if (isExit) this.#exitingThreads.add(thread);
-    const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
+    const executable = this.#scope.includes(space.executable) ? space.executableFile : undefined;
     if (executable === undefined) return;
     const { group } = thread.process;
     const { events } = this.#groupOf(group);
