@@ -107,12 +107,6 @@ races() {
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
-# The step `releases` tests the fixtures of every release at every commit.
-earlier_releases() {
-  local all
-  mapfile -t all < <(basename -a "$shared"/release/*/)
-  bash "$shared/release/try.sh" $(rotate "${all[@]}")
-}
 # Cases that end at once run at every commit.
 guards() {
   local slow
@@ -163,7 +157,7 @@ step waits bugs 'seeded bugs are found on processes' seeded_bugs
 # only the repository go above this line.
 shared=$PWD/../shared
 [ -d "$shared/release" ] || skip_reason='needs the folder ../shared'
-step waits release 'what worked in earlier releases still works' earlier_releases
+step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
 step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
 step computes races 'races between threads are found, and not in the corrected programs' races
 step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
