@@ -28,7 +28,7 @@ const CALLS_BY_SIGNATURE: Readonly<Record<string, string>> = {
   fxx: 'accept getsockname getpeername ioctl',
   fxxx: 'accept4 timerfd_settime',
   f: 'close fsync fdatasync dup fchdir syncfs',
-  fi: 'listen shutdown flock',
+  fi: 'listen shutdown flock inotify_rm_watch',
   ff: 'dup2',
   ffx: 'dup3',
   fix: 'fcntl',
