@@ -97,7 +97,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
         cwd,
         'exec',
         '--seeds',
-        '8',
+        '20',
         '--limit',
         '200ms',
         '--',
