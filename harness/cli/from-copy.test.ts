@@ -37,8 +37,8 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
     const { stdout, all } = await faultline(...EXPLORE_MOMENTS_ARGS, '--host', 'lockstep', '--out', out);
 
     expect(stdout, all).toContain('lost element');
-    // The second run of the finding prepares its own copy, as a replay does.
-    expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n'.repeat(2));
+    // The second run of the finding prepares a cluster too, but writes to a copy of the log.
+    expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n');
     expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
     const replayed = await faultline('replay', / replay (\S+)/.exec(stdout)![1]!, '--out', 'again');
     expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);
