@@ -6,7 +6,7 @@ import { saveMergedCodeCoverage } from '../../store/coverage/code-files.ts';
 import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
-import { RunFolder } from '../../store/run-folder.ts';
+import { RunFolder, updateLatestLink } from '../../store/run-folder.ts';
 import { folderSeries } from '../../store/seed-folders.ts';
 import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
@@ -76,6 +76,11 @@ export function mergeReports(
   // Part of a campaign would hand on only part of the findings.
   if (corpora.length === campaign.of) saveCorpus(path, mergedCorpus(corpora));
   folder.saveReport(report);
+  // Commands that are given no path open `latest`, as they do after a campaign on one machine.
+  const failure = [...report.recorded, ...report.failures.flatMap(({ failures }) => failures)]
+    .flatMap((run) => (run.folder === undefined ? [] : resolve(run.folder)))
+    .find((run) => existsSync(run) && isInside(out, run));
+  if (failure !== undefined) updateLatestLink(resolve(out), failure);
   return { report, folder: path, startedAt: new Date(records[0]!.record.started) };
 }
 
