@@ -52,7 +52,7 @@ export async function measureUntraced(checkout: string, plan: string, program: s
     const tree = readProcessTree(root);
     const servers = tree.filter(({ name }) => name === program);
     for (const { key, pid, parent } of servers) {
-      // A child counts with its parent, also while it outlives it.
+      // A server's CPU time includes that of its children, so an orphaned child must not count as another server.
       if (servers.some((other) => other.pid === parent)) children.add(key);
       if (children.has(key)) continue;
       secondsByServer.set(key, Math.max(secondsByServer.get(key) ?? 0, totalSeconds(subtreeOf(tree, pid))));

@@ -11,7 +11,7 @@ function sectionBytes(file: ElfFile, name: string): Buffer {
   return section === undefined ? Buffer.alloc(0) : file.bytesOf(section);
 }
 
-/** Returns `name` or `name+OFFSET`. */
+/** Returns the global variable that contains `address`, as `name` or `name+OFFSET`. */
 export function variableAt(file: ElfFile, address: number): string | undefined {
   const symbols = sectionBytes(file, '.symtab');
   for (let at = 0; at + ENTRY_BYTES <= symbols.length; at += ENTRY_BYTES) {

@@ -37,7 +37,7 @@ export interface Experiment extends Rerun {
   prefixUntil(at: number): string;
   /** The most relevant first. Present if they were asked for, and the host can record them. */
   readonly functions?: readonly EnteredFunction[] | undefined;
-  /** Present if the request had an `interval`. */
+  /** The code that ran in the requested `interval` and rarely elsewhere. Undefined without an interval. */
   readonly rareCode?: readonly RareCode[] | undefined;
 }
 
