@@ -59,6 +59,7 @@ export {
   HOLDS_FILE,
   type Hold,
   readHolds,
+  writeHolds,
   type HeldThread,
   type ThreadName,
 } from './client/holds/hold.ts';

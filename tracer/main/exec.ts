@@ -16,6 +16,7 @@ import { auxiliaryVector } from '../kernel/maps.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { relocate } from '../layout/relocation.ts';
 import { shareCode } from '../probes/breakpoints/share-code.ts';
+import { addPreload } from '../probes/origins/preloads.ts';
 import { trapInExecutable } from '../probes/unrepeatable.ts';
 import type { Thread } from '../world/thread.ts';
 import { REGISTER } from '../kernel/tracee.ts';
@@ -71,6 +72,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
     thread.runWithSignalsBlocked(() => relocate(thread, world.clock, auxiliary));
   if (sharesCode(thread, world)) thread.runWithSignalsBlocked(() => shareCode(thread, world.clock));
   trapInExecutable(thread);
+  if (world.holds?.origins !== undefined && !thread.isDriver) addPreload(thread, world.folder);
 }
 
 /** Only the programs of nodes get enough breakpoints. A debugger needs the executable's own mapping. */

@@ -65,7 +65,10 @@ const LOOK_BACK_MS = 200;
 
 const HOLD_LIST_ACCESSORS: HoldListAccessors<Plan> = {
   listOf: ({ holds }) => (typeof holds === 'object' ? holds.list : undefined),
-  withList: (plan, list) => ({ ...plan, holds: { ...(typeof plan.holds === 'object' && plan.holds), list } }),
+  withList: (plan, list, options) => ({
+    ...plan,
+    holds: { ...(typeof plan.holds === 'object' && plan.holds), list, ...options },
+  }),
 };
 
 export function planRecording(stored: StoredPlanRun): PlanRecording {

@@ -88,7 +88,7 @@ export interface RecordRequest {
 export interface HoldListAccessors<Case> {
   /** Returns undefined if the case draws its holds. */
   listOf(of: Case): readonly Hold[] | undefined;
-  withList(of: Case, list: readonly Hold[]): Case;
+  withList(of: Case, list: readonly Hold[], options?: { readonly findsOrigins: true }): Case;
 }
 
 export interface Recording<Case extends BranchableCase = BranchableCase> {

@@ -38,9 +38,9 @@ const MAX_LOCATED_HOLDS = 5;
 
 export const SEED_HOLDS: HoldListAccessors<SeedCase> = {
   listOf: ({ holds }) => holds?.list,
-  withList: (baseCase, list) => ({
+  withList: (baseCase, list, options) => ({
     ...baseCase,
-    holds: baseCase.holds && { list, locates: list.length <= MAX_LOCATED_HOLDS },
+    holds: baseCase.holds && { list, locates: list.length <= MAX_LOCATED_HOLDS, ...options },
   }),
 };
 

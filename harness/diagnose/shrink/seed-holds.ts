@@ -1,7 +1,15 @@
 /** Shrinks the holds of a failing seed of `exec` or `go-test`, and names those that remain. */
 import { join } from 'node:path';
-import { HOLDS_FILE, formatHoldLocation, type HeldThread, type Hold } from '../../../tracer/index.ts';
+import {
+  HOLDS_FILE,
+  formatHoldLocation,
+  readHolds,
+  writeHolds,
+  type HeldThread,
+  type Hold,
+} from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
+import { withOrigins } from '../recording/origins.ts';
 import { untilExact, type Rerun } from '../recording/recording.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { fewestHolds, type HoldTrial } from './fewest-holds.ts';
@@ -69,7 +77,14 @@ export async function shrinkSeed(
     signal: new AbortController().signal,
   });
   if (!recurs(shrunk)) return void shrunk.discard();
+  const { folder } = shrunk;
+  const held = await withOrigins(shrunk.held, async (list) => {
+    const run = await recording.experiment(holds.withList(recordedCase, list, { findsOrigins: true }), {
+      signal,
+    });
+    return recurs(run) ? run.held : undefined;
+  });
+  if (held !== shrunk.held) writeHolds(folder, { ...readHolds(folder)!, held });
   if (isTemporary === true) shrunk.discard();
-  const { folder, held } = shrunk;
   return { before: original.held.length, held, isMinimal, runs, folder, file: join(folder, HOLDS_FILE) };
 }

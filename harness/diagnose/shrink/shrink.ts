@@ -17,6 +17,7 @@ import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
+import { withOrigins } from '../recording/origins.ts';
 import { matchingFinding, findingBySignature } from '../recording/same-failure.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
@@ -103,10 +104,20 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       stringifyPlan(found.smallestRun.plan).length > MAX_CHARS
         ? found.smallestGeneratedRun
         : found.smallestRun;
+    const { plan: smallest, run: smallestRun } = result;
+    const held =
+      smallestRun.held &&
+      (await withOrigins(smallestRun.held, async (list) => {
+        const rerun = await run({ ...smallest, holds: { list, findsOrigins: true } });
+        return findingIn(rerun) && rerun.held;
+      }));
     const targetSignature = expectedSignature ?? signatureOf(finding);
     return {
       ...found,
-      smallestRun: { ...result, plan: withStoredWeights(result.plan, catalogue) },
+      smallestRun: {
+        plan: withStoredWeights(smallest, catalogue),
+        run: { ...smallestRun, ...(held && { held }) },
+      },
       start,
       violation: findingIn(result.run) ?? finding,
       targetSignature,

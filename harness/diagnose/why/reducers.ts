@@ -4,6 +4,7 @@ import { ddmin } from '../shrink/ddmin.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
 import { plural } from '../../../platform/text/text.ts';
 import type { CandidateRunner, Factor, Failure, Reducer, Reduction } from './target.ts';
+import { isSameHold, withOrigins } from '../recording/origins.ts';
 import type { HoldListAccessors } from '../recording/recording.ts';
 
 /** Removes as many of `factors` as possible, by delta debugging. */
@@ -26,9 +27,6 @@ export async function minimizeFactors<Case>(
     removedFactors: factors.filter((factor) => !present.includes(factor)),
   };
 }
-
-const isSameHold = (one: Hold, other: Hold): boolean =>
-  (['node', 'binary', 'at', 'from', 'pass'] as const).every((field) => one[field] === other[field]);
 
 /** Removes the holds that began at `at` or later, or never, from a case that lists its holds. */
 export function withoutLaterHolds<Case>(
@@ -68,7 +66,12 @@ export function holdReducer<Case>(access: HoldListAccessors<Case>): Reducer<Case
     if (best === from || held.length > MAX_NAMED_HOLDS)
       return { failure: from, keptFactors: [all], removedFactors: [] };
     const failure = { ...best, case: access.withList(best.case, holdsOf(best)) };
-    const keptFactors = held.map((one): Factor<Case> => ({
+    const named = await withOrigins(
+      held,
+      async (list) =>
+        (await attempt(access.withList(best.case, list, { findsOrigins: true })))?.observation.held,
+    );
+    const keptFactors = named.map((one): Factor<Case> => ({
       kind: 'hold',
       id: `hold: ${formatHoldLocation(one)}`,
       name: holdText(one),

@@ -10,7 +10,12 @@ import { findHost, HOST_NAMES } from '../../hosts/registry.ts';
 
 export type PlanHolds =
   | boolean
-  | { readonly in?: string | readonly string[] | undefined; readonly list?: readonly Hold[] | undefined };
+  | {
+      readonly in?: string | readonly string[] | undefined;
+      readonly list?: readonly Hold[] | undefined;
+      /** Only for reruns; a plan file cannot set it. */
+      readonly findsOrigins?: true;
+    };
 
 /** Looking up source lines takes time, and a longer list is not shown. */
 const MAX_LOCATED_HOLDS = 50;
@@ -66,10 +71,11 @@ export function serializeHolds(holds: PlanHolds): z.input<typeof holdsSchema> {
 
 export function holdOptionsOf(holds: PlanHolds | undefined): HoldOptions | undefined {
   if (typeof holds !== 'object') return holds === true ? {} : undefined;
-  const { in: only, list } = holds;
+  const { in: only, list, findsOrigins } = holds;
   return {
     only: only === undefined ? undefined : [only].flat(),
     list,
+    findsOrigins,
     locates: list !== undefined && list.length <= MAX_LOCATED_HOLDS,
   };
 }

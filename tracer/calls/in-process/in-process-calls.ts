@@ -68,15 +68,20 @@ export class InProcessCalls implements RecordListener<Process> {
       thread.finishSyscall(this.onWake(process, thread.arg(0), Math.max(1, thread.intArg(2))));
     else if ((kind === 'threadId' || kind === 'processId') && !this.#world.threads.ids.areReal)
       thread.finishSyscall((kind === 'threadId' ? thread : process).id);
-    else if (kind === 'write' && budget === BUDGET.step) {
-      const length = this.#sendLate(thread) ?? thread.execute();
-      if (length > 0)
-        this.onWrite(process, thread.intArg(0), length, hashOfBytes(memory.read(thread.arg(1), length)));
-      thread.finishSyscall(length);
-    }
+    else if (kind === 'write' && budget === BUDGET.step) thread.finishSyscall(this.#write(thread));
     if (this.usesDetours && memory.code.countStop(thread.callSite) === STOPS_BEFORE_DETOUR)
       addDetour(thread, this.#world.breakpoints);
     return true;
+  }
+
+  #write(thread: Thread): number {
+    const lateLength = this.#sendLate(thread);
+    const length = lateLength ?? thread.execute();
+    if (length <= 0) return length;
+    const hash = hashOfBytes(thread.memory.read(thread.arg(1), length));
+    if (lateLength === undefined) this.onWrite(thread.process, thread.intArg(0), length, hash);
+    else this.#world.log.hashChecksum(hash);
+    return length;
   }
 
   /** Returns the result of a write whose data is late, or follows late data. */

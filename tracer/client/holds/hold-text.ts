@@ -4,15 +4,15 @@ import { plural } from '../../../platform/text/text.ts';
 import { shortName } from '../../binaries/function-names.ts';
 import type { CodeFrame } from '../order/protocol.ts';
 import { isLateEvent, type Hold } from '../settings/holds.ts';
-import { MAX_CONCURRENT_THREADS, type HeldThread } from './hold.ts';
+import { MAX_CONCURRENT_THREADS, type HeldThread, type Origin } from './hold.ts';
 
 const MAX_SHOWN_LINES = 5;
 
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
 export function holdText(heldThread: HeldThread): string {
-  const { hold, thread, lasted } = heldThread;
+  const { hold, thread, lasted, origin } = heldThread;
   if (isLateEvent(hold.at))
-    return `${lateEventText(hold)}${hold.node === undefined ? '' : ` of ${hold.node}`} was ${formatHoldDuration(lasted)} late`;
+    return `${lateEventText(hold)} was ${formatHoldDuration(lasted)} late${origin === undefined ? '' : originText(origin)}`;
   const threadText = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
   return `${threadText} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(heldThread)}${describeConcurrentThreads(heldThread)}`;
 }
@@ -53,9 +53,15 @@ export function unmatchedText(setting: string, names: readonly string[] = []): s
   );
 }
 
-function lateEventText({ at, binary: name }: Hold): string {
-  if (at === 'file') return `\`${name}\``;
-  return `${at === 'split' ? 'the second part of ' : ''}the data sent on ${name}`;
+function lateEventText({ at, binary: name, node }: Hold): string {
+  if (at === 'file') return `\`${name}\`${node === undefined ? '' : ` of ${node}`}`;
+  return `${at === 'split' ? 'the second part of ' : ''}the data ${node === undefined ? '' : `that ${node} `}sent on ${name}`;
+}
+
+function originText({ function: name, file, line, isInherited }: Origin): string {
+  const place =
+    name === undefined ? `at ${basename(file)}:${line}` : `in ${name} (${basename(file)}:${line})`;
+  return `; ${isInherited === true ? 'it is part of work that began' : 'it was requested'} ${place}`;
 }
 
 export function formatHoldLocation({ hold, path, location = {} }: HeldThread): string {

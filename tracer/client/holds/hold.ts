@@ -2,7 +2,7 @@
  * A *hold* stops one thread at an instruction for a short virtual time, as a preemption would, while the other threads
  * run. This file has the data that the harness and the tracer exchange about holds.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EndlessLoop, Hold, LoopOptions } from '../settings/holds.ts';
 import type { Location } from '../../binaries/locate.ts';
@@ -19,12 +19,24 @@ export interface ThreadName {
   readonly thread: number;
 }
 
+/** The line of JavaScript, TypeScript or Python that asked for a late event. */
+export interface Origin {
+  readonly function?: string | undefined;
+  readonly file: string;
+  readonly line: number;
+  /** Set if the line only started the work, and a library made the request later or in another thread. */
+  readonly isInherited?: boolean | undefined;
+}
+
 /** A hold that took place. */
 export interface HeldThread extends ThreadName {
   readonly hold: Hold;
   /** The path of the executable or library. Empty for a late event. */
   readonly path: string;
   readonly location?: Location | undefined;
+  /** Set for a late event of Node.js or Python, whose origin a run with `findsOrigins` may find. */
+  readonly isInInterpreter?: true | undefined;
+  readonly origin?: Origin | undefined;
   /** The virtual time at which the hold began, in ms. */
   readonly time: number;
   /** How long it lasted, in ms. A timeout of the program or the end of the process can shorten it. */
@@ -55,6 +67,10 @@ export interface HoldSummary {
   readonly compilers: readonly string[];
   /** Sentences about Java code that had no sites. */
   readonly withoutSites?: readonly string[] | undefined;
+}
+
+export function writeHolds(folder: string, record: HoldRecord): void {
+  writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
 }
 
 /** Returns undefined if `folder` holds no run with holds. */

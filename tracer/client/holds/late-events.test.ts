@@ -1,20 +1,34 @@
 /** Late events, on a program with an event loop. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../../../harness/hosts/programs/lockstep/support.ts';
-import { enableTracerReuse, holdText, readHolds, type HoldOptions } from '../../index.ts';
+import { enableTracerReuse, holdText, readHolds, type Hold, type HoldOptions } from '../../index.ts';
 import { trace } from '../testing/trace.ts';
-import { buildFixtures } from './testing/compile.ts';
+import { buildFixtures, isInstalled } from './testing/compile.ts';
 
-async function runnerOf(name: string) {
+const late = (name: string): Hold => ({
+  binary: name,
+  at: name.startsWith('TCP') ? 'send' : 'file',
+  from: 0,
+  pass: 1,
+  for: 2,
+});
+
+async function runnerOf(name: string, file = 'events.mjs', source?: string) {
   const cwd = await buildFixtures();
+  if (source !== undefined) writeFileSync(join(cwd, file), source);
   onTestFinished(enableTracerReuse());
   return async (seed: number, holds: HoldOptions) => {
-    const { folder, output, hash } = await trace([process.execPath, 'events.mjs', name], {
-      cwd,
-      seed,
-      holds,
-    });
-    return { output, hash, held: readHolds(folder)!.held };
+    const { folder, output, hash, end } = await trace(
+      [file.endsWith('.py') ? 'python3' : process.execPath, file, name],
+      {
+        cwd,
+        seed,
+        holds,
+      },
+    );
+    return { output, hash, end, held: readHolds(folder)!.held };
   };
 }
 
@@ -36,6 +50,54 @@ describe.runIf((await lockstepAvailability()).available)('late events', { tags: 
         expect((await run(seed, { list: [] })).output).toBe('');
         return;
       }
+    },
+  );
+
+  test.for([
+    ['events.mjs', ['mkdir direct'], ['openat stream', 'write promise']],
+    ['events.py', ['openat direct', 'TCP descriptor 50'], ['mkdir executor', 'mkdir task']],
+  ] as const)(
+    'the events of %s get the lines that asked for them',
+    async ([file, direct, inherited], { skip }) => {
+      skip(file.endsWith('.py') && !isInstalled('python3'));
+      const lines = readFileSync(new URL(`fixtures/${file}`, import.meta.url), 'utf8').split('\n');
+      const names = [...direct, ...inherited];
+      const { output, held } = await (
+        await runnerOf('origins', file)
+      )(1, { list: names.map(late), findsOrigins: true });
+      expect(output).toBe('');
+      const origins = names.map((name) => held.find(({ hold }) => hold.binary === name)?.origin);
+      expect(origins.map((origin) => [origin?.line, origin?.isInherited === true])).toEqual(
+        names.map((name, index) => [
+          lines.findIndex((line) => line.endsWith(name)) + 1,
+          index >= direct.length,
+        ]),
+      );
+    },
+  );
+
+  test('an event of compiled code gets the line of its source', async () => {
+    // Maps the first line to the eighth.
+    const map = btoa(JSON.stringify({ version: 3, sources: ['store.ts'], names: [], mappings: 'AAOA' }));
+    const source = `(function save() { require('fs').mkdir('data', () => {}); })();\n//# sourceMappingURL=data:application/json;base64,${map}`;
+    const { held } = await (
+      await runnerOf('', 'store.cjs', source)
+    )(1, { list: [late('mkdir data')], findsOrigins: true });
+    expect(held.map(holdText)).toEqual(['`mkdir data` was 2 ms late; it was requested in save (store.ts:8)']);
+  });
+
+  test.runIf(isInstalled('python3'))(
+    'late and split data wake a reader with edge-triggered epoll',
+    async () => {
+      const run = await runnerOf('edges', 'events.py');
+      const list = (['send', 'split', 'split', 'send'] as const).map((at, index) => ({
+        ...late('TCP descriptor 4'),
+        at,
+        pass: [1, 1, 2, 5][index]!,
+      }));
+      const { end, held } = await run(1, { list });
+      expect(end).toEqual({ kind: 'exited', code: 0 });
+      expect(held.map(({ hold }) => hold)).toEqual(list);
     },
   );
 

@@ -50,4 +50,6 @@ export interface HoldOptions {
   readonly loops?: LoopOptions | undefined;
   /** Looks up the function and the source line of each hold. */
   readonly locates?: boolean | undefined;
+  /** Loads a script into Node.js and Python that finds the origins of late events. This changes the run. */
+  readonly findsOrigins?: boolean | undefined;
 }

@@ -7,6 +7,8 @@ import { REGISTER } from '../../kernel/tracee.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import { JavaLibrary } from '../../java/classes/library.ts';
+import type { OriginLookup, Origins } from '../origins/origins.ts';
+import { hasPreload } from '../origins/preloads.ts';
 import type { HeldThreadRecord } from './held-threads.ts';
 
 /** Enough for the frames of the standard library, in bytes. */
@@ -17,14 +19,20 @@ export class HoldLog {
   readonly #stacks = new Map<HeldThreadRecord, StackCopy>();
   /** By binary id. The files stay open, because a run may delete them. Undefined if holds are not to be located. */
   readonly #files: Map<string, number> | undefined;
+  readonly #origins: Origins | undefined;
+  readonly #interpreterEvents = new Map<HeldThreadRecord, OriginLookup | undefined>();
 
-  constructor(locates: boolean) {
+  constructor(locates: boolean, origins: Origins | undefined) {
+    this.#origins = origins;
     this.#files = locates ? new Map() : undefined;
   }
 
-  add(held: HeldThreadRecord, thread: Thread): void {
+  add(held: HeldThreadRecord, thread: Thread, executable: string): void {
     this.#heldRecords.push(held);
-    if (held.file === undefined) return;
+    if (held.file === undefined) {
+      if (hasPreload(executable)) this.#interpreterEvents.set(held, this.#origins?.lookupFor(thread));
+      return;
+    }
     const { binary, source, base } = held.file;
     if (binary instanceof JavaLibrary) return;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
@@ -58,7 +66,9 @@ export class HoldLog {
         file?.binary instanceof JavaLibrary
           ? file.binary.locate(Number(rest.hold.at))
           : locations.get(record);
-      return { ...rest, path: file?.path ?? '', location, time, lasted };
+      const isInInterpreter = this.#interpreterEvents.has(record) || undefined;
+      const origin = this.#interpreterEvents.get(record)?.(end);
+      return { ...rest, path: file?.path ?? '', location, isInInterpreter, origin, time, lasted };
     });
   }
 }

@@ -1,14 +1,12 @@
 /** Holds threads between system calls, at the sites that a `HoldSource` arms. */
-import { writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import type { Branching } from '../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import {
-  HOLDS_FILE,
+  writeHolds,
   type EndlessLoop,
   type Hold,
   type HoldOptions,
-  type HoldRecord,
   type HoldSummary,
 } from '../../client/holds/hold.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
@@ -25,8 +23,9 @@ import type { Timers } from '../../world/timers.ts';
 import { hasProgramThreads, type Jvms } from '../../java/jvms.ts';
 import type { LateEvent } from '../../client/settings/holds.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
-import type { LateData } from '../../world/network/late-sends.ts';
+import type { LateData } from '../../world/network/outbox.ts';
 import type { Network } from '../../world/network/network.ts';
+import { Origins } from '../origins/origins.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
@@ -34,7 +33,7 @@ import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import { RandomHoldsWithJava } from './java-holds.ts';
-import { LateEvents, maySendLate, nameOfFileCall, UNSPLIT_BYTES } from './late-events.ts';
+import { acceptsData, LateEvents, nameOfFileCall, nameOfSend, UNSPLIT_BYTES } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { isCompiler, Scope } from './scope.ts';
 
@@ -99,13 +98,22 @@ export class Holds implements Probe, Observer {
   readonly #loopOptions: HoldOptions['loops'];
   /** A second probe, which must see each hit after this one. */
   readonly loopPreemption: LoopPreemption | undefined;
+  readonly origins: Origins | undefined;
   #stalledLoop: EndlessLoop | undefined;
   #hasBreakpoints = false;
   #dryRunPasses = 0;
 
   constructor(
     world: HoldsWorld,
-    { list, only, isDry = false, locates = false, slowsThreads = false, loops }: HoldOptions,
+    {
+      list,
+      only,
+      isDry = false,
+      locates = false,
+      findsOrigins = false,
+      slowsThreads = false,
+      loops,
+    }: HoldOptions,
     isForNodes: boolean,
   ) {
     [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
@@ -118,7 +126,8 @@ export class Holds implements Probe, Observer {
         loops.endless,
         (thread) => this.endOfSlowdown(thread) ?? world.clock.deadlineAfter(PREEMPTED_SLICE),
       );
-    this.#log = new HoldLog(locates);
+    if (findsOrigins) this.origins = new Origins(world.clock);
+    this.#log = new HoldLog(locates, this.origins);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes, slowsThreads) : undefined;
     if (policy !== undefined)
       this.#holdSource = new RandomHoldsWithJava(policy, scope, world.streams.holds, world.branching);
@@ -198,6 +207,7 @@ export class Holds implements Probe, Observer {
 
   /** Call when a thread has reached a system call. Returns whether it was parked. */
   holdBeforeCall(thread: Thread): boolean {
+    this.origins?.onCall(thread);
     const name = this.#lateEvents?.includes('file') === true ? nameOfFileCall(thread) : undefined;
     const hold = name === undefined ? undefined : this.#onEvent(thread, 'file', name);
     return hold !== undefined && this.#start(thread, hold, undefined);
@@ -210,15 +220,17 @@ export class Holds implements Probe, Observer {
   /** Call before a write to a stream. Returns true if the bytes were taken, to be delivered late. */
   sendLate(thread: Thread, socket: Descriptor, bytes: Buffer): boolean {
     const { network } = this.#world;
-    if (!this.delaysSends || thread.isDriver || !maySendLate(network, socket, bytes)) return false;
-    const name = `TCP descriptor ${thread.intArg(0)}`;
+    const name =
+      this.delaysSends && !thread.isDriver ? nameOfSend(network, thread, socket, bytes) : undefined;
+    if (name === undefined) return false;
     const whole = this.#onEvent(thread, 'send', name);
     const split = bytes.length > UNSPLIT_BYTES ? this.#onEvent(thread, 'split', name) : undefined;
     const [hold, promptBytes] =
       split === undefined ? [whole, 0] : [split, Math.max(UNSPLIT_BYTES, bytes.length >> 1)];
     return (
       hold !== undefined &&
-      this.#start(thread, hold, undefined, (end) => network.lateSends.start(socket, bytes, promptBytes, end))
+      acceptsData(socket) &&
+      this.#start(thread, hold, undefined, (end) => network.sendLate(socket, bytes, promptBytes, end))
     );
   }
 
@@ -257,8 +269,7 @@ export class Holds implements Probe, Observer {
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
   close(folder: string): HoldSummary {
     const heldThreads = this.#log.close(this.#world.clock.now);
-    const record: HoldRecord = { policy: this.#holdSource?.description ?? 'none', held: heldThreads };
-    writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
+    writeHolds(folder, { policy: this.#holdSource?.description ?? 'none', held: heldThreads });
     return {
       count: heldThreads.length,
       hasBreakpoints: this.#hasBreakpoints,
@@ -318,10 +329,11 @@ export class Holds implements Probe, Observer {
       !this.#canAnotherRun(thread, now + Math.round(hold.for * MILLISECOND))
     )
       return false;
-    this.#lastHoldBudget = this.#getHoldBudget(this.#world.breakpoints.getAddressSpace(thread.process));
+    const space = this.#world.breakpoints.getAddressSpace(thread.process);
+    this.#lastHoldBudget = this.#getHoldBudget(space);
     const held = state.threads.holdThread(thread, hold, file, this.#lastHoldBudget, holdData);
     if (held === undefined) return false;
-    this.#log.add(held, thread);
+    this.#log.add(held, thread, space.executable);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
     return true;
   }

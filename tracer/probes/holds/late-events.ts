@@ -40,6 +40,8 @@ const LAST_STANDARD_DESCRIPTOR = 2;
 export const UNSPLIT_BYTES = 536;
 /** For each kind of event, a seed delays one in this many at first. 0 stands for none. */
 const ODDS = { command: [0, 0, 2, 4, 16], node: [0, 0, 0, 64] } as const;
+/** Nodes send all the time, and the pause after each late event would leave little room for holds of threads. */
+const NODE_SEND_ODDS = [0, 0, 0, 256];
 /** In ms. */
 const LONGEST_DELAYS = [2, 20, 20];
 /** In a command, events become half as likely after this many, so that they reach the end of a long run. */
@@ -53,7 +55,10 @@ export class LateEvents {
   static drawn(random: Random, isForNodes: boolean): LateEvents {
     const pick = (choices: readonly number[]): number => choices[random.int(choices.length)]!;
     const odds = new Map<Hold['at'], number>(
-      (['file', 'send', 'split'] as const).map((at) => [at, pick(isForNodes ? ODDS.node : ODDS.command)]),
+      (['file', 'send', 'split'] as const).map((at) => [
+        at,
+        pick(isForNodes ? (at === 'send' ? NODE_SEND_ODDS : ODDS.node) : ODDS.command),
+      ]),
     );
     const longest = pick(LONGEST_DELAYS);
     const kinds = [...odds.keys()].filter((at) => odds.get(at) !== 0);
@@ -100,29 +105,42 @@ export class LateEvents {
 const keyOf = ({ node, binary, at }: Pick<Hold, 'node' | 'binary' | 'at'>): string =>
   `${node} ${at} ${binary}`;
 
+/** Returns undefined unless the thread stands before a file call that takes a path. */
+export function pathOfFileCall(thread: Thread): string | undefined {
+  const index = PATH_ARGUMENTS.get(thread.syscall);
+  return index === undefined ? undefined : thread.memory.readString(thread.arg(index));
+}
+
 /** Returns a name such as `openat state.tmp` if the thread stands before a file call that may be late. */
 export function nameOfFileCall(thread: Thread): string | undefined {
   const { syscall } = thread;
   if (thread.number === 1 || thread.isRuntimeService || !PATH_ARGUMENTS.has(syscall)) return undefined;
-  const index = PATH_ARGUMENTS.get(syscall);
-  const path = index === undefined ? pathOfDescriptor(thread) : thread.memory.readString(thread.arg(index));
+  const path = pathOfFileCall(thread) ?? pathOfDescriptor(thread);
   return CODE_OR_SYSTEM_FILE.test(path) ? undefined : `${syscallName(syscall)} ${basename(path)}`;
 }
 
-/** Faults delay the links between nodes. A write that the kernel would refuse must get its error. */
-export function maySendLate({ links, lateSends }: Network, socket: Descriptor, bytes: Buffer): boolean {
-  if (
-    !isInternetSocket(socket) ||
-    !socketTypeOf(socket).isStream ||
-    bytes.length > MAX_LATE_BYTES ||
-    lateSends.has(socket)
-  )
-    return false;
-  return isEstablished(socket) && socket.isReady(POLLOUT) && links.linkOfConnection(socket) === undefined;
+/**
+ * Returns a name such as `TCP descriptor 7` or `a connection to n2` if the data of a write may be late. Replies to the harness's
+ * clients are never late, and neither is data that a fault affects or waits for.
+ */
+export function nameOfSend(
+  network: Network,
+  thread: Thread,
+  socket: Descriptor,
+  bytes: Buffer,
+): string | undefined {
+  if (!isInternetSocket(socket) || !socketTypeOf(socket).isStream || bytes.length > MAX_LATE_BYTES)
+    return undefined;
+  const link = network.links.linkOfConnection(socket);
+  if (link === undefined)
+    return network.lateSends.has(socket) ? undefined : `TCP descriptor ${thread.intArg(0)}`;
+  const isFree = network.leadsDirectlyToNode(socket) && !network.moments.isWatched(thread, 'transfer');
+  return isFree ? `a connection to ${link.to}` : undefined;
 }
 
-const isEstablished = (socket: Descriptor): boolean =>
-  (readIntegerOption(socket, [IPPROTO_TCP, TCP_INFO]) & 0xff) === TCP_ESTABLISHED;
+/** A write that the kernel would refuse must get its error. */
+export const acceptsData = (socket: Descriptor): boolean =>
+  (readIntegerOption(socket, [IPPROTO_TCP, TCP_INFO]) & 0xff) === TCP_ESTABLISHED && socket.isReady(POLLOUT);
 
 function pathOfDescriptor(thread: Thread): string {
   const file = thread.intArg(0) > LAST_STANDARD_DESCRIPTOR ? thread.descriptor(0) : undefined;

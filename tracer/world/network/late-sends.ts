@@ -6,17 +6,11 @@ import { errno } from '../../kernel/libc.ts';
 import type { Clock } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import type { Timers } from '../timers.ts';
-import { Outbox } from './outbox.ts';
+import { Outbox, type LateData } from './outbox.ts';
 import { send } from './sockets.ts';
 
 /** More would not fit into a socket's buffer, so the sender would have to wait. */
 export const MAX_LATE_BYTES = 64 * 1024;
-
-export interface LateData {
-  /** Moves the delivery to an earlier time. */
-  hasten(end: number): void;
-  isPending(): boolean;
-}
 
 export class LateSends {
   readonly #clock: Clock;
@@ -37,15 +31,13 @@ export class LateSends {
     return !this.isEmpty && this.#queues.has(socket.inode);
   }
 
-  /** Sends the first `promptBytes` now, and the rest at `end`. The socket must have no late data yet. */
-  start(socket: Descriptor, bytes: Buffer, promptBytes: number, end: number): LateData {
+  /** Sends `bytes` at `end`. The socket must have no late data yet. */
+  start(socket: Descriptor, bytes: Buffer, end: number): LateData {
     const { inode } = socket;
-    const sent = promptBytes === 0 ? 0 : Math.max(0, send(socket, bytes.subarray(0, promptBytes)));
     const link = { cutMode: undefined, deliveredBytes: 0 };
     const outbox = new Outbox(socket, link, this.#clock, this.#timers, () => this.#queues.delete(inode));
     this.#queues.set(inode, { outbox, room: MAX_LATE_BYTES - bytes.length });
-    outbox.add(bytes.subarray(sent), end);
-    return { hasten: (at) => outbox.hasten(at), isPending: () => this.#queues.get(inode)?.outbox === outbox };
+    return outbox.addLate(bytes, end);
   }
 
   /** Sends behind the socket's late data, if it has any. Returns the number of bytes accepted, or a negative error number. */

@@ -18,7 +18,7 @@ import { errno, sys } from '../../kernel/libc.ts';
 import { LateSends } from './late-sends.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
-import { Outbox } from './outbox.ts';
+import { Outbox, type LateData } from './outbox.ts';
 import { encodeEndpoint } from './endpoints.ts';
 import { LocalNames } from './local-names.ts';
 import { Router, type Path } from './router.ts';
@@ -127,6 +127,17 @@ export class Network {
     return sent;
   }
 
+  /** Sends the first `promptBytes` now, and the rest at `end`. No data of the socket may be held back yet. */
+  sendLate(socket: Descriptor, bytes: Buffer, promptBytes: number, end: number): LateData {
+    const sent = promptBytes === 0 ? 0 : Math.max(0, this.sendStream(socket, bytes.subarray(0, promptBytes)));
+    const link = this.links.linkOfConnection(socket);
+    if (link === undefined) return this.lateSends.start(socket, bytes.subarray(sent), end);
+    // A fault that begins meanwhile then treats the data as it does that of a slow link.
+    const outbox = this.#outboxOf(socket, link);
+    link.offeredBytes += bytes.length - sent;
+    return outbox.addLate(bytes.subarray(sent), end);
+  }
+
   /** Returns whether the socket is a TCP connection to another node on which no fault holds data back. */
   leadsDirectlyToNode(socket: Descriptor): boolean {
     const { isInternet, isStream } = socketTypeOf(socket);
@@ -201,12 +212,19 @@ export class Network {
     return isInternet && isStream ? this.links.linkOfConnection(socket) : undefined;
   }
 
-  #queueInOutbox(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
+  #outboxOf(socket: Descriptor, link: LinkState): Outbox {
     const { inode } = socket;
-    let outbox = this.#outboxes.get(inode);
-    if (outbox === undefined && link.cutMode !== 'stall' && link.shape === null) return false;
-    outbox ??= new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode));
-    this.#outboxes.set(inode, outbox);
+    if (!this.#outboxes.has(inode))
+      this.#outboxes.set(
+        inode,
+        new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode)),
+      );
+    return this.#outboxes.get(inode)!;
+  }
+
+  #queueInOutbox(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
+    if (!this.#outboxes.has(socket.inode) && link.cutMode !== 'stall' && link.shape === null) return false;
+    const outbox = this.#outboxOf(socket, link);
     const { shape } = link;
     // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
     const isLost = this.#faultOccurs(link, shape?.loss);

@@ -14,6 +14,12 @@ interface OutboxItem {
   content: Buffer | number;
 }
 
+export interface LateData {
+  /** Moves the delivery to an earlier time. */
+  hasten(end: number): void;
+  isPending(): boolean;
+}
+
 export class Outbox {
   readonly #socket: Descriptor;
   readonly #link: OutboxLink;
@@ -36,9 +42,17 @@ export class Outbox {
     if (this.#items.push({ at, content }) === 1) this.#flushAt(at);
   }
 
-  /** Makes everything due by `at`. */
+  /** Adds the data of a late event to an empty outbox. */
+  addLate(bytes: Buffer, at: number): LateData {
+    this.add(bytes, at);
+    const [item] = this.#items;
+    return { hasten: (end) => this.hasten(end), isPending: () => this.#items[0] === item };
+  }
+
+  /** Makes the first data due by `at`. */
   hasten(at: number): void {
-    for (const item of this.#items) item.at = Math.min(item.at, at);
+    const first = this.#items[0]!;
+    first.at = Math.min(first.at, at);
     this.#flushAt(at);
   }
 
@@ -55,6 +69,7 @@ export class Outbox {
       }
       delivered++;
     }
+    this.#items.length = 0;
     this.#cancelTimer?.();
     this.#socket.close();
     this.#onEmpty();
