@@ -35,9 +35,11 @@ export function mergeRuns({ records }: MergedCampaign, out: string): readonly Sh
     const verdict = run.verdict && { ...run.verdict, reproduce: [...commands(run.verdict.reproduce)] };
     return { ...run, folder, verdict };
   };
-  return records
+  const runs = records
     .flatMap((found) => (found.record.runs ?? []).map((run) => copyRun(run, found)))
     .sort((a, b) => a.round - b.round);
+  linkLatestToFirst(out, [...runs.filter(({ verdict }) => verdict?.verdict === 'invalid'), ...runs]);
+  return runs;
 }
 
 /** Copies what the reports of the shards refer to, and saves the folder of the whole campaign. */
@@ -76,12 +78,16 @@ export function mergeReports(
   // Part of a campaign would hand on only part of the findings.
   if (corpora.length === campaign.of) saveCorpus(path, mergedCorpus(corpora));
   folder.saveReport(report);
-  // Commands that are given no path open `latest`, as they do after a campaign on one machine.
-  const failure = [...report.recorded, ...report.failures.flatMap(({ failures }) => failures)]
-    .flatMap((run) => (run.folder === undefined ? [] : resolve(run.folder)))
-    .find((run) => existsSync(run) && isInside(out, run));
-  if (failure !== undefined) updateLatestLink(resolve(out), failure);
+  linkLatestToFirst(out, [...report.recorded, ...report.failures.flatMap(({ failures }) => failures)]);
   return { report, folder: path, startedAt: new Date(records[0]!.record.started) };
+}
+
+/** Commands that are given no path open `latest`, as they do after a campaign on one machine. */
+function linkLatestToFirst(out: string, runs: readonly { readonly folder?: string | undefined }[]): void {
+  const first = runs
+    .flatMap(({ folder }) => (folder === undefined ? [] : resolve(folder)))
+    .find((run) => existsSync(run) && isInside(out, run));
+  if (first !== undefined) updateLatestLink(resolve(out), first);
 }
 
 /** Returns the real path of a shard's file, if the shard uploaded it. A record is untrusted, so the file must be in `from`. */

@@ -151,6 +151,19 @@ describe('an exploration', () => {
   });
 });
 
+test.each([
+  ['e', 'invalid'],
+  ['r', 'valid'],
+])(
+  'merging the shards %s1 and 2 into a new folder points `latest` at a run that is %s',
+  async (name, verdict) => {
+    await faultline('merge', `${name}1`, `${name}2`, '--out', `new-${name}`);
+    expect(JSON.parse(readFileSync(join(folder, `new-${name}/latest/verdict.json`), 'utf8'))).toMatchObject({
+      verdict,
+    });
+  },
+);
+
 describe('runs', () => {
   test('sharded repetitions each run once, and the merge passes when all shards are present', async () => {
     const merged = await faultline('merge', 'r1', 'r2', '--json');
