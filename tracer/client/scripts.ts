@@ -10,7 +10,7 @@ interface OutputRange {
 /** A program that a shell has started. Its arguments are not recorded, because they may hold secrets. */
 export interface ScriptStep extends OutputRange {
   readonly name: string;
-  /** The exit code, or the signal of a crash. Absent if it was killed, or if the same command succeeded later. */
+  /** The exit code, or the signal of a crash. Absent if it was killed, succeeded in the end, or the script ignores its failure. */
   readonly ending?: number | string | undefined;
   /** Whether its output went to a pipe or another file, and so may have been printed after its end. */
   readonly isCaptured: boolean;

@@ -8,6 +8,7 @@ import { signals } from '../kernel/libc.ts';
 import type { Observer } from '../schedule/observer.ts';
 import { readLinkTarget } from '../world/descriptors.ts';
 import type { Process, Thread } from '../world/thread.ts';
+import { ignoresFailure } from './ignored-steps.ts';
 
 const [EXECVE, EXIT_GROUP] = ['execve', 'exit_group'].map(syscallNumber);
 const SHELL = /\/((ba|da|a|z|m?k)?sh|busybox)$/;
@@ -15,6 +16,9 @@ const INTERPRETER = /^((ba|da|z)?sh|python[\d.]*|node|perl|ruby|php)$/;
 const CRASH_SIGNALS = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'] as const;
 /** Later processes are not recorded. */
 const MAX_PROCESSES = 20_000;
+/** Where dash and bash keep their script open. */
+const SCRIPT_DESCRIPTORS = [10, 255];
+const MAX_SCRIPT_BYTES = 1 << 20;
 const NEWLINE = 0x0a;
 
 interface Entry {
@@ -25,6 +29,8 @@ interface Entry {
   to: number;
   /** False for a subshell. */
   isProgram: boolean;
+  /** Set for a shell that has started a process. */
+  script?: string;
   end?: { ending: number | string; argv: string; isShell: boolean; isCaptured: boolean };
 }
 
@@ -63,12 +69,18 @@ export class ScriptLog implements Observer {
     const scripts = shells.map((shell): Script => {
       const steps = programsOf(shell);
       const lastEndings = new Map(steps.map((step) => [step.end?.argv, step.end?.ending]));
+      const isHarmless = ({ end }: Entry): boolean => {
+        if (end === undefined || end.ending === 0 || lastEndings.get(end.argv) === 0) return true;
+        const [name, words] = [nameOf(end.argv), end.argv.split(/[\0 ]/).filter(Boolean)];
+        const args = words.slice(words.findIndex((word) => basename(word) === name) + 1);
+        return ignoresFailure(shell.script ?? '', name, args);
+      };
       return {
         ...rangeOf(shell),
         steps: steps.map((step) => ({
           ...rangeOf(step),
           name: nameOf(step.end?.argv ?? ''),
-          ending: lastEndings.get(step.end?.argv) === 0 ? undefined : step.end?.ending,
+          ending: isHarmless(step) ? undefined : step.end?.ending,
           isCaptured: step.end?.isCaptured ?? false,
         })),
       };
@@ -89,6 +101,7 @@ export class ScriptLog implements Observer {
       isProgram: parent === undefined,
     };
     parent?.children.push(entry);
+    if (parent?.isProgram) parent.script ||= readScript(process.parentPid);
     this.#entriesByPid.set(process.pid, entry);
     return entry;
   }
@@ -113,6 +126,24 @@ export class ScriptLog implements Observer {
 
 const programsOf = ({ children }: Entry): Entry[] =>
   children.flatMap((child) => (child.isProgram ? child : programsOf(child)));
+
+/** Returns the text that a shell is running, or an empty string for another program. */
+function readScript(pid: number): string {
+  if (!SHELL.test(readLinkTarget(`/proc/${pid}/exe`))) return '';
+  try {
+    const argv = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
+    const names = argv.slice(1).map((word) => basename(word));
+    const file = SCRIPT_DESCRIPTORS.map((fd) => `/proc/${pid}/fd/${fd}`).find((link) => {
+      const status = statSync(link, { throwIfNoEntry: false });
+      return (
+        status?.isFile() && status.size <= MAX_SCRIPT_BYTES && names.includes(basename(readLinkTarget(link)))
+      );
+    });
+    return file === undefined ? argv.slice(1).join('\n') : readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
 
 /** Names an interpreter after its script or module. */
 function nameOf(argv: string): string {

@@ -19,6 +19,12 @@ describe.runIf((await lockstepAvailability()).available)(
         ['sh exited with 3: lost a table'],
       ],
       ['an earlier program fails silently', `/bin/false; ${RUNNER} | cat`, ['false exited with 1']],
+      ['a failure is ignored', `cmp -s /bin/sh /bin/ls || true; ${RUNNER}`, []],
+      ...['sh', 'bash'].map((shell): [string, string, string[]] => [
+        `a file for ${shell} ignores one of two failures`,
+        `cat >/tmp/steps <<'END'\ncmp -s /bin/sh /bin/ls || true\n/bin/false\n${RUNNER}\nEND\n${shell} /tmp/steps`,
+        ['false exited with 1'],
+      ]),
       [
         'the shell complains',
         `echo 'error: lost a table'; ${RUNNER}`,
