@@ -44,8 +44,8 @@ export interface HostDefinition {
   available?(needs?: MachineNeeds): Promise<Availability>;
   /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
   diagnose?(): Promise<Diagnosis>;
-  /** Checks whether the host can discard a run's changes to a folder (`SandboxRun.overlaid`). */
-  canOverlay?(folder: string): Promise<boolean>;
+  /** Returns the folders of the user's whose changes the host can discard (`SandboxRun.overlaid`). */
+  foldersToOverlay?(project: string): Promise<readonly string[]>;
   readonly start: HostStart;
 }
 

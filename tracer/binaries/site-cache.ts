@@ -1,9 +1,9 @@
 /** Keeps the sites of binaries on disk, by content, so that each binary is decoded once. */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { userCacheFolder } from '../../platform/os/cache-folder.ts';
 import { arch } from '../arch/index.ts';
 import type { Sites } from './sites.ts';
 
@@ -15,7 +15,7 @@ const MAX_CACHE_BYTES = 256 * 1024 * 1024;
 const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 5 + arch.breakpoint.instruction.length];
 
 export function siteCacheFolder(): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'sites');
+  return join(userCacheFolder(), 'faultline', 'sites');
 }
 
 /** Returns the cached sites of the binary `id`, or else calls `find`. */

@@ -3,6 +3,7 @@ import { execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readOnlyWrapper } from '../../../platform/sandbox/read-only.ts';
 import { canOverlay } from '../../hosts/programs/netns/overlay.ts';
 import { canDebug, Project } from '../debug/testing/project.ts';
 
@@ -10,6 +11,10 @@ import { canDebug, Project } from '../debug/testing/project.ts';
 const ONE_TIME_NODE = `set -e; here=$PWD; cd "$1/mine"
 mkdir lock; cat old log; rm old; echo started >>log; mv folder moved; cat moved/*; echo $(($(cat count) + 1)) >count
 ln -s "$PWD" /tmp/link-to-mine; echo 2 >/tmp/link-to-mine/later; cd "$here"; exec "$1/server" crash`;
+
+const EMPTY_STORE = `http.createServer((_, reply) => reply.writeHead(404).end()).listen(8080, process.argv[1])`;
+const ECHO_NODE = `readline.createInterface(process.stdin).on('line', (line, m = JSON.parse(line)) => (
+  [m.src, m.dest] = [m.dest, m.src], m.body.type += '_ok', m.body.in_reply_to = m.body.msg_id, console.log(JSON.stringify(m))))`;
 
 async function projectWithNode(script: string, host = 'lockstep') {
   const project = await Project.create(
@@ -67,6 +72,58 @@ describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: [
     const before = snapshot();
     expect((await project.faultline('replay')).all).toContain('first operation answered');
     expect(readFileSync(join(project.folder, 'mine/log'), 'utf8')).toBe('1\nstarted\n');
+    expect(snapshot()).toBe(before);
+  });
+
+  test.runIf(readOnlyWrapper([])).for(['proxies', 'stdio'])(
+    'is replayed on %s with read-only files',
+    async (host) => {
+      const { project, snapshot, run } = await projectWithNode(
+        'echo started >>"$1/mine/log"; rm "$1/mine/old"; echo >own || exit; shift; exec "$@"',
+      );
+      const command = [
+        'sh',
+        'node.sh',
+        project.folder,
+        'node',
+        '-e',
+        host === 'stdio' ? ECHO_NODE : EMPTY_STORE,
+      ];
+      const client = { http: 8080, get: { do: 'GET /', ok: { 404: null } } };
+      const plan =
+        host === 'stdio'
+          ? { system: { nodes: 1, command, protocol: 'maelstrom' }, workload: { name: 'echo' } }
+          : {
+              system: {
+                nodes: 1,
+                command: [...command, '{ip}'],
+                ports: [8080],
+                ready: { port: 8080 },
+                client,
+              },
+              workload: { name: 'register', ops: { read: 1 } },
+            };
+      writeFileSync(
+        join(project.folder, 'plan.yaml'),
+        JSON.stringify({ ...plan, host, time: '300ms', settle: '100ms' }),
+      );
+      expect(await run()).toContain('first operation answered');
+      writeFileSync(join(project.folder, 'mine/old'), 'written after the run');
+      const before = snapshot();
+      expect((await project.faultline('replay')).all).toMatch(
+        /your files are read-only[^]*first operation answered/,
+      );
+      expect(snapshot()).toBe(before);
+    },
+  );
+
+  test.runIf(process.getuid!() === 0)('is not replayed if it changes them after chroot', async () => {
+    const { project, snapshot, run } = await projectWithNode(
+      `perl -e 'chroot shift or die; open F, ">>/log"; print F "started"' "$1/mine"; exec "$1/server" none`,
+    );
+    await run();
+    const before = snapshot();
+    expect((await project.faultline('replay')).all).toMatch(/tried to change your file \S+mine\/log/);
     expect(snapshot()).toBe(before);
   });
 });

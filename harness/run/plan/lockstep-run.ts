@@ -19,19 +19,19 @@ import {
   type SimulationEnding,
   type SimulationOptions,
 } from './simulation.ts';
-import { stdioOptions, type StdioListeners } from './stdio-options.ts';
+import type { StdioNodeOptions } from './stdio-options.ts';
 
 interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onEnd'> {
   /** Parent directory of the nodes' folders. */
   readonly directory: string;
-  readonly listeners?: StdioListeners;
+  readonly nodeOptions: StdioNodeOptions;
 }
 
 async function runPlanInLockstep(
   plan: Plan,
   options: LockstepOptions,
 ): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
-  const { directory, onEvent, listeners, signal } = options;
+  const { directory, onEvent, nodeOptions, signal } = options;
   const system = await loadPlanSystem(plan.system);
   await prepareSystem(system, plan.system);
   const workload = await loadPlanWorkload(plan.workload);
@@ -40,8 +40,7 @@ async function runPlanInLockstep(
   const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   const ms = (): number => timeline.now();
   const host = await startStdioHost({
-    ...stdioOptions(plan),
-    ...listeners,
+    ...nodeOptions,
     signal,
     nodes: nodeNames(plan),
     directory,
@@ -73,7 +72,7 @@ export async function recordInLockstep(
   plan: Plan,
   folder: RunFolder,
   { signal, onEvent, schedule }: RunOptions,
-  listeners: StdioListeners,
+  nodeOptions: StdioNodeOptions,
 ): Promise<ExecutionResult> {
   const stop = new AbortController();
   let failure: unknown;
@@ -89,7 +88,7 @@ export async function recordInLockstep(
       signal: AbortSignal.any([signal, stop.signal]),
       onEvent,
       schedule,
-      listeners,
+      nodeOptions,
       directory: folder.nodes,
     });
     folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);

@@ -4,17 +4,18 @@ import { PERFECT_NETWORK } from '../../hosts/stdio/settings.ts';
 import type { Plan } from '../../plan/index.ts';
 import { commandOf } from '../../plan/system/maelstrom/system.ts';
 
-export type StdioListeners = Pick<StdioHostOptions, 'onFate' | 'onSend' | 'onOutput'>;
+export type StdioNodeOptions = ReturnType<typeof stdioOptions> &
+  Pick<StdioHostOptions, 'onFate' | 'onSend' | 'onOutput'>;
 
-export function stdioOptions({
-  system,
-  network = PERFECT_NETWORK,
-  workload,
-}: Plan): Pick<StdioHostOptions, 'command' | 'usesLabRpc' | 'network' | 'topology'> {
+/** `wrapper` is a command that runs each node. */
+export function stdioOptions(
+  { system, network = PERFECT_NETWORK, workload }: Plan,
+  wrapper: readonly string[] = [],
+): Pick<StdioHostOptions, 'command' | 'usesLabRpc' | 'network' | 'topology'> {
   const command = commandOf(system.described!);
   const [program = '', ...args] = command.argv;
   return {
-    command: { ...command, argv: [system.program ?? program, ...args, ...(system.args ?? [])] },
+    command: { ...command, argv: [...wrapper, system.program ?? program, ...args, ...(system.args ?? [])] },
     usesLabRpc: system.described?.protocol === 'labrpc',
     network,
     topology: workload.name === 'broadcast' ? (system.described?.topology ?? 'grid') : undefined,

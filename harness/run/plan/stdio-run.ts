@@ -7,7 +7,7 @@ import { recordInLockstep } from './lockstep-run.ts';
 import { messageLine } from './recorders/message-line.ts';
 import { runInRealTime } from './process-run.ts';
 import type { ExecutionResult, RunExecutor } from './executor.ts';
-import { stdioOptions, type StdioListeners } from './stdio-options.ts';
+import { stdioOptions, type StdioNodeOptions } from './stdio-options.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
@@ -29,11 +29,16 @@ async function runStdioNodes(
   mode: 'real time' | 'lockstep messages' | 'traced',
   ...[plan, folder, options]: Parameters<RunExecutor>
 ): Promise<ExecutionResult> {
+  const { wrapper } =
+    mode === 'traced' || options.rerun === undefined
+      ? {}
+      : await (await import('./sandbox/user-files.ts')).protectUserFiles(plan, folder.path, options);
   let failure: unknown;
   const messages = new LineFile(folder.messages, MAX_MESSAGES, (error) => (failure = error));
   const { log = [], signal } = options;
   const print = (source: string, line: string): void => options.onEvent({ kind: 'log', source, line });
-  const listeners: StdioListeners = {
+  const nodeOptions: StdioNodeOptions = {
+    ...stdioOptions(plan, wrapper),
     onFate(fate, sent, at, _message, line) {
       messages.write(messageLine(fate, msToNanoseconds(sent), msToNanoseconds(at), line));
       if (fate === 'ok' && log.includes('recv')) print('recv', line);
@@ -42,7 +47,7 @@ async function runStdioNodes(
     onOutput: log.includes('stderr') ? print : undefined,
   };
   try {
-    if (mode === 'lockstep messages') return await recordInLockstep(plan, folder, options, listeners);
+    if (mode === 'lockstep messages') return await recordInLockstep(plan, folder, options, nodeOptions);
     return await runInRealTime(
       (_system, { now = () => performance.now(), ...host }) =>
         startStdioHost({
@@ -50,8 +55,7 @@ async function runStdioNodes(
           now,
           signal,
           isSandboxed: mode === 'traced',
-          ...stdioOptions(plan),
-          ...listeners,
+          ...nodeOptions,
         }),
       plan,
       folder,

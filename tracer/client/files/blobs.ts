@@ -11,8 +11,8 @@ import {
   statSync,
   utimesSync,
 } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { userCacheFolder } from '../../../platform/os/cache-folder.ts';
 import { hashOfFile } from '../inputs.ts';
 
 /** Files are removed when no recording has needed them for this long, and the oldest ones above the size. */
@@ -21,7 +21,7 @@ const LIMITS = { ms: 30 * 86_400_000, bytes: 2 * 1024 ** 3 } as const;
 let isPruned = false;
 
 export function blobFolder(): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'files');
+  return join(userCacheFolder(), 'faultline', 'files');
 }
 
 /** Returns the path of the contents with this hash, if the cache has them. */

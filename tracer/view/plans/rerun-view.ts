@@ -25,7 +25,7 @@ import { splitWords, syscallNumber } from '../../client/syscall-names.ts';
 import type { Observer } from '../../schedule/observer.ts';
 import { readLinkTarget } from '../../world/descriptors.ts';
 import type { Thread } from '../../world/thread.ts';
-import type { World } from '../../world/world.ts';
+import { UnsupportedError, type World } from '../../world/world.ts';
 import { FileView, linkOfDescriptor, PathError } from '../file-view.ts';
 import { AT_FDCWD } from '../native.ts';
 import { changeOf } from './changing-calls.ts';
@@ -85,7 +85,8 @@ export class RerunView implements Observer {
 
   viewFor(thread: Thread): FileView | undefined {
     this.#mayHaveOtherRoots ||= ROOT_CALLS.has(thread.syscall);
-    if (this.#mayHaveOtherRoots && readLinkTarget(`/proc/${thread.tid}/root`) !== '/') return undefined;
+    const root = this.#mayHaveOtherRoots ? readLinkTarget(`/proc/${thread.tid}/root`) : '/';
+    if (root !== '/') return void this.#refuseChangeBelow(toBytePath(root), thread);
     return UNCHANGED_CALLS.has(thread.syscall) || this.#isLeftToKernel(thread) ? undefined : this.#view;
   }
 
@@ -93,6 +94,18 @@ export class RerunView implements Observer {
   onEnd(): void {
     if (this.#originals.length > 0 || this.#view.copies.before.size > 0)
       writeFileSync(join(this.#folder, ORIGINALS_FILE), `${JSON.stringify(this.#originals)}\n`);
+  }
+
+  /** The copies lie outside another root, so a call there cannot be redirected to them. */
+  #refuseChangeBelow(root: BytePath, thread: Thread): void {
+    if (this.#isOwn(thread, AT_FDCWD, root)) return;
+    for (const { fd, text } of changeOf(thread)?.paths.map((argument) => readPath(thread, argument)) ?? []) {
+      const path = text.startsWith('/') ? root + text : text;
+      if (text !== '' && !text.startsWith('/dev/') && !this.#isOwn(thread, fd, path))
+        throw new UnsupportedError(
+          `tried to change your file ${fromBytePath(path)} after \`chroot\` to a folder outside its data`,
+        );
+    }
   }
 
   #isLeftToKernel(thread: Thread): boolean {

@@ -4,8 +4,8 @@
  */
 import { execa } from 'execa';
 import { randomBytes } from 'node:crypto';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { userCacheFolder } from '../../../../platform/os/cache-folder.ts';
 import { outputTail } from '../../../../platform/text/failure-cause.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { runEngine, type Engine } from './engine.ts';
@@ -53,7 +53,7 @@ export interface ImageCache {
 }
 
 export function localImageCache(): ImageCache {
-  const base = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
+  const base = userCacheFolder();
   return { folder: join(base, 'faultline', 'images'), commandPrefix: [] };
 }
 

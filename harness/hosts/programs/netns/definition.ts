@@ -26,7 +26,7 @@ export const netns: HostDefinition = {
   isDeterministic: false,
   available: async (needs = { hasImages: false }) => (await import('./support.ts')).netnsAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
-  canOverlay: async (folder) => (await import('./overlay.ts')).canOverlay(folder),
+  foldersToOverlay: async (project) => (await import('./overlay.ts')).foldersToOverlay(project),
   start: {
     kind: 'sandbox',
     launch: async (argv, { overlaid = [], folder }) => ({

@@ -1,7 +1,9 @@
 /** Covers folders of the user's with overlays inside a sandbox, so that changes to them end with it. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { accessSync, constants, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { isBelow } from '../../../../platform/sandbox/container/paths.ts';
 import { SANDBOX_STDIO, sandboxCommand, sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 
 /** Takes the folder to cover, the one that stays writable, and a command. The layers are assembled on a temporary mount. */
@@ -15,6 +17,9 @@ mount -t overlay -o $layers faultline "$1"
 mount --bind kept "$2"; cd /; umount -l /dev/pts)
 [ $? = 0 ] && cd "$PWD" && shift 2 && exec "$@"`;
 
+/** Folders of the operating system, and those with sockets, which cannot be reached through an overlay. */
+const SYSTEM_FOLDER = /^\/(s?bin|boot|dev|etc|lib\w*|lost\+found|proc|run|snap|sys|tmp|usr)$/;
+
 const trials = new Map<string, Promise<boolean>>();
 
 /** Like `sandboxCommand`. Only the changes to `kept` reach the real `folders`. */
@@ -27,6 +32,35 @@ export function overlaidSandboxCommand(
     ...folders.flatMap((folder) => ['sh', '-c', OVERLAY_SCRIPT, 'faultline', folder, resolve(kept)]),
     ...argv,
   ]);
+}
+
+/** Returns the outermost of the project, the home folder and the writable folders near the root that can be covered. */
+export async function foldersToOverlay(project: string): Promise<readonly string[]> {
+  const top = subfoldersOf('/').filter((path) => !SYSTEM_FOLDER.test(path));
+  const candidates = [project, homedir(), ...top, ...top.flatMap(subfoldersOf)].filter(isWritable);
+  const folders: string[] = [];
+  for (const path of candidates.map((one) => realpathSync(one)).sort())
+    if (!folders.some((outer) => isBelow(path, outer)) && (await canOverlay(path))) folders.push(path);
+  return folders;
+}
+
+function subfoldersOf(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? join(folder, entry.name) : [],
+    );
+  } catch {
+    return [];
+  }
+}
+
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 export function canOverlay(folder: string): Promise<boolean> {

@@ -13,11 +13,15 @@ export interface SandboxStartRequest {
   readonly env: { readonly [name: string]: string };
 }
 
-export async function startSandbox({ plan, run, env }: SandboxStartRequest): Promise<SandboxProcess> {
+/** `wrapper` is a command that runs the sandbox process. */
+export async function startSandbox(
+  { plan, run, env }: SandboxStartRequest,
+  wrapper: readonly string[] = [],
+): Promise<SandboxProcess> {
   const main = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
   const start = sandboxStartForPlan(plan);
   if ('spawn' in start) return start.spawn([process.execPath, main], run, env);
-  const launch = await start.launch([process.execPath, main], run);
+  const launch = await start.launch([...wrapper, process.execPath, main], run);
   const [program = '', ...args] = launch.argv;
   const child = spawn(program, args, {
     // Use a separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.

@@ -29,7 +29,7 @@ import { startSandbox } from './sandbox-process.ts';
 import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
-import { foldersToOverlay, tracedUserFiles } from './user-files.ts';
+import { protectUserFiles, tracedUserFiles } from './user-files.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
@@ -131,14 +131,18 @@ async function startSandboxFor(
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
   const userFiles = isTraced ? tracedUserFiles(setup.plan, folder, alias, options) : undefined;
-  const overlaid = isTraced ? [] : await foldersToOverlay(plan, folder, !container, options);
+  const { overlaid = [], wrapper } =
+    isTraced || container ? {} : await protectUserFiles(plan, folder, options);
   const tools = { ...(options.tools ?? { dumps: true }), userFiles };
   const request = {
     plan,
     run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, referenceTime, tools, overlaid },
     env,
   };
-  return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
+  return {
+    ...(container ? startContainedSandbox(container, request) : await startSandbox(request, wrapper)),
+    plan,
+  };
 }
 
 /** Returns a handle that forwards dashboard commands to the sandbox. */

@@ -1,6 +1,9 @@
 /** Keeps the rerun of a plan from changing the user's files, as far as its host can. */
 import { realpathSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
+import { userCacheFolder } from '../../../../platform/os/cache-folder.ts';
+import { readOnlyWrapper } from '../../../../platform/sandbox/read-only.ts';
 import { blobFolder, type FolderAlias, type UserFileOptions } from '../../../../tracer/index.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
@@ -37,25 +40,41 @@ export function tracedUserFiles(
   };
 }
 
-/** For a run in `folder` in real time. Returns the folders whose changes its sandbox must discard. */
-export async function foldersToOverlay(
+/** How a rerun in real time is kept from the user's files. */
+interface FileProtection {
+  /** The folders whose changes end with the sandbox. */
+  readonly overlaid?: readonly string[];
+  /** The words to put before the command of a program, which make the files read-only. */
+  readonly wrapper?: readonly string[];
+}
+
+/** For a run in `folder` in real time. */
+export async function protectUserFiles(
   plan: Plan,
   folder: string,
-  isLocal: boolean,
   { rerun, onEvent }: RunOptions,
-): Promise<readonly string[]> {
+): Promise<FileProtection> {
   const host = hosts[plan.host];
-  if (rerun === undefined || host.runs !== 'programs' || host.needsMachines || !mayChangeUserFiles(plan))
-    return [];
+  if (rerun === undefined || host.runs === 'running' || host.needsMachines || !mayChangeUserFiles(plan))
+    return {};
   const project = realPathOf(readSurroundings(folder)?.project?.path ?? process.cwd());
-  const folders: string[] = [];
-  const isCovered = (path: string): boolean => folders.some((outer) => isWithin(path, outer));
-  for (const path of [project, realPathOf(homedir())].sort())
-    if (isLocal && !isCovered(path) && (await host.canOverlay?.(path))) folders.push(path);
-  if (!isCovered(project))
-    onEvent({
-      kind: 'notice',
-      text: `on host ${plan.host}, the nodes can change your real files here; --host lockstep gives them copies`,
-    });
-  return folders;
+  const notify = (text: string): void => onEvent({ kind: 'notice', text });
+  const advice = host.runs === 'programs' ? '; --host lockstep gives them copies' : '';
+  const overlaid = await host.foldersToOverlay?.(project);
+  // A host that mounts cannot run under the wrapper.
+  const wrapper = overlaid === undefined ? wrapperFor(project, folder) : undefined;
+  if (wrapper !== undefined) {
+    notify(`your files are read-only for the nodes of a rerun on host ${plan.host}${advice}`);
+    return { wrapper };
+  }
+  if (overlaid?.some((outer) => isWithin(project, outer)) !== true)
+    notify(`on host ${plan.host}, the nodes can change your real files here${advice}`);
+  return { overlaid: overlaid ?? [] };
+}
+
+function wrapperFor(project: string, folder: string): readonly string[] | undefined {
+  const lacksProject = (path: string): boolean => !isWithin(project, realPathOf(path));
+  const temporary = [tmpdir(), '/tmp', '/var/tmp'].filter(lacksProject);
+  const wrapper = readOnlyWrapper([resolve(folder), ...temporary, userCacheFolder(), '/dev', '/proc']);
+  return wrapper && ['env', `TMPDIR=${temporary[0]!}`, ...wrapper];
 }
