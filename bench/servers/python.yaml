@@ -3,7 +3,7 @@ extends: ./load.yaml
 name: python
 system:
   nodes: 3
-  command: python3 ../../templates/program/server.py --node {node} --nodes {nodes} --listen {ip} --data {data}/store.json
+  command: python3 ../../templates/program/server.py --node {node} --nodes {nodes} --listen {ip} --data {data}/store.json --sync-folder
   lists: { nodes: { of: all, each: '{node}={host}:8080' } }
   status: { http: 'GET :8080/status', role: role }
   leader: primary
