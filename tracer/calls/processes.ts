@@ -4,6 +4,7 @@ import { encodeInts } from '../kernel/memory.ts';
 import { encodeSignalInfo, type JobChange } from '../world/jobs.ts';
 import { PASS_THROUGH, type Task, type Thread } from '../world/thread.ts';
 import { PROCESS_CHANGED } from '../world/threads.ts';
+import { forgetSharedFutexes } from '../world/futexes.ts';
 import type { World } from '../world/world.ts';
 import { quietHandler, retry, stepHandler, type HandlerTable } from './handler.ts';
 import { PRCTL } from './lists.ts';
@@ -18,8 +19,10 @@ const SIGINFO_LAYOUT = { pid: 16, size: 128 } as const;
 
 export const processCalls: HandlerTable = {
   'exit exit_group': stepHandler(() => PASS_THROUGH),
-  // Traced only so that threads can be held in processes that share memory.
-  shmat: quietHandler(() => PASS_THROUGH),
+  shmat: quietHandler(({ process }) => {
+forgetSharedFutexes(process);
+return PASS_THROUGH;
+}),
   // The seccomp filter stops it only for executable memory.
   mprotect: quietHandler((thread) => {
     thread.memory.code.beforeProtect(thread.memory, thread.arg(0), thread.arg(0) + thread.arg(1));

@@ -79,7 +79,8 @@ export class Futexes {
 }
 
 const PAGE_BYTES = 4096;
-const sharedRangeCache = new WeakMap<Futex, MappedRange | undefined>();
+/** By `Process.memoryId` and address. */
+const rangesByMemory = new WeakMap<object, Map<number, MappedRange | undefined>>();
 
 function isSameFutex(one: Futex, other: Futex): boolean {
   if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
@@ -89,13 +90,16 @@ function isSameFutex(one: Futex, other: Futex): boolean {
   return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
 }
 
-/** Returns the position of a futex in shared memory. As in the kernel, it is looked up once for each call. */
-function sharedRangeOf(futex: Futex): MappedRange | undefined {
-  const { process, address } = futex;
-  if (!sharedRangeCache.has(futex))
-    sharedRangeCache.set(
-      futex,
-      readSharedMappings(process.memory.tid, { from: address, to: address + 1 })[0],
-    );
-  return sharedRangeCache.get(futex);
+/** Returns the position of a futex in shared memory. Reading the mappings costs as much as ten stops. */
+function sharedRangeOf({ process: { memoryId, memory }, address }: Futex): MappedRange | undefined {
+  let ranges = rangesByMemory.get(memoryId);
+  if (ranges === undefined) rangesByMemory.set(memoryId, (ranges = new Map()));
+  if (!ranges.has(address))
+    ranges.set(address, readSharedMappings(memory.tid, { from: address, to: address + 1 })[0]);
+  return ranges.get(address);
+}
+
+/** Call when a process maps shared memory, which may take the address of an earlier futex. */
+export function forgetSharedFutexes({ memoryId }: Process): void {
+  rangesByMemory.delete(memoryId);
 }

@@ -11,6 +11,7 @@ import { readSharedMappings } from '../../world/files/mappings.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import { mayRunOutOfSpace } from '../../world/machine-errors.ts';
 import { PASS_THROUGH, type Outcome, type Task, type Thread } from '../../world/thread.ts';
+import { forgetSharedFutexes } from '../../world/futexes.ts';
 import type { World } from '../../world/world.ts';
 import {
   quietHandler,
@@ -68,6 +69,7 @@ export const durabilityCalls: HandlerTable = {
   msync: stepHandler(syncMappings),
   // The seccomp filter stops `mmap` only for shared mappings and for code.
   mmap: quietHandler((thread, { disks }) => {
+    forgetSharedFutexes(thread.process);
     const descriptor =
       (thread.intArg(2) & PROT_WRITE) === 0 || (thread.intArg(3) & MAP_SHARED) === 0 || thread.isDriver
         ? undefined
