@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { measureCheck, measureTestCommand, type Pair } from './commands.ts';
 import { measureUntraced, measureWarmSeed, type SeedCounts } from './measure.ts';
 
 const CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -22,16 +23,19 @@ const SERVERS: Readonly<Record<string, SeedCounts & { readonly program: string }
 interface Options extends Partial<SeedCounts> {
   readonly only: readonly string[];
   readonly baseline?: string;
+  readonly tests: readonly string[];
   readonly untraced: boolean;
   readonly hashes?: boolean;
 }
 
-const names = Object.keys(SERVERS);
+const CHECK_ROW = 'check';
+const names = [...Object.keys(SERVERS), CHECK_ROW];
 const options = new Command('npm run bench -- servers')
   .description(
-    'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper and python3, and garage 2 (conda-forge) on the PATH.',
+    'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper and python3, and garage 2 (conda-forge) on the PATH. The row "check" compares the wall time of that command on 10,000 keys with JSON.parse.',
   )
   .addOption(new Option('--only <servers...>', 'rows to measure').choices(names).default(names, 'all'))
+  .option('--tests <commands...>', 'also measure these shell commands under exec, against a native run', [])
   .option('--baseline <dir>', 'also measure this built checkout')
   .option(
     '--seeds <count>',
@@ -48,6 +52,7 @@ const options = new Command('npm run bench -- servers')
   )
   .parse()
   .opts<Options>();
+const servers = options.only.filter((name) => name !== CHECK_ROW);
 
 await (options.hashes ? compareHashes() : printTable());
 
@@ -56,13 +61,13 @@ async function compareHashes(): Promise<void> {
     join(CHECKOUT, 'dist/bench/lockstep-campaign.js'),
     '--seeds',
     String(options.seeds ?? 10),
-    ...options.only.map(planOf),
+    ...servers.map(planOf),
   ];
   process.exitCode = (await execa(process.execPath, args, { stdio: 'inherit', reject: false })).exitCode ?? 1;
 }
 
 async function printTable(): Promise<void> {
-  const { only, baseline } = options;
+  const { only, baseline, tests } = options;
   const columns = ['server', 'seed', 'untraced', 'ratio', 'tracer', 'stops', 'per stop'];
   if (baseline !== undefined) columns.push('baseline', 'ratio');
   const print = (cells: readonly string[]): void =>
@@ -70,7 +75,7 @@ async function printTable(): Promise<void> {
   print(columns);
   print(columns.map(() => '-'.repeat(9)));
   const problems: string[] = [];
-  for (const name of only) {
+  for (const name of servers) {
     const plan = planOf(name);
     const server = { ...SERVERS[name]!, ...options };
     const note = (part: string) => (error: Error) =>
@@ -100,6 +105,14 @@ async function printTable(): Promise<void> {
       ...against(earlier?.seconds),
     ]);
   }
+  const printPair = (name: string, pair: Promise<Pair>): Promise<void> =>
+    pair.then(
+      ({ measured, reference }) =>
+        print([name, ...[measured, reference].map(formatSeconds), (measured / reference).toFixed(2)]),
+      (error: Error) => void problems.push(`${name}: ${error.message}`),
+    );
+  for (const command of tests) await printPair(command, measureTestCommand(CHECKOUT, command));
+  if (only.includes(CHECK_ROW)) await printPair(CHECK_ROW, measureCheck(CHECKOUT));
   for (const problem of problems) console.error(`\nNot measured: ${problem}`);
 }
 
