@@ -23,11 +23,11 @@ import {
   type SeedRunnerPool,
 } from '../harness/campaign/workers/threads.ts';
 import { drawVariation, planForVariation } from '../harness/campaign/space/variation.ts';
-import { programVersion } from '../harness/campaign/workers/queue/identity.ts';
 import { openServer } from '../harness/campaign/workers/queue/redis.ts';
 import { hasRedis, startRedis } from '../harness/campaign/workers/queue/testing/redis-server.ts';
 import { runWorker } from '../harness/campaign/workers/queue/worker.ts';
 import { startCli, PLAN_PATH } from './explore/campaigns.ts';
+import { faultlineBuild } from '../harness/run/plan/environment.ts';
 
 const SAMPLE_COUNT = 300;
 const CORES_PER_WORKER = 8;
@@ -97,7 +97,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
     await runWorker({
       server,
       name: `stand-in-${cores}-${index}`,
-      abilities: { faultline: programVersion(), modules: undefined },
+      abilities: { faultline: faultlineBuild(), modules: undefined },
       threads,
       startThreads: () => shared,
       memory: THREAD_MEMORY_BYTES,

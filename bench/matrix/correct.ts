@@ -7,6 +7,7 @@ import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type Swarm } from './agenda.ts';
 import type { CorrectRow } from './rows.ts';
 import type { SearchOptions } from './search.ts';
+import { saveSeedPlan } from '../../harness/campaign/plans/seed-plan.ts';
 
 export async function exploreCorrectSystem(
   { system, file }: Swarm,
@@ -32,7 +33,7 @@ export async function exploreCorrectSystem(
     steer: true,
     keepGoing: true,
     marks: {},
-    save: (found) => relative(process.cwd(), folder.savePlan(found)),
+    save: (found) => relative(process.cwd(), saveSeedPlan(folder, found)),
     onSeed: (explored) => onSeeds(explored.tally.seeds),
   });
   const { valid, invalid, unknown, crashed, hung, virtual } = tally;

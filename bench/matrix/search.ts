@@ -20,6 +20,7 @@ import { runPlan } from '../../harness/run/plan/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type BugTarget } from './agenda.ts';
 import type { Row, SearchMethod } from './rows.ts';
+import { saveSeedPlan } from '../../harness/campaign/plans/seed-plan.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;
@@ -186,6 +187,6 @@ function summarizeFindings(findings: readonly Finding[]): Pick<Row, 'checkers' |
 /** Saves a plan with the bug in its name, since the plans of all bugs share one folder. */
 function savePlan(found: Plan, { name, system }: Plan, { folder }: SearchOptions): string {
   const bugs = system.bugs.filter((bug) => !name.includes(bug));
-  const file = folder.savePlan({ ...found, name: [name, ...bugs].join('-').slice(0, 100) });
+  const file = saveSeedPlan(folder, { ...found, name: [name, ...bugs].join('-').slice(0, 100) });
   return relative(process.cwd(), file);
 }

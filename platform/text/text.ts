@@ -12,7 +12,8 @@ export function formatRunTime(ms: number): string {
 }
 
 export function formatWithCommas(n: number): string {
-  return n.toLocaleString('en-US');
+  // The first call of `toLocaleString` takes tens of milliseconds.
+  return Number.isSafeInteger(n) ? String(n).replace(/\B(?=(\d{3})+$)/g, ',') : n.toLocaleString('en-US');
 }
 
 /** Formats a count with its noun: `1 op`, `2 ops`. */

@@ -6,16 +6,15 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
-import { stringifyPlan, type Plan } from '../../plan/index.ts';
 import { makeFolder } from '../../store/make-folder.ts';
-import { replaceFile, replaceFileAtomically } from '../../store/run-files.ts';
+import { replaceFileAtomically } from '../../store/run-files.ts';
 import type { CampaignReport } from '../report/report.ts';
-import { programVersion } from '../workers/queue/identity.ts';
 import { saveCorpus } from './corpus-file.ts';
 import { REPORT_NAME } from './find-campaigns.ts';
 import { Journal } from './journal.ts';
 import { lock, unlock } from './lock.ts';
 import { EARLIER_CORPUS_FILE, type CampaignStart } from './start.ts';
+import { faultlineBuild } from '../../run/plan/environment.ts';
 
 export interface FinishedCampaign {
   readonly report: CampaignReport;
@@ -51,20 +50,13 @@ export class CampaignFolder {
     if (resumed !== undefined) return { folder, journal: resumed };
     if (earlier !== undefined) saveCorpus(path, earlier, EARLIER_CORPUS_FILE);
     const { identity } = request;
-    const head = { id: randomUUID().slice(0, 8), faultline: programVersion(), seed, identity, lag };
+    const head = { id: randomUUID().slice(0, 8), faultline: faultlineBuild(), seed, identity, lag };
     return { folder, journal: Journal.begin(path, { ...head, known: [...known] }) };
   }
 
   /** Undefined until the folder is created. */
   get path(): string | undefined {
     return this.#createdPath;
-  }
-
-  /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
-  savePlan(plan: Plan): string {
-    const file = join(this.ensureCreated(), `${plan.seed}.yaml`);
-    replaceFile(file, stringifyPlan(plan, this.ensureCreated()));
-    return file;
   }
 
   saveReport(report: object): void {

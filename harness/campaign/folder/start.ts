@@ -1,7 +1,6 @@
 /** Finds where a campaign starts: anew, in its own unfinished folder (`--resume`), or from an earlier campaign (`--from`). */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
-import { programVersion } from '../workers/queue/identity.ts';
 import { plural } from '../../../platform/text/text.ts';
 import { pathsChangedSince } from '../../store/inputs.ts';
 import { isInside, isSafeFile } from '../../store/run-files.ts';
@@ -9,6 +8,7 @@ import { campaignFolderAt, findCampaigns, REPORT_NAME } from './find-campaigns.t
 import { CORPUS_FILE, readCorpus, type SavedCorpus } from './corpus-file.ts';
 import { Journal, type JournalHeader } from './journal.ts';
 import { hasLock, lockOwner } from './lock.ts';
+import { faultlineBuild } from '../../run/plan/environment.ts';
 
 /** The copy of the corpus from which a campaign started, for `--resume`. */
 export const EARLIER_CORPUS_FILE = 'earlier-corpus.json';
@@ -79,13 +79,13 @@ function isUnfinished(folder: string): boolean {
 }
 
 function differencesFrom(head: JournalHeader, { identity, seed = head.seed }: StartRequest): string[] {
-  const now: Record<string, unknown> = { Faultline: programVersion(), 'the seed': seed, ...identity };
+  const now: Record<string, unknown> = { Faultline: faultlineBuild(), 'the seed': seed, ...identity };
   const before: Record<string, unknown> = {
     Faultline: head.faultline,
     'the seed': head.seed,
     ...head.identity,
   };
-  const names = head.faultline === programVersion() ? Object.keys({ ...now, ...before }) : ['Faultline'];
+  const names = head.faultline === faultlineBuild() ? Object.keys({ ...now, ...before }) : ['Faultline'];
   return names
     .filter((name) => now[name] !== before[name])
     .map(

@@ -21,6 +21,7 @@ import { localExecutor, steeringLagOf, type Executor, type ShrinkRun } from './e
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 import { recordFailures, withReproduction } from './record.ts';
 import { discoverFaultMoments } from './survey.ts';
+import { saveSeedPlan } from './seed-plan.ts';
 
 /** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
 const TICK_MS = 1000;
@@ -147,7 +148,7 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
     earlier: start.earlier && { corpus: start.earlier, catalogue },
     ...survey,
     marks: (reportsMarks ? systemEntryOf(plan, catalogue).marks : undefined) ?? {},
-    save: (found) => relative(process.cwd(), folder.savePlan(found)),
+    save: (found) => relative(process.cwd(), saveSeedPlan(folder, found)),
     onSeed(results) {
       latest = results;
       listener.onProgress(results, executor.workerStatus());

@@ -1,13 +1,11 @@
 /** Writes the record that a shard leaves for `faultline merge`. Each function returns a line that explains how to merge it. */
-import { dirname, relative, resolve } from 'node:path';
+import { relative } from 'node:path';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
-import type { Plan } from '../../plan/index.ts';
 import type { FinishedCampaign } from '../folder/campaign-folder.ts';
 import { relocateReport } from '../report/relocate-report.ts';
 import {
   addFaultlineVersion,
-  campaignPlan,
   saveShard,
   type ShardIdentity,
   type ShardRecord,
@@ -20,16 +18,6 @@ export interface ShardedCampaign extends Pick<ShardIdentity, 'command' | 'plans'
   readonly shard: Shard;
   readonly out: string;
   readonly knownSignatures: KnownSignatures;
-}
-
-export function shardPlanOf({
-  file,
-  plan,
-}: {
-  readonly file: string;
-  readonly plan: Plan;
-}): ShardIdentity['plans'][number] {
-  return campaignPlan(plan, resolve(dirname(file)));
 }
 
 export function saveRunsShard(

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { campaignReportSchema } from '../report/report-schema.ts';
-import { stringifyPlan, type Plan } from '../../plan/index.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { replaceFile, unsafeFileReason } from '../../store/run-files.ts';
@@ -61,11 +60,6 @@ export interface FoundRecord {
   /** Current location of the shard's `<out>` folder. */
   readonly out: string;
   readonly record: ShardRecord;
-}
-
-/** `folder` contains the plan file. The path of a user's system is relative to that folder. */
-export function campaignPlan(plan: Plan, folder: string): ShardIdentity['plans'][number] {
-  return { name: plan.name, seed: plan.seed, text: digest(stringifyPlan(plan, folder)) };
 }
 
 export function addFaultlineVersion(campaign: Omit<ShardIdentity, 'faultline'>): ShardIdentity {
@@ -159,6 +153,6 @@ function formatSetting(value: unknown): string {
   return Array.isArray(value) ? value.join(', ') : value === undefined ? 'none' : String(value);
 }
 
-function digest(text: string): string {
+export function digest(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

@@ -1,6 +1,6 @@
 /** For `--allow-timing`: examines each failing run at once, because one message can come from a timer in one seed and from a race in another. */
 import { explainSeed } from '../../diagnose/cause/explain-seed.ts';
-import { openSeed } from '../../diagnose/recording/open.ts';
+import { openSeed } from '../../diagnose/recording/open-seed.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { readStoredSeed } from '../../run/stored-seed.ts';

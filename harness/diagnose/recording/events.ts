@@ -4,7 +4,6 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { excerpt } from '../../../history/notation.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { describeFault } from '../../plan/faults/describe.ts';
-import { holdText, type HeldThread } from '../../../tracer/index.ts';
 import type { WhyEvent, WhySpan } from '../../store/why.ts';
 
 /** Of a crowded span, the last events of each kind are kept. */
@@ -83,16 +82,6 @@ function describeOpAsEvent(op: Op): Pick<WhyEvent, 'kind' | 'text'> | undefined 
     return { kind: 'node', text: `${f.slice('node.'.length)}: ${error ?? ''}` };
   const text = String(process).startsWith('nemesis-') ? describeFault(op) : undefined;
   return text === undefined ? undefined : { kind: 'fault', text };
-}
-
-export function holdEvents(
-  heldThreads: readonly HeldThread[],
-  from: number,
-  to: number,
-): readonly WhyEvent[] {
-  return heldThreads
-    .filter(({ time }) => time >= from && time <= to)
-    .map((one) => ({ at: one.time, kind: 'hold', text: holdText(one) }));
 }
 
 /** `events` are in order of time, and may begin before `from`. */

@@ -3,19 +3,17 @@ import { existsSync, readFileSync } from 'node:fs';
 import { parseSchedule } from '../../../nemesis/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
-import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { InvalidPlanError, loadCatalogue, loadPlan } from '../../plan/index.ts';
-import type { StoredSeed } from '../../run/stored-seed.ts';
 import { locateMovedModule } from '../../store/about-run.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { locateRecording } from './locate.ts';
 import { planRecording, type PlanRecording } from './plan-recording.ts';
 import type { SeedRecording } from './seed-recording.ts';
-import { tracedSeedRecording } from './traced-seed.ts';
-import { wasmSeedRecording, type WasmRecording } from './wasm-seed.ts';
+import type { WasmRecording } from './wasm-seed.ts';
 import { readSummary } from '../../../tracer/index.ts';
+import { openSeed } from './open-seed.ts';
 
 export type AnyRecording = PlanRecording | SeedRecording;
 
@@ -72,18 +70,6 @@ async function openPlanRun(
     schedule: recorded.schedule,
     verdict: 'verdict' in read ? read.verdict : undefined,
   });
-}
-
-export async function openSeed(seed: StoredSeed, path = seed.folder): Promise<SeedRecording> {
-  const { cwd, goTest } = seed.command;
-  if (!existsSync(cwd))
-    throw new SetupError(
-      `${path}: its command ran in ${cwd}, which is gone; run this command inside a copy of that project`,
-    );
-  if (seed.summary === undefined) return wasmSeedRecording(seed, goTest!, goTest!.module!);
-  const availability = await lockstepAvailability();
-  if (!availability.available) throw new SetupError(`exec is not available: ${availability.why}`);
-  return tracedSeedRecording(seed, seed.summary);
 }
 
 /** Returns the finding with the given signature, or by default the first. Throws `SetupError` if there is none. */

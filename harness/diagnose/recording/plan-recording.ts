@@ -19,7 +19,8 @@ import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { WhyEvent } from '../../store/why.ts';
 import { enteredFunctions, recordEnteredFunctions } from './entered-functions.ts';
-import { historyEvents, holdEvents } from './events.ts';
+import { historyEvents } from './events.ts';
+import { holdEvents } from './hold-events.ts';
 import type {
   Experiment,
   HoldListAccessors,

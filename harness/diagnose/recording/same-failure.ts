@@ -5,11 +5,10 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
 import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
-import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import type { SeedJudgement } from '../../run/stored-seed.ts';
 import type { FindingOutcome } from './recording.ts';
 
 /** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
@@ -48,11 +47,6 @@ export function planOutcome(run: Pick<TrialRun, 'checks' | 'history'>, finding: 
   const hasWorked = run.history.some((op) => isClientOp(op) && op.type === 'ok');
   const isCutShort = !hasReachedFinalReads(run.history) && findingsOf(run).length > 0;
   return isClean && hasWorked && !isCutShort ? 'passed' : 'undecided';
-}
-
-export function seedOutcome({ status, findings }: SeedJudgement, finding: Finding): FindingOutcome {
-  if (findings.some((found) => signatureOf(found) === signatureOf(finding))) return 'failed';
-  return status === 'passed' ? 'passed' : 'undecided';
 }
 
 export const hasReachedFinalReads = (history: readonly Op[]): boolean =>

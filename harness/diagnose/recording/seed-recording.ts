@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { HoldOptions, OrderOptions, OrderRecord } from '../../../tracer/index.ts';
 import { commandFolder } from '../../run/command/command-engine.ts';
 import { digestOfSources } from '../../run/command/sources.ts';
-import type { StoredSeed } from '../../run/stored-seed.ts';
+import type { StoredSeed, SeedJudgement } from '../../run/stored-seed.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { SHRUNK_FOLDER, type KeptFolder } from '../../store/seed-folders.ts';
 import type {
@@ -14,7 +14,9 @@ import type {
   Recording,
   RecordRequest,
   Rerun,
+  FindingOutcome,
 } from './recording.ts';
+import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 
 export interface SeedCase extends BranchableCase {
   readonly holds: HoldOptions | undefined;
@@ -76,4 +78,9 @@ export function keptRerun({ path, isNew }: KeptFolder): Pick<RecordedRerun, 'fol
     folder: path,
     discard: () => (isNew ? rmSync(path, { recursive: true, force: true }) : undefined),
   };
+}
+
+export function seedOutcome({ status, findings }: SeedJudgement, finding: Finding): FindingOutcome {
+  if (findings.some((found) => signatureOf(found) === signatureOf(finding))) return 'failed';
+  return status === 'passed' ? 'passed' : 'undecided';
 }

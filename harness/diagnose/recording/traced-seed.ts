@@ -28,11 +28,11 @@ import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts
 import { recordHolderOf } from '../../store/seed-folders.ts';
 import type { WhyEvent } from '../../store/why.ts';
 import { enteredFunctions } from './entered-functions.ts';
-import { holdEvents } from './events.ts';
+import { holdEvents } from './hold-events.ts';
 import type { Experiment, RecordedRerun, Rerun } from './recording.ts';
 import { RerunContext } from './rerun-context.ts';
-import { seedOutcome } from './same-failure.ts';
 import {
+  seedOutcome,
   SEED_HOLDS,
   keptRerun,
   rerunFolderOf,

@@ -19,9 +19,8 @@ import {
 import { keepInstance, keepModule, summaryOf } from '../../run/go/wasm/kept-instance.ts';
 import { judgeTest, type StoredSeed } from '../../run/stored-seed.ts';
 import type { Rerun, RerunComparison } from './recording.ts';
-import { seedOutcome } from './same-failure.ts';
-import { createScratch } from './scratch.ts';
 import {
+  seedOutcome,
   SEED_HOLDS,
   keptRerun,
   rerunFolderOf,
@@ -29,6 +28,7 @@ import {
   type SeedCase,
   type SeedRecording,
 } from './seed-recording.ts';
+import { createScratch } from './scratch.ts';
 
 export interface WasmRecording extends SeedRecording {
   /** Replays the test, with the time of each step and of each line of its output. */

@@ -3,7 +3,7 @@ import { unwindDumps, type Comparison, type Dump } from '../../../tracer/index.t
 import { readStoredSeed } from '../../run/stored-seed.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
 import { explainSeed, type ExplainedSeed } from '../cause/explain-seed.ts';
-import { openSeed } from '../recording/open.ts';
+import { openSeed } from '../recording/open-seed.ts';
 import type { SeedShrinkOptions } from '../shrink/seed-holds.ts';
 
 export interface ExaminedFailure extends ExplainedSeed {

@@ -1,5 +1,4 @@
 /** Runs the `go` command. */
-import { execa } from 'execa';
 
 /** A problem with the package or the Go installation. The message tells the user what to change. */
 export class GoTestError extends Error {
@@ -17,6 +16,7 @@ export interface GoContext {
 /** Returns the command's stdout. */
 export async function runGo(args: readonly string[], context: GoContext): Promise<string> {
   const { cwd, env = {}, executable = 'go', signal } = context;
+  const { execa } = await import('execa');
   const result = await execa(executable, args, {
     cwd,
     env,

@@ -6,7 +6,7 @@ import { quotedSignature } from '../../judge/findings/finding.ts';
 import { lastLines } from '../../run/command/output-file.ts';
 import { shrunkHoldsOf, verdictOfStatus, type StoredSeed } from '../../run/stored-seed.ts';
 import { readWhy } from '../../store/why.ts';
-import { seedCommands } from '../report/run-commands.ts';
+import { seedCommands } from '../report/seed-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
 import {
   callout,

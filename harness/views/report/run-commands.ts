@@ -7,7 +7,6 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
-import type { StoredSeed } from '../../run/stored-seed.ts';
 
 export interface RunCommand {
   readonly verb: string;
@@ -31,20 +30,5 @@ export function diagnosticCommands(folder: RunFolder, verdict: RunVerdict, signa
     command('why', 'Find the cause', choice),
     command('trace', 'Timeline'),
     ...(existsSync(join(folder.path, SUMMARY_FILE)) ? [command('debug', 'Debug')] : []),
-  ];
-}
-
-export function seedCommands({ folder, findings, held, isShrunk }: StoredSeed): RunCommand[] {
-  const command = (verb: string, purpose: string): RunCommand => ({
-    verb,
-    purpose,
-    line: `faultline ${verb} ${formatPathArgument(folder)}`,
-  });
-  return [
-    command('replay', 'Replay'),
-    ...(findings.length > 0 && held.length > 0 && !isShrunk ? [command('shrink', 'Shrink')] : []),
-    ...(findings.length > 0 ? [command('why', 'Find the cause')] : []),
-    command('trace', 'Timeline'),
-    command('debug', 'Debug'),
   ];
 }

@@ -16,7 +16,7 @@ import { quotedSignature } from '../../judge/findings/finding.ts';
 import { excerptOf } from '../../run/command/excerpt.ts';
 import { shrunkHoldsOf, type StoredSeed } from '../../run/stored-seed.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
-import { seedCommands } from '../report/run-commands.ts';
+import { seedCommands } from '../report/seed-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { readCause } from '../../store/cause.ts';
 import { causeLines } from './cause-lines.ts';

@@ -10,6 +10,7 @@ import {
   rmSync,
   statSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { userCacheFolder } from '../../../platform/os/cache-folder.ts';
@@ -18,7 +19,8 @@ import { hashOfFile } from '../inputs.ts';
 /** Files are removed when no recording has needed them for this long, and the oldest ones above the size. */
 const LIMITS = { ms: 30 * 86_400_000, bytes: 2 * 1024 ** 3 } as const;
 
-let isPruned = false;
+/** The cache is pruned at most this often, in ms. The time of this file is that of the last pruning. */
+const [PRUNE_INTERVAL, PRUNED_FILE] = [600_000, 'pruned'];
 
 export function blobFolder(): string {
   return join(userCacheFolder(), 'faultline', 'files');
@@ -56,8 +58,9 @@ export function saveBlob(file: string, sha256: string, folder = blobFolder()): s
 }
 
 function prune(folder: string): void {
-  if (isPruned) return;
-  isPruned = true;
+  const marker = join(folder, PRUNED_FILE);
+  if (Date.now() - (statSync(marker, { throwIfNoEntry: false })?.mtimeMs ?? 0) < PRUNE_INTERVAL) return;
+  writeFileSync(marker, '');
   const blobs = readdirSync(folder).flatMap((name) => {
     const stats = statSync(join(folder, name), { throwIfNoEntry: false });
     return stats === undefined ? [] : [{ name, size: stats.size, usedAt: stats.mtimeMs }];

@@ -1,26 +1,14 @@
-/**
- * Digests of what must match on client and worker for a seed to produce the same run: the exact Faultline build and the
- * files of the user's system.
- */
+/** Digests of what must match on client and worker for a seed to produce the same run: the plan and the user's system. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { codeFolder } from '../../../../platform/node/built.ts';
 import { stringifyPlan, type Plan } from '../../../plan/index.ts';
-import { packageVersion } from '../../../run/plan/environment.ts';
 
 /** Files that are not published or do not affect a run. */
 const EXCLUDED_FILES = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
 /** Suffixes that a path given to `require` may omit. */
 const MODULE_SUFFIXES = ['', '.js', '.json', '/index.js'];
-
-let cachedVersion: string | undefined;
-
-/** Returns the version with a code digest, such as `0.1.0 (3f2a9c41)`, to distinguish builds of one version. */
-export function programVersion(): string {
-  return (cachedVersion ??= `${packageVersion()} (${digestOf(codeFolder())})`);
-}
 
 /**
  * Hashes the code in a folder recursively or, for a file, the code files beside it. Also hashes every file that this code

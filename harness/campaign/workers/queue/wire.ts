@@ -23,7 +23,7 @@ export interface CampaignNotice {
   readonly id: string;
   readonly plan: string;
   readonly seed: number;
-  /** Faultline's version and build, as `programVersion` returns it. */
+  /** Faultline's version and build, as `faultlineBuild` returns it. */
   readonly faultline: string;
   readonly host: Plan['host'];
   /** The real-time host for seeds that `host` cannot run. */

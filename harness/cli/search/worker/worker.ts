@@ -2,13 +2,13 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { THREAD_MEMORY_BYTES } from '../../../campaign/workers/threads.ts';
-import { programVersion } from '../../../campaign/workers/queue/identity.ts';
 import { openServer, QueueUnusable, type Server } from '../../../campaign/workers/queue/redis.ts';
 import { runWorker, type WorkerEvent } from '../../../campaign/workers/queue/worker.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { printError, stdout } from '../../output.ts';
+import { faultlineBuild } from '../../../run/plan/environment.ts';
 
 export interface WorkerCliOptions {
   readonly queue: string;
@@ -31,7 +31,7 @@ export async function worker({
   try {
     server = await openServer(queue, { signal: interrupt.signal });
     const abilities = {
-      faultline: programVersion(),
+      faultline: faultlineBuild(),
       modules: allowModules === undefined ? undefined : resolve(allowModules),
       programs: allowPrograms === undefined ? undefined : resolve(allowPrograms),
     };

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
-import { sandboxRuntimeAvailability } from '../containers/place.ts';
 import { missingIsolationNote } from '../../../../platform/sandbox/isolation.ts';
 import { PLUG_AND_PLAY_PROBLEM } from '../../../../platform/sandbox/support.ts';
 import { arch, OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
@@ -25,7 +24,9 @@ const TRIAL_TIMEOUT_MS = 60_000;
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
-  return needs === undefined ? { available: true } : sandboxRuntimeAvailability(needs, true);
+  return needs === undefined
+    ? { available: true }
+    : (await import('../containers/place.ts')).sandboxRuntimeAvailability(needs, true);
 }
 
 export async function diagnose(): Promise<Diagnosis> {

@@ -1,5 +1,4 @@
 /** Runs a build tool with a recorder in place of each program that it would start. */
-import { execa } from 'execa';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
@@ -44,6 +43,7 @@ export async function recordBuild<T>(
     writeFileSync(recorder, `${RECORDER_FUNCTIONS}${tool.recorder}\n`);
     const [program, ...args] = [...prefix, ...tool.withRecorder(argv, recorder)];
     const options = { cwd, all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
+    const { execa } = await import('execa');
     const { exitCode, all, shortMessage = '' } = await execa(program!, args, options);
     signal.throwIfAborted();
     const assigned = new Set(prefix.slice(1).map((assignment) => assignment.split('=', 1)[0]!));

@@ -9,7 +9,7 @@ import { findingText } from '../../../campaign/tests/test-findings.ts';
 import { quotedSignature } from '../../../judge/findings/finding.ts';
 import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
 import { truncateText } from '../../report/counterexample.ts';
-import { seedCommands } from '../../report/run-commands.ts';
+import { seedCommands } from '../../report/seed-commands.ts';
 import { seedDetailLines } from '../../terminal/seed-lines.ts';
 import { callout, codeBlock, collapsible, copyableCommand, copyableText, link } from '../components.ts';
 import { badge, type Section } from '../document.ts';
