@@ -8,7 +8,7 @@ import { isLauncher } from '../../client/launchers.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { CALL_CODE_ADDRESS } from '../../kernel/clock-page.ts';
 import { nameCodeFile } from '../../kernel/file-names.ts';
-import { sys } from '../../kernel/libc.ts';
+import { errno, sys } from '../../kernel/libc.ts';
 import { executableOf } from '../../kernel/maps.ts';
 import { encodeLongs } from '../../kernel/memory.ts';
 import { SharedCode } from '../../kernel/shared-code.ts';
@@ -61,7 +61,12 @@ function copyCode(
     opened.push(openSync(to, 'r+'));
     const [source, target] = opened as [number, number];
     sys.lseek(target, offset, 0);
-    if (sys.sendfile(target, source, encodeLongs(offset), length) !== length) return undefined;
+    // The watchdog's signal cuts a long copy short.
+    for (let done = 0; done < length;) {
+      const copied = sys.sendfile(target, source, encodeLongs(offset + done), length - done);
+      if (copied > 0) done += copied;
+      else if (copied !== -errno.EINTR) return undefined;
+    }
     const address = sys.mmap(0, length, READ_WRITE, MAP_SHARED_POPULATE, target, offset);
     return address < 0 ? undefined : new SharedCode(start, length, address);
   } catch (error) {
