@@ -26,6 +26,16 @@ const VECTORS_ADDRESS = WINDOW_ADDRESS + WINDOW_SIZE;
 const vectorWords = new Int32Array(memoryView(VECTORS_ADDRESS, 32));
 vectorWords.set([WINDOW_ADDRESS, WINDOW_ADDRESS / TWO_TO_THE_32]);
 
+/** Observers, translations and the handler each read the path of one call. */
+let lastPath: { readonly memory: Memory; readonly address: number; readonly bytes: Buffer } | undefined;
+
+/** Call when a thread may have run, or when the tracer has changed a program's memory through a mapping of its own. */
+export function onMemoryChanged(): void {
+  lastPath = undefined;
+}
+
+let editBuffer = new Uint8Array(WINDOW_SIZE);
+
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
 export function readLong(bytes: Buffer, at = 0): number {
   return bytes.readUInt32LE(at) + bytes.readInt32LE(at + 4) * TWO_TO_THE_32;
@@ -78,6 +88,17 @@ export class Memory {
     return read === length ? bytes : bytes.subarray(0, Math.max(0, read));
   }
 
+  /** Changes a range in place. Allocating a buffer for each of many large ranges would cause full garbage collections. */
+  edit(address: number, length: number, change: (bytes: Uint8Array) => void): void {
+    if (editBuffer.length < length) editBuffer = new Uint8Array(length * 2);
+    const bytes = editBuffer.subarray(
+      0,
+      Math.max(0, sys.pread(this.#memoryFile, editBuffer, length, address)),
+    );
+    change(bytes);
+    this.write(address, bytes);
+  }
+
   /** Reads a structure. Unmapped bytes read as zeros. */
   readStruct(address: number, length: number): Buffer {
     const bytes = this.read(address, length);
@@ -85,6 +106,7 @@ export class Memory {
   }
 
   write(address: number, bytes: Uint8Array): void {
+    onMemoryChanged();
     const { shared } = this.code;
     if (shared?.contains(address, address + bytes.length) === true)
       return shared.bytes.set(bytes, address - shared.start);
@@ -114,6 +136,7 @@ export class Memory {
   }
 
   store(address: number, bytes: Buffer): void {
+    onMemoryChanged();
     for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
       const size = bytes.copy(sharedWindow, 0, at);
       if (this.#transferBytes(sys.writeMemory, address + at, size) < size) throw new CallError(errno.EFAULT);
@@ -137,9 +160,11 @@ export class Memory {
 
   /** Like `readString`, but keeps bytes that are not UTF-8. */
   readPathBytes(address: number): Buffer {
+    if (lastPath?.address === address && lastPath.memory === this) return lastPath.bytes;
     const first = this.read(address, Math.min(256, PAGE_BYTES - (address % PAGE_BYTES)));
     const bytes = first.includes(0) ? first : this.read(address, MAX_PATH);
-    return bytes.subarray(0, Math.max(0, bytes.indexOf(0)));
+    lastPath = { memory: this, address, bytes: bytes.subarray(0, Math.max(0, bytes.indexOf(0))) };
+    return lastPath.bytes;
   }
 
   /** Reads a `timespec` in ns, or a `timeval` if `unit` is 1000. `origin` is subtracted, in seconds. */

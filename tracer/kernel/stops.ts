@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { processTable } from '../../platform/os/process-table.ts';
 import { throwIfError, errno, interruptCallsWith, signals, sys } from './libc.ts';
-import { encodeLongs, SECOND } from './memory.ts';
+import { encodeLongs, SECOND, onMemoryChanged } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
 const ANY_CHILD = -1;
@@ -71,6 +71,7 @@ export class ThreadStopWaiter {
    * `onBusy` is called at each check of the watchdog while the thread computes, and may end the wait with a status.
    */
   nextStatus(tid: number, mayEnd = false, onBusy?: (isLong: boolean) => number | undefined): number {
+    onMemoryChanged();
     const earlyStatus = this.earlyStatuses.size === 0 ? undefined : this.earlyStatuses.get(tid);
     if (earlyStatus !== undefined && this.earlyStatuses.delete(tid)) return earlyStatus;
     let watchdog: (() => ThreadActivity) | undefined;

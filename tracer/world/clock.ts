@@ -12,7 +12,7 @@ import {
   SHARED_SIZE,
 } from '../kernel/clock-page.ts';
 import { throwIfError, sys, memoryView } from '../kernel/libc.ts';
-import { encodeInts, SECOND, type Memory } from '../kernel/memory.ts';
+import { encodeInts, SECOND, type Memory, onMemoryChanged } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The virtual duration of one step, in ns. */
@@ -168,6 +168,7 @@ export class Clock {
 
   /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
   placeInSharedPage(bytes: Uint8Array, at = 0): number {
+    onMemoryChanged();
     this.#sharedPage.set(bytes, DATA_OFFSETS.scratch + at);
     return SHARED_ADDRESS + DATA_OFFSETS.scratch + at;
   }

@@ -48,11 +48,11 @@ export class AddressSpace {
     this.program = parent?.program ?? {};
     if (parent === undefined) return;
     this.#sharesMemory = parent.#sharesMemory;
-    for (const [key, { file, ...range }] of parent.#mappings)
-      this.#mappings.set(key, {
-        ...range,
-        file: file?.copy(file.source.replace(/^\/proc\/\d+/, `/proc/${process.pid}`)),
-      });
+    for (const [key, { file, start, end }] of parent.#mappings) {
+      const copy = file?.copy(file.source.replace(/^\/proc\/\d+/, `/proc/${process.pid}`));
+      this.#mappings.set(key, { start, end, file: copy });
+      if (copy?.path === this.executable) this.#executableFile ??= copy;
+    }
   }
 
   /** Whether the process has memory that another process may have mapped too. */

@@ -114,9 +114,9 @@ export class LoadedFile {
       while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP_BYTES)
         end++;
       const start = addresses[sites[first]!]!;
-      const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + SIZE);
-      this.#patchBytes(code, start, sites.subarray(first, end));
-      memory.write(this.base + start, code);
+      memory.edit(this.base + start, addresses[sites[end - 1]!]! - start + SIZE, (code) =>
+        this.#patchBytes(code, start, sites.subarray(first, end)),
+      );
     }
   }
 
