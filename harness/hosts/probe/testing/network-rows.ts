@@ -32,7 +32,8 @@ function partitionRow(mode: CutMode, direction: Direction): FaultTestRow {
     name: `partition, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'one', target: 'n1', mode, direction },
     checkDuring(seen) {
-      expect(receivedMessages(seen, 'during', 'n2', 'n3')).not.toEqual([]);
+      // Heartbeats can be reported before the host has routed their messages, of which `checkAfter` examines the first three.
+      expect(receivedMessages(seen, 'during', 'n2', 'n3').length).toBeGreaterThan(3);
       for (const { from, to, isCut } of links) {
         if (isCut) expect(receivedMessages(seen, 'during', from, to), `${from} to ${to}`).toEqual([]);
         if (seen.host.runs === 'programs') checkConnections(seen, mode, from, to, isCut);
