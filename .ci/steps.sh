@@ -3,6 +3,8 @@ PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless libsqlite3-dev gdb elfutils lcov)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
+# Each commit runs one of these two groups. The tests cover the same code on smaller inputs.
+ALTERNATING_STEPS=('matrix correct soak campaign levels' 'explored bugs simulated verdicts maelstrom')
 
 faultline() { node dist/harness/cli/main.js "$@"; }
 # For work in virtual time, which a lower priority only delays. Runs in real time need the CPU first.
@@ -16,9 +18,9 @@ deep_tests() {
 # Each share compares other histories.
 soak() {
   local part status=0
-  for part in $(rotate $(seq "$SHARES")); do
-    SEED=$(((seed * SHARES + part) * 25000)) HISTORIES=25000 node dist/checkers/transactions/testing/soak.js &&
-      node checkers/porcupine/dist/testing/soak.js 20 $((seed * SHARES + part)) || status=1
+  for part in $(rotate $(seq "$PARTS")); do
+    SEED=$(((seed * PARTS + part) * 25000)) HISTORIES=25000 node dist/checkers/transactions/testing/soak.js &&
+      node checkers/porcupine/dist/testing/soak.js 20 $((seed * PARTS + part)) || status=1
   done
   return "$status"
 }
