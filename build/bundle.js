@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeForwardingPages } from './moved-pages.js';
 import { bundlePage } from './page.js';
 import { BUNDLED, ROOT } from './paths.js';
 
@@ -61,6 +62,7 @@ async function bundle() {
   for (const { type, code, fileName } of output)
     if (type === 'chunk' && !fileName.includes('/')) digest.update(code);
   writeFileSync(join(BUNDLED, 'digest.txt'), digest.digest('hex').slice(0, 8));
+  writeForwardingPages();
   // Written last, because its time stands for the whole build.
   writeFileSync(MANIFEST, JSON.stringify(precompiledManifest(output)));
 }

@@ -42,6 +42,11 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(8.5e6);
   });
 
+  test('the pages that earlier releases named forward to pages in the package', () => {
+    for (const name of ['ci', 'clients', 'compose', 'faults', 'labs', 'machines', 'plan', 'sql'])
+      expect(files).toContain(`docs/${/\]\((.*?)\)/.exec(read(`docs/${name}.md`))![1]}`);
+  });
+
   test('no package that an installation fetches has an install script', () => {
     const { packages } = JSON.parse(readFileSync(join(repositoryRoot, 'package-lock.json'), 'utf8')) as {
       packages: Record<string, { dev?: true; hasInstallScript?: true }>;
