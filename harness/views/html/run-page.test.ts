@@ -57,6 +57,11 @@ describe.runIf(hasBrowser)("a run's page", () => {
     ]);
   });
 
+  test('without another proof, the run page shows the operations of the violation before the checks', async () => {
+    const page = await open({ counterexample: null, proofs: [] });
+    expect(await page.locator('#history ~ #checks').count()).toBe(1);
+  });
+
   test('the run page steps through each order of the counterexample by buttons and by keys', async () => {
     const page = await open();
     const state = page.locator('#state');

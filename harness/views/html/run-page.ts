@@ -49,6 +49,9 @@ const VERDICT_ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 export function runPageHtml(run: RunPage): string {
   const { status, explanation, counterexample, history, series, faults, logs, whyReport } = run;
   const timeline = whyChart(whyReport);
+  const excerpt = history === null ? undefined : historySection(history, counterexample === null);
+  const isExcerptTheProof =
+    counterexample === null && run.proofs.length === 0 && history !== null && history.involved.length > 0;
   return pageHtml({
     ...run,
     introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
@@ -57,6 +60,7 @@ export function runPageHtml(run: RunPage): string {
       ...run.proofs.map(proofSection),
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
       whyReport && whySection(whyReport),
+      isExcerptTheProof ? excerpt : undefined,
       checksSection(run),
       run.commands.length === 0
         ? undefined
@@ -65,7 +69,7 @@ export function runPageHtml(run: RunPage): string {
             title: 'Commands',
             body: run.commands.map(({ line, purpose }) => copyableCommand(line, purpose)),
           },
-      history === null ? undefined : historySection(history, counterexample === null),
+      isExcerptTheProof ? undefined : excerpt,
       messagesSection(run.diagrams),
       chartsSection(run),
       faultsSection(run),

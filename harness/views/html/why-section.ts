@@ -96,14 +96,15 @@ function timelineContent(timeline: WhyTimeline, id: string): Content {
   ];
   return [
     markup`<h3>When the failure became inevitable</h3>`,
-    chartFrame(id, 'Share of runs that failed, by the time at which they branched'),
-    note(method),
+
     interval === null
       ? markup`<p>${start === undefined ? 'The runs show no interval in which the failure became inevitable.' : `No moment stands out: of the runs that were drawn anew from the start, ${start.failed} of ${start.runs} failed.`}</p>`
       : [
           rises.map((rise) => renderSpanEvents('more likely', rise, { ...rise, preceding: [] })),
           renderSpanEvents('inevitable', interval, timeline),
         ],
+    chartFrame(id, 'Share of runs that failed, by the time at which they branched'),
+    note(method),
   ];
 }
 

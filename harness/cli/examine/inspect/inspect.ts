@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { findHistoryInFolder } from '../../../../history/find.ts';
 import { HistoryFormatError } from '../../../../history/reader.ts';
 import type { UserOptions } from '../../../judge/interpret/interpretation.ts';
+import { NoRunError } from '../../../views/report/run-report.ts';
 import { openInspector } from '../../../views/tui/inspect/open.ts';
 import type { Pane, PaneHost } from '../../../views/tui/inspect/panes/pane.ts';
 import { ComparePane } from '../../../views/tui/inspect/panes/compare-pane.ts';
@@ -138,6 +139,7 @@ function isInteractiveTerminal(): boolean {
 function isUsageError(error: unknown): error is Error {
   return (
     error instanceof NoRunOrHistoryError ||
+    error instanceof NoRunError ||
     error instanceof HistoryFormatError ||
     error instanceof BadFilterError ||
     (error instanceof Error && 'syscall' in error)

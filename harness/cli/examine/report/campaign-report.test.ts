@@ -99,6 +99,10 @@ test("a campaign's page shows each finding's count, first seed, explanation, tra
   expect(section).toContain(`replay ${report.recorded[0]!.folder} `);
 });
 
+test("`inspect` lists the runs of the findings when it is given a campaign's folder", async () => {
+  expect((await faultlineIn(root, 'inspect', campaignFolder)).stdout).toContain(report.recorded[0]!.folder);
+});
+
 test('the commands on the page of a moved campaign use the new paths of its files', async () => {
   const text = htmlToText(await generateReportHtml(copyResultsTo('downloads/results')));
   expect(text).toContain(`replay downloads/${report.recorded[0]!.folder} `);

@@ -1,7 +1,8 @@
 /** Races between threads, from the command to the sentence that names their cause. */
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { findCampaigns } from '../../../campaign/folder/find-campaigns.ts';
 import { buildFixtures, isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
@@ -18,6 +19,8 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
       /Race between thread [23] and thread [23] [^]* writes .* in increment \(counter\.c:7\)/,
     );
     const [{ seed, output, shrunk }] = JSON.parse(found.stdout).failures;
+    const page = await faultlineIn(cwd, 'report', findCampaigns(cwd)[0]!);
+    expect(readFileSync(resolve(cwd, page.stdout), 'utf8')).toMatch(/<h3>Cause<\/h3>\s*<pre.*Race between/);
 
     const replayArgs = [
       'exec',

@@ -19,19 +19,26 @@ export function isComparable({ seeds }: Tally): boolean {
 
 /** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
 export function comparisonHtml(
+  title: string,
   traits: TraitReport | undefined,
   failing: TraitSample | undefined,
   seeds: number,
   tone: Tone,
 ): Content {
+  // A comparison without a result is folded away, so that it does not push the findings down.
+  const inconclusive = (content: Content): Content => collapsible(`${title}: not established`, content);
   if (traits === undefined)
-    return note('This campaign was recorded without the traits of its seeds. Run it again to compare them.');
+    return inconclusive(
+      note('This campaign was recorded without the traits of its seeds. Run it again to compare them.'),
+    );
   const { passing } = traits;
   const advice = ['To compare more seeds, explore with ', code('--keep-going --no-steer'), '.'];
   if (failing === undefined || failing.seeds === 0)
-    return note(['Each failing seed was derived from another seed, so none can be compared. ', advice]);
+    return inconclusive(
+      note(['Each failing seed was derived from another seed, so none can be compared. ', advice]),
+    );
   if (passing.seeds === 0)
-    return note('No independently generated seed passed, so there is nothing to compare with.');
+    return inconclusive(note('No independently generated seed passed, so there is nothing to compare with.'));
   const { comparedTraitCount, differences } = compareTraitSamples(
     failing,
     passing,
@@ -55,17 +62,14 @@ export function comparisonHtml(
     failing.seeds < seeds ? ', without the seeds that were derived from others. ' : '. ',
   ];
   if (significant.length === 0)
-    return [
+    return inconclusive([
       markup`<p>With so few seeds, every difference between the failing and the passing ones may be chance.</p>`,
       note([basis, advice]),
-      differences.length > 0 &&
-        collapsible(
-          'The largest differences, which may be chance',
-          list(differences.slice(0, MAX_ROWS), 'neutral'),
-        ),
-    ];
+      differences.length > 0 && list(differences.slice(0, MAX_ROWS), 'neutral'),
+    ]);
   const hasMark = significant.some(({ trait }) => splitTrait(trait)[0] === 'mark');
   return [
+    markup`<h3>${title}</h3>`,
     list(significant, tone),
     note([
       basis,

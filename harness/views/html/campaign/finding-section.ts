@@ -57,10 +57,8 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
     stacks.length > 0 && collapsible('The stacks of this run', codeBlock(stacks)),
     causeContent(finding),
     shrunkContent(finding, links),
-    isComparable(tally) && [
-      markup`<h3>What its seeds share</h3>`,
-      comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
-    ],
+    isComparable(tally) &&
+      comparisonHtml('What its seeds share', traits, traits?.findings[signature], group.count, status.tone),
     markup`<h3>Commands</h3>`,
     commandsContent(finding, campaign),
     status.text === 'new' && copyableText(quotedSignature(group), 'For --known'),

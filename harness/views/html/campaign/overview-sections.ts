@@ -44,10 +44,14 @@ export function overviewSection(
       ]),
     fresh.length > 1 &&
       isComparable(tally) &&
-      traits !== undefined && [
-        markup`<h3>What all failing seeds share</h3>`,
-        comparisonHtml(traits, traits.failing, tally.invalid, fresh[0]!.status.tone),
-      ],
+      traits !== undefined &&
+      comparisonHtml(
+        'What all failing seeds share',
+        traits,
+        traits.failing,
+        tally.invalid,
+        fresh[0]!.status.tone,
+      ),
   ];
   return { ...heading, body };
 }

@@ -8,8 +8,10 @@ import { unitOf } from '../../../campaign/report/report.ts';
 import { findingText } from '../../../campaign/tests/test-findings.ts';
 import { quotedSignature } from '../../../judge/findings/finding.ts';
 import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
+import { readCause } from '../../../store/cause.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import { seedCommands } from '../../report/seed-commands.ts';
+import { causeLines } from '../../terminal/cause-lines.ts';
 import { seedDetailLines } from '../../terminal/seed-lines.ts';
 import { callout, codeBlock, collapsible, copyableCommand, copyableText, link } from '../components.ts';
 import { badge, type Section } from '../document.ts';
@@ -32,10 +34,13 @@ export function testFindingSection(
   const stored = firstStoredSeed(campaign, group);
   const page = stored && links.run(stored.folder);
   const details = stored === undefined ? [] : seedDetailLines(stored).map(stripVTControlCharacters);
+  // A seed with several findings stores the cause of only one.
+  const cause = stored && readCause(stored.folder);
   const share = `${formatWithCommas(group.count)} of ${plural(report.tally.seeds, unitOf(report))}`;
   const body = [
     markup`<p>${badge(status)} ${share} · first seed ${failures[0]?.seed}${page && [' · ', link(page, `Open the run of seed ${stored.seed}`)]}</p>`,
     callout(status.tone, undefined, [truncateText(findingText(group))]),
+    cause?.signature === signature && [markup`<h3>Cause</h3>`, codeBlock(causeLines({ cause }))],
     others.length > 0 && [
       markup`<h3>Other failures from ${group.cause}</h3>`,
       others.map((other) => [

@@ -3,6 +3,9 @@ import { isRunHistory } from '../../../../history/long.ts';
 import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
+import { campaignFolderAt } from '../../../campaign/folder/find-campaigns.ts';
+import { listLinkedRunFolders } from '../../html/campaign/campaign-page.ts';
+import { isFinished, readCampaign } from '../../html/campaign/stored-campaign.ts';
 import { unsafeFileReason } from '../../../store/run-files.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { runVerdictSchema } from '../../../store/verdict.ts';
@@ -58,7 +61,13 @@ const runSummarySchema = z.object({
 /** Returns the runs, newest first. Unreadable directories are skipped. */
 export function findRuns(root: string): readonly RunLocation[] {
   const latest = resolveLatestLink(root);
-  return findRunFolders(root, 0)
+  const campaign = campaignFolderAt(root);
+  // The runs of a campaign lie beside its folder.
+  const folders =
+    campaign !== undefined && isFinished(campaign)
+      ? listLinkedRunFolders(readCampaign(campaign))
+      : findRunFolders(root, 0);
+  return folders
     .map((path) => ({ path, stamp: timestampOf(path) }))
     .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
     .map(({ path, stamp }) => ({

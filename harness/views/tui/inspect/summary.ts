@@ -29,9 +29,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
     [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],
     ...truncatedHistoryLines(run, verdict, width),
     [],
-    ...verdict.checks.flatMap((check) => checkLines(check, width)),
-    [],
-    ...explanationLines(verdict, width),
+    ...resultLines(verdict, width),
     ...statsLines(verdict),
     ...commandLines(run, width),
     [],
@@ -70,11 +68,20 @@ function findingLines({ findings }: Run, width: number, hint: string | undefined
   return [
     [verdictSpan(findings.verdict, findings.verdict.toUpperCase()), span(' · judged here', 'dim')],
     [],
-    ...findings.checks.flatMap((check) => checkLines(check, width)),
-    [],
-    ...explanationLines(findings, width),
+    ...resultLines(findings, width),
     ...statsLines(findings),
   ];
+}
+
+/** Renders the checks that did not pass, the explanation, and then the other checks. */
+function resultLines(findings: CheckFindings, width: number): readonly Line[] {
+  const block = (...verdicts: RunVerdict['verdict'][]): readonly Line[] => {
+    const checks = verdicts.flatMap((verdict) =>
+      findings.checks.filter((check) => check.verdict === verdict),
+    );
+    return checks.length === 0 ? [] : [...checks.flatMap((check) => checkLines(check, width)), []];
+  };
+  return [...block('invalid', 'unknown'), ...explanationLines(findings, width), ...block('valid')];
 }
 
 const CHECKER_WIDTH = 14;
