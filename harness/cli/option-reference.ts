@@ -6,6 +6,8 @@ export const OPTIONS_HEADING = '## Options';
 
 /** An option that at least this many commands define alike is listed once. */
 const MIN_SHARING_COMMANDS = 3;
+/** A link to another command's options must save this much text to be worth following. */
+const MIN_SAVED_CHARACTERS = 50;
 
 /** The page that describes each command, relative to `docs/`. */
 const PAGES: Readonly<Record<string, string>> = {
@@ -51,9 +53,15 @@ export function optionReference(commands: readonly Command[]): string {
   const shared = [...usersByRow].filter(([, names]) => names.length >= MIN_SHARING_COMMANDS);
   const sections = commands.flatMap((command) => {
     const ownRows = formatOptionRows(command).filter((row) => !shared.some(([other]) => other === row));
-    return ownRows.length === 0
-      ? []
-      : [`### Options of \`${command.name()}\``, ownRows.map((row) => `- ${row}`).join('\n')];
+    if (ownRows.length === 0) return [];
+    const firstUserOf = (row: string): string => usersByRow.get(row)![0]!;
+    const items = [...new Set([command.name(), ...ownRows.map(firstUserOf)])].flatMap((user) => {
+      const rows = ownRows.filter((row) => firstUserOf(row) === user);
+      if (user === command.name()) return rows;
+      const reference = `${rows.map((row) => row.split(': ')[0]).join(', ')}: As for [\`${user}\`](#options-of-${user}).`;
+      return reference.length + MIN_SAVED_CHARACTERS < rows.join('').length ? [reference] : rows;
+    });
+    return [`### Options of \`${command.name()}\``, items.map((item) => `- ${item}`).join('\n')];
   });
   return [
     OPTIONS_HEADING,
@@ -69,6 +77,8 @@ function formatOptionRows(command: Command): readonly string[] {
 }
 
 function formatOptionRow({ flags, description }: Option): string {
-  const text = description.replaceAll(/[*<$]/g, '\\$&');
+  // Most commands differ only in what they call their result.
+  const isUsualJson = flags === '--json' && /^print (the [\w ]+ as )?JSON(;.* stderr)?$/.test(description);
+  const text = (isUsualJson ? 'print the result as JSON' : description).replaceAll(/[*<$]/g, '\\$&');
   return `**\`${flags}\`**: ${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }

@@ -74,6 +74,8 @@ function numberName({ minimum, maximum, exclusiveMaximum }: FieldSchema): string
 
 function integerName({ minimum, maximum = Infinity }: FieldSchema): string {
   if (minimum === undefined) return 'integer';
+  if (minimum === 1 && maximum === 65_535) return 'port';
+  if (minimum === 100 && maximum === 599) return 'HTTP status';
   if (maximum <= MAX_DOCUMENTED_LIMIT) return `integer from ${minimum} to ${maximum.toLocaleString('en-US')}`;
   return minimum === 0 ? 'non-negative integer' : 'positive integer';
 }

@@ -10,8 +10,10 @@ import {
 } from './reference-types.ts';
 
 const WIDTH = 110;
+/** A description up to this length is repeated, because a reference to it would be no shorter. */
+const SHORT_DESCRIPTION = 60;
 
-const INTRODUCTION = `# Plan reference
+const INTRODUCTION = `# Plan fields
 
 This page lists every field of a plan. It is generated from the schema that validates plans, which
 \`faultline schema\` prints for editors. See [Plans](plan.md) for a guide with examples.
@@ -53,7 +55,7 @@ function renderFieldSections(
   const faults = alternativesOf(narrowToFieldSchema(field.items));
   // The description of a nested list of faults refers to `nemesis`.
   if (faults.some(({ properties }) => properties?.['fault']))
-    return path.includes('.') ? [] : [heading, ...faultSections(faults)];
+    return path.includes('.') ? [] : [heading, ...faultSections(path, faults, documentedFields)];
   const mapping = mappingOf(field);
   if (mapping === undefined) return [];
   const { fields, references } = collapseRepeatedFields(path, propertiesOf(mapping), documentedFields);
@@ -98,11 +100,11 @@ function collapseRepeatedFields(
 ): { fields: [string, FieldSchema][]; references: string[] } {
   const keyOf = ([name, field]: [string, FieldSchema]): string => JSON.stringify([name, field]);
   const sectionOf = (entry: [string, FieldSchema]): string | undefined => documentedFields.get(keyOf(entry));
-  // A reference to a single field would be no shorter than the field.
+
   const repeats = groupBy(
     all.filter((entry) => sectionOf(entry) !== undefined),
     (entry) => sectionOf(entry)!,
-  ).filter((group) => group.length > 1);
+  ).filter((group) => group.length > 1 || (group[0]![1].description ?? '').length > SHORT_DESCRIPTION);
   const references = repeats.map((group) => {
     const section = sectionOf(group[0]!)!;
     const names = group.map(([name]) => `**\`${name}\`**`).join(', ');
@@ -117,7 +119,11 @@ function collapseRepeatedFields(
 }
 
 /** Documents the fields that most faults share once, then the remaining fields of each fault. */
-function faultSections(faults: readonly FieldSchema[]): string[] {
+function faultSections(
+  path: string,
+  faults: readonly FieldSchema[],
+  documentedFields: DocumentedFields,
+): string[] {
   const uses = groupBy(faults.flatMap(propertiesOf), (entry) => fieldIdentityKey(entry));
   const shared = uses.filter((group) => group.length > faults.length / 3);
   const sharedKeys = new Set(shared.map((group) => fieldIdentityKey(group[0]!)));
@@ -133,7 +139,17 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
     ...faults.flatMap((fault) => {
       const type = narrowToFieldSchema(fault.properties?.['fault']);
       const fields = propertiesOf(fault).filter(([name]) => name !== 'fault');
-      const ownFields = fields.filter((entry) => !sharedKeys.has(fieldIdentityKey(entry)));
+      const ownFields = fields
+        .filter((entry) => !sharedKeys.has(fieldIdentityKey(entry)))
+        .map((entry) => withoutSharedText(entry, common));
+      const title = `fault: ${String(type.const)}`;
+      // `schedule` has the same faults as `nemesis`, with many of the same fields.
+      const first = documentedFields.get(title);
+      documentedFields.set(title, first ?? path);
+      const keyOf = (entry: [string, FieldSchema]): string => JSON.stringify([title, ...entry]);
+      const repeated = ownFields.filter((entry) => documentedFields.has(keyOf(entry)));
+      const newFields = ownFields.filter((entry) => !repeated.includes(entry));
+      for (const entry of newFields) documentedFields.set(keyOf(entry), path);
       const inherited = fields
         .filter((entry) => sharedKeys.has(fieldIdentityKey(entry)))
         .flatMap(([name, field]) => {
@@ -141,13 +157,33 @@ function faultSections(faults: readonly FieldSchema[]): string[] {
           if (value !== undefined) return [`\`${name}\` (default \`${value}\`)`];
           return isUniversal(name) ? [] : [`\`${name}\``];
         });
-      const summary = inherited.length === 0 ? '' : ` Uses ${inherited.join(', ')}.`;
-      return [
-        `### \`fault: ${String(type.const)}\``,
-        wrapLines(asSentence(type.description ?? '') + summary, ''),
-        ...(ownFields.length === 0 ? [] : [fieldList(ownFields, fault)]),
-      ];
+      const summary = [
+        first === undefined && asSentence(type.description ?? ''),
+        inherited.length > 0 && `Uses ${inherited.join(', ')}.`,
+        repeated.length > 0 &&
+          `Takes ${repeated.map(([name]) => `\`${name}\``).join(', ')} as in [\`${first}\`](#fault-${String(type.const)}).`,
+      ].filter(Boolean);
+      const body = [wrapLines(summary.join(' '), ''), fieldList(newFields, fault)].filter(Boolean);
+      return [`### \`${title}\``, ...(body.length === 0 ? ['No further fields.'] : body)];
     }),
+  ];
+}
+
+/** Shortens a field that only adds a sentence to the shared field of its name. */
+function withoutSharedText(
+  [name, field]: [string, FieldSchema],
+  shared: readonly [string, FieldSchema][],
+): [string, FieldSchema] {
+  const [, base] = shared.find(([other]) => other === name) ?? [];
+  if (
+    base?.description === undefined ||
+    typeName(base) !== typeName(field) ||
+    !field.description?.startsWith(base.description)
+  )
+    return [name, field];
+  return [
+    name,
+    { ...field, title: 'as above', description: field.description.slice(base.description.length).trim() },
   ];
 }
 
@@ -179,9 +215,16 @@ function fieldList(
       ...(required.includes(name) && value === undefined ? ['**required**'] : []),
       ...(value === undefined || isEmpty ? [] : [`default \`${formatFlowYaml(value)}\``]),
     ];
-    return wrapLines(`- **\`${name}\`** (${notes.join('; ')}): ${asSentence(field.description)}`, '  ');
+    const text = `(${notes.join('; ')}): ${asSentence(field.description)}`;
+    return { name, text, template: text.replace(`for \`${name}\`.`, 'for that operation.') };
   });
-  return items.join('\n');
+  // Fields that differ only in their name, such as the operations of a client, share an item.
+  return groupBy(items, ({ template }) => template)
+    .map((group) => {
+      const names = group.map(({ name }) => `**\`${name}\`**`).join(', ');
+      return wrapLines(`- ${names} ${group.length > 1 ? group[0]!.template : group[0]!.text}`, '  ');
+    })
+    .join('\n');
 }
 
 function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
