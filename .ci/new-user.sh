@@ -16,7 +16,7 @@ install() {
 }
 
 (install from-git "git+file://$PWD/faultline.git" && npx faultline --version &&
-  ls node_modules/faultline/dist/types/index.d.ts)
+  ls node_modules/faultline/{dist/types/index.d.ts,docs/ci.md})
 install project "$(ls "$PWD"/faultline-*.tgz)"
 
 npx faultline list plans >plans.txt
