@@ -14,7 +14,15 @@ import { classKey } from './classes/library.ts';
 import type { HotSpot } from './hotspot/hotspot.ts';
 import { LoadedLibrary } from './loaded-library.ts';
 import { PROBE_CODE, type ProbeMemory } from './probe-memory.ts';
-import { findExcludingOption, isJdkClass, isToolClass, projectPrefix, startsBuildTool } from './scope.ts';
+import {
+  findExcludingOption,
+  isJdkClass,
+  isToolClass,
+  isToolJar,
+  projectPrefix,
+  testedClassesOf,
+  type TestedClasses,
+} from './scope.ts';
 
 /** The parameters of `JVM_DefineClassWithSource`. */
 const ARGUMENT = { name: 1, loader: 2, bytes: 3, length: 4, source: 6 } as const;
@@ -38,11 +46,15 @@ export class ClassLoading {
   readonly #jvm: Jvm;
   readonly #libraries = new Map<string, LoadedLibrary>();
   #state: 'new' | 'started' | 'excluded' = 'new';
-  #isBuildTool: boolean | undefined;
+  #testedClasses: TestedClasses | undefined;
   #projectPrefix: string | undefined;
 
   constructor(jvm: Jvm) {
     this.#jvm = jvm;
+  }
+
+  get hasTestedClasses(): boolean {
+    return this.#state !== 'new';
   }
 
   /** Call when a thread enters `JVM_DefineClassWithSource`. May set its registers, and returns where it continues. */
@@ -75,13 +87,11 @@ export class ClassLoading {
     return PROBE_CODE.detour;
   }
 
-  /** A folder holds the project's own classes, even if a build tool runs them in its own JVM. */
   #isUnderTest(name: string, path: string | undefined): boolean {
     if (isJdkClass(name)) return false;
-    this.#isBuildTool ??=
-      startsBuildTool(name) ||
-      this.#jvm.hotSpot.command().startsWith('jdk.compiler/com.sun.tools.javac.Main');
-    return path?.endsWith('/') === true || (!this.#isBuildTool && !isToolClass(name));
+    const tested = (this.#testedClasses ??= testedClassesOf(name, this.#jvm.hotSpot.command()));
+    if (path?.endsWith('/') === true) return tested !== 'none';
+    return tested === 'all' && !isToolClass(name) && !isToolJar(path ?? '');
   }
 
   #start(): number {

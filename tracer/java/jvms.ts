@@ -75,6 +75,11 @@ export class Jvms {
     return process.vforkParent === undefined ? this.#jvms.get(process.memoryId)?.hotSpot : undefined;
   }
 
+  /** Returns whether a process is a JVM that has loaded no class under test, because it is starting or is a build tool. */
+  runsOnlyTools(process: Process): boolean {
+    return this.hasAny && this.#jvms.get(process.memoryId)?.hook?.loading.hasTestedClasses === false;
+  }
+
   /** Call before a thread is resumed. Completes the `mmap` of a JVM's code. */
   beforeRun(thread: Thread): void {
     if (thread.syscall !== MMAP || thread.position === 'elsewhere' || (thread.intArg(2) & PROT_EXEC) === 0)

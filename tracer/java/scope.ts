@@ -7,6 +7,9 @@ const BUILD_TOOLS = `org.apache.maven org.codehaus.plexus org.gradle org.apache.
   dotty.tools sbt xsbt org.eclipse.jdt com.sun.tools`;
 const BUILD_TOOL = packages(BUILD_TOOLS);
 const TEST_WORKER = packages('org.apache.maven.surefire org.apache.tools.ant.taskdefs');
+const GRADLE = packages('org.gradle');
+const COMPILER_COMMAND =
+  /^jdk\.compiler\/com\.sun\.tools\.javac\.Main|GradleWorkerMain .?Gradle Worker Daemon/;
 const TOOL =
   packages(`${BUILD_TOOLS} worker.org.gradle junit org.junit org.testng org.opentest4j org.apiguardian org.hamcrest
   org.assertj org.mockito net.bytebuddy org.objenesis org.jacoco org.springframework.boot.loader`);
@@ -24,8 +27,18 @@ const SERVICE_THREAD = new RegExp(
     'Reference Handl|Finalizer|Common-Cleaner|Cleaner-\\d+|Str(?:ing)?Dedup.*|ArchiveWorkerTh)$',
 );
 
-/** Takes the first class that a JVM loads. */
-export const startsBuildTool = (name: string): boolean => BUILD_TOOL.test(name) && !TEST_WORKER.test(name);
+/** Which classes of a JVM may be under test. Maven, Ant and sbt can run a project's folders of classes in their own JVM. */
+export type TestedClasses = 'all' | 'folders' | 'none';
+
+/** Takes the first class that a JVM loads, and its main class with the arguments. */
+export function testedClassesOf(firstClass: string, command: string): TestedClasses {
+  if (GRADLE.test(firstClass) || COMPILER_COMMAND.test(command)) return 'none';
+  return BUILD_TOOL.test(firstClass) && !TEST_WORKER.test(firstClass) ? 'folders' : 'all';
+}
+
+/** Gradle's test workers load libraries from its installation. */
+export const isToolJar = (path: string): boolean =>
+  /\/gradle(?:-\d[^/]*)?\/lib\/(?:plugins\/)?[^/]+$/.test(path);
 export const isToolClass = (name: string): boolean => TOOL.test(name);
 export const isSupportClass = (name: string): boolean => SUPPORT.test(name);
 export const isJdkClass = (name: string): boolean => JDK.test(name);

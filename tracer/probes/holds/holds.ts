@@ -35,7 +35,7 @@ import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import { RandomHoldsWithJava } from './java-holds.ts';
 import { acceptsData, LateEvents, nameOfFileCall, nameOfSend, UNSPLIT_BYTES } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
-import { isCompiler, Scope } from './scope.ts';
+import { isCompiler, Scope, servesRuntime } from './scope.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
@@ -144,7 +144,9 @@ export class Holds implements Probe, Observer {
     if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
-    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.includesFile(path)));
+    const isWanted = (path: string): boolean =>
+      source.includesFile(path) && (this.#scope.isLimited || source.isFixed || !servesRuntime(path, space));
+    const scan = (): readonly LoadedFile[] => (state.files = space.scan(isWanted));
     [state.version, state.validUntil] = [space.version, Infinity];
     if (this.#getHoldBudget(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
@@ -285,8 +287,7 @@ export class Holds implements Probe, Observer {
 
   #onEvent(thread: Thread, at: LateEvent, name: string): Hold | undefined {
     const { process } = thread;
-    if (!this.#getAddressSpaceState(this.#world.breakpoints.getAddressSpace(process), thread).isIncluded)
-      return undefined;
+    if (!this.#isIncluded(thread, this.#world.breakpoints.getAddressSpace(process))) return undefined;
     const hold = this.#lateEvents!.onEvent(at, name, this.#tracesNodes ? process.group.name : undefined);
     return this.#mayHold(thread) ? hold : undefined;
   }
@@ -354,10 +355,16 @@ export class Holds implements Probe, Observer {
   /** Without other threads or shared memory, a process is affected by others only at system calls. */
   #isConcurrent(thread: Thread, space: AddressSpace): boolean {
     return (
-      this.#getAddressSpaceState(space, thread).isIncluded &&
+      this.#isIncluded(thread, space) &&
       (space.javaLibraries.length > 0
         ? hasProgramThreads(thread.process)
         : thread.process.threads.size > 1 || space.sharesMemory)
+    );
+  }
+
+  #isIncluded(thread: Thread, space: AddressSpace): boolean {
+    return (
+      this.#getAddressSpaceState(space, thread).isIncluded && !this.#world.jvms.runsOnlyTools(thread.process)
     );
   }
 

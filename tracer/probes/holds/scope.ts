@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { readFunctions, type Binary } from '../../binaries/binary.ts';
 import { functionMatcher } from '../../binaries/function-names.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
@@ -18,11 +19,19 @@ const RUNTIME_LIBRARIES = new RegExp(
 /** The launchers and the native libraries of a JDK. */
 const JDK_FILE =
   /\/bin\/(?:javac?|jar)$|\/jspawnhelper$|\/lib\/(?:jli\/)?lib(?:jli|java|jimage|jsvml|zip|nio|net|extnet|verify|instrument|management\w*)\.so$/;
+const NODE_DEPENDENCY =
+  /^lib(?:uv|uvwasi|z|zstd|brotli\w+|cares|ng(?:http|tcp)\w+|llhttp|ada|simd\w+|ssl|crypto|icu\w+|sqlite3|absl_\w+)\.so/;
 
 export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
 export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
 export const isRuntimeLibrary = (path: string): boolean =>
   RUNTIME_LIBRARIES.test(basename(path)) || JDK_FILE.test(path);
+
+/** Returns whether a library is part of the runtime in this process. Distributions link dynamically what other builds contain. */
+export function servesRuntime(path: string, { executable, javaLibraries }: AddressSpace): boolean {
+  if (javaLibraries.length > 0) return basename(path).startsWith('libz.so');
+  return /\/node(?:js)?$/.test(executable) && NODE_DEPENDENCY.test(basename(path));
+}
 
 /** The candidates of a whole binary, by their flags. Every node of every seed asks for them. */
 const candidatesByBinary = new WeakMap<Binary, Map<number, Uint32Array>>();
