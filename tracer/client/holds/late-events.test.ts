@@ -101,6 +101,12 @@ describe.runIf((await lockstepAvailability()).available)('late events', { tags: 
     },
   );
 
+  test.runIf(isInstalled('python3'))('two short writes in a row are late together', async () => {
+    const run = await runnerOf('bursts', 'events.py');
+    const { output, held } = await run(1, { list: [{ ...late('TCP descriptor 4'), pass: 2 }] });
+    expect([output, held.length]).toEqual(['', 1]);
+  });
+
   test('late data arrives whole, in order, before the close and within a timeout', async () => {
     const run = await runnerOf('correct');
     for (let [seed, events] = [1, 0]; events < 5; seed++) {

@@ -36,6 +36,7 @@ import { RandomHoldsWithJava } from './java-holds.ts';
 import { acceptsData, LateEvents, nameOfFileCall, nameOfSend, UNSPLIT_BYTES } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { isCompiler, Scope, servesRuntime } from './scope.ts';
+import { WriteBursts } from './write-bursts.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
@@ -86,6 +87,7 @@ export class Holds implements Probe, Observer {
   readonly #scope: Scope;
   readonly #holdSource: HoldSource | undefined;
   readonly #lateEvents: LateEvents | undefined;
+  readonly #writeBursts = new WriteBursts();
   readonly #log: HoldLog;
   readonly #groups = new Map<Group, GroupState>();
   readonly #addressSpaces = new WeakMap<AddressSpace, AddressSpaceState>();
@@ -221,11 +223,12 @@ export class Holds implements Probe, Observer {
 
   /** Call before a write to a stream. Returns true if the bytes were taken, to be delivered late. */
   sendLate(thread: Thread, socket: Descriptor, bytes: Buffer): boolean {
-    const { network } = this.#world;
+    const { network, clock } = this.#world;
     const name =
       this.delaysSends && !thread.isDriver ? nameOfSend(network, thread, socket, bytes) : undefined;
     if (name === undefined) return false;
-    const whole = this.#onEvent(thread, 'send', name);
+    const mayBeLate = this.#tracesNodes || this.#writeBursts.startsBurst(socket, clock.now);
+    const whole = mayBeLate ? this.#onEvent(thread, 'send', name) : undefined;
     const split = bytes.length > UNSPLIT_BYTES ? this.#onEvent(thread, 'split', name) : undefined;
     const [hold, promptBytes] =
       split === undefined ? [whole, 0] : [split, Math.max(UNSPLIT_BYTES, bytes.length >> 1)];

@@ -34,7 +34,8 @@ const PATH_ARGUMENTS = new Map(
 /** Loading code would use up a run's events before the program has begun. */
 const CODE_OR_SYSTEM_FILE =
   /^$|^\/(?:proc|sys|dev|etc|lib\w*|usr\/(?:lib|share))\/|\/node_modules\b|\.(?:[cm]?[jt]sx?|pyc?|class|jar|so)$| \(deleted\)$/;
-const [TCP_INFO, TCP_ESTABLISHED] = [11, 1];
+export const TCP_INFO = 11;
+const TCP_ESTABLISHED = 1;
 const LAST_STANDARD_DESCRIPTOR = 2;
 /** TCP's default segment size. No network splits a shorter message, and many tests rely on that. */
 export const UNSPLIT_BYTES = 536;
