@@ -114,6 +114,12 @@ test.each<[string, TracerEnd | number, string, string[]]>([
       'test: QueueTest > get(): failed without a message',
     ],
   ],
+  [
+    "JUnit's console launcher",
+    1,
+    'Failures (1):\n  JUnit Jupiter:QueueTest:add()\n    => java.lang.AssertionError: lost\n[   1 tests successful  ]\n[   1 tests failed  ]\n',
+    ['test: QueueTest:add(): java.lang.AssertionError: lost'],
+  ],
   ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ['test: c: lost']],
   [
     'a silent exit after a failed test',
@@ -245,4 +251,11 @@ test('a program that is not a test runner passes without counts', () => {
     reason: 'exit code 0',
     findings: [],
   });
+});
+
+test.each([
+  ['> Task :test UP-TO-DATE\n', 'skipped'],
+  ['> Task :core:test FROM-CACHE\n> Task :app:test\n', 'passed'],
+])('a script in which Gradle prints %j is %s', (output, status) => {
+  expect(outcomeOf(0, output).status).toBe(status);
 });

@@ -7,7 +7,7 @@ import type { ListedTest, Listing } from '../runners/suite/test-selector.ts';
 import type { ListedSuite } from './test-subject.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';
 
-const LISTING_OPTIONS = { cpuLimit: 30_000, measuresActivity: true };
+const LISTING_CPU_MS = 30_000;
 /** All shards must get the same list. */
 const LISTING_SEED = 0;
 
@@ -18,7 +18,8 @@ export async function listSuite(
   runs: TracedRuns,
   signal: AbortSignal,
 ): Promise<ListedSuite | undefined> {
-  let listingMs = LISTING_OPTIONS.cpuLimit;
+  const cpuLimit = LISTING_CPU_MS + (suite.selector.startMs ?? 0);
+  let listingMs = cpuLimit;
   const read = (run: TracedRun): Listing => {
     const hasExited = run.end.kind === 'exited';
     listingMs = Math.min(listingMs, run.cpuMs);
@@ -27,7 +28,7 @@ export async function listSuite(
     return { hasPassed: run.hasPassed, hasExited, lines, report, activity: run.activity! };
   };
   const all = await listTests(suite, (argv) =>
-    runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, LISTING_OPTIONS),
+    runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, { cpuLimit, measuresActivity: true }),
   );
   const isSkipped = ({ name }: ListedTest): boolean => skip.some((skipped) => isWithin(name, skipped));
   const divided = all.flatMap((test) => (test.parts?.some(isSkipped) === true ? test.parts : test));

@@ -6,8 +6,9 @@ import { CARGO } from './formats/cargo.ts';
 import { CTEST } from './formats/ctest.ts';
 import { GO } from './formats/go.ts';
 import { GOOGLETEST } from './formats/googletest.ts';
+import { GRADLE } from './formats/gradle.ts';
 import { JEST } from './formats/jest.ts';
-import { GRADLE, JUNIT, MAVEN } from './formats/jvm.ts';
+import { JUNIT, JUNIT_CONSOLE, MAVEN } from './formats/jvm.ts';
 import { MAKE } from './formats/make.ts';
 import { MOCHA } from './formats/mocha.ts';
 import { NEXTEST } from './formats/nextest.ts';
@@ -32,6 +33,7 @@ export const RUNNERS: readonly TestRunner[] = [
   MAVEN,
   GRADLE,
   JUNIT,
+  JUNIT_CONSOLE,
   BUILT_PROGRAMS,
   MAKE,
 ];

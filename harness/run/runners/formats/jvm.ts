@@ -1,9 +1,9 @@
-/** The output of Maven, Gradle and JUnit 4, each of which prints a failed test's name above its exception. */
+/** The output of Maven, Gradle and JUnit, each of which prints a failed test's name above its exception. */
 import type { TestReport, TestRunner } from '../runner.ts';
 import { blocksOf } from './blocks.ts';
 import { javaPlaces } from './stack-frames.ts';
 
-const EXCEPTION = /^\s*([\w.$]*(?:Error|Exception|Failure)\b.*)/;
+const EXCEPTION = /^\s*(?:=> )?([\w.$]*(?:Error|Exception|Failure)\b.*)/;
 
 interface Format {
   readonly name: string;
@@ -26,13 +26,6 @@ export const MAVEN = runnerFor({
   },
 });
 
-export const GRADLE = runnerFor({
-  name: 'Gradle',
-  failure: /^([\w.$]+ > .+) FAILED$/,
-  totals: /^\d+ tests? completed, /,
-  epilogue: /^BUILD FAILED/,
-});
-
 export const JUNIT = runnerFor({
   name: 'JUnit',
   failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/,
@@ -40,7 +33,15 @@ export const JUNIT = runnerFor({
   count: ([, passed = 0], report) => void (report.passed += Number(passed)),
 });
 
-function runnerFor({ name, failure, totals, epilogue, count }: Format): TestRunner {
+export const JUNIT_CONSOLE = runnerFor({
+  name: 'JUnit Platform',
+  failure: /^ {2}JUnit (?:Jupiter|Vintage|Platform Suite):(\S.*)$/,
+  totals: /^\[ +(\d+) tests successful +\]$/,
+  epilogue: /^\[ +\d+ tests failed/,
+  count: ([, passed], report) => void (report.passed += Number(passed)),
+});
+
+export function runnerFor({ name, failure, totals, epilogue, count }: Format): TestRunner {
   return {
     name,
     sign: new RegExp(`${failure.source}|${totals.source}`),

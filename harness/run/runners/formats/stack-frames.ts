@@ -4,7 +4,7 @@ import type { Place } from '../test-failure.ts';
 const JAVASCRIPT_FRAME = /^\s*(?:at |❯ )?(?:.*?[ (])?(?:file:\/\/)?([^\s():]+):(\d+):\d+\)?(?: \{)?$/;
 const JAVASCRIPT_FRAME_IN_PARENTHESES = /\((?:file:\/\/)?([^():]+):(\d+):\d+\)(?: \{)?$/;
 const JAVA_FRAME =
-  /^\s+at (?!java|jdk|sun\.|org\.(?:junit|opentest4j|assertj|hamcrest))\S+\((\w+\.\w+):(\d+)\)/;
+  /^(?:\s+at | {7})(?!java|jdk|sun\.|org\.(?:junit|opentest4j|assertj|hamcrest))\S+\((\w+\.\w+):(\d+)\)/;
 const PYTHON_FRAME = /^[\s|]+File "(.+)", line (\d+)/;
 
 export function javascriptPlaces(lines: readonly string[]): readonly Place[] {

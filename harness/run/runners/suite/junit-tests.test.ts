@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { withTestReport } from '../runners.ts';
 import { listTests, selectTests, suiteOf } from './suite.ts';
 
 const CONSOLE = 'java -jar junit-platform-console-standalone-1.9.1.jar';
+const activity = { threads: 0, processes: 1, waits: 0, cpus: 1 };
 const source = (method: string, types = ''): string =>
   `|  source: MethodSource [className = 'a.T', methodName = '${method}', methodParameterTypes = '${types}']`;
 
@@ -25,10 +27,31 @@ test.each([
   ],
 ])('the tests of `%s` are listed, and one can be selected', async (command, lines, names, selected) => {
   const suite = suiteOf(command.split(' '), '.')!;
-  const activity = { threads: 0, processes: 1, waits: 0, cpus: 1 };
   const tests = await listTests(suite, () =>
     Promise.resolve({ hasPassed: true, hasExited: true, lines, report: '', activity }),
   );
   expect(tests.map(({ name }) => name)).toEqual(names);
   expect(selectTests(suite, { only: names[0] }).join(' ')).toBe(selected);
 });
+
+test("Gradle's tests are listed from its report, and a class with a described test stays whole", async () => {
+  const suite = suiteOf(withTestReport(['./gradlew', ':app:test']), '.')!;
+  const report =
+    'SUCCESS a.T one[0]\nFAILURE a.T is two()\nSKIPPED a.T no\nSUCCESS a.U adds 1 + 1\nSUCCESS a.U three\n';
+  const tests = await listTests(suite, () =>
+    Promise.resolve({ hasPassed: false, hasExited: true, lines: [], report, activity }),
+  );
+  expect(tests.flatMap((one) => one.parts ?? one).map(({ name }) => name)).toEqual([
+    'a.T#one',
+    'a.T#is two',
+    'a.U',
+  ]);
+  expect(selectTests(suite, { only: 'a.T#one' }).at(-1)).toBe('-Dfaultline.only=a.T.one');
+});
+
+test.each(['gradle run', 'gradle build -x test', 'gradle cleanTest'])(
+  '`%s` asks for no test, and runs unchanged',
+  (command) => {
+    expect(withTestReport(command.split(' ')).join(' ')).toBe(command);
+  },
+);

@@ -1,5 +1,6 @@
-/** Selects the tests of JUnit under Maven, the console launcher and `JUnitCore`. A test is named `CLASS#METHOD`. */
+/** Selects the tests of JUnit under Maven, Gradle, the console launcher and `JUnitCore`. A test is named `CLASS#METHOD`. */
 import { basename } from 'node:path';
+import { hasInitScript, ONLY_PROPERTY, reportedTests } from '../formats/gradle.ts';
 import { takeOption, type ListedTest, type TestSelector, type Words } from './test-selector.ts';
 
 const JUNIT_CORE = 'org.junit.runner.JUnitCore';
@@ -16,6 +17,8 @@ const METHOD_SOURCE =
 const SUREFIRE_TEST =
   /^(?:\[\w+\] )?(?!Tests run: )(?:[\w$.]+\.)?([\w$]+)(?:[[({].*)?(?: --| ) Time elapsed: /;
 const SUREFIRE_CLASS = /Tests run: .* in ([\w$.]+)$/;
+/** Kotlin's methods may have spaces. Other names are descriptions, by which Gradle cannot select. */
+const GRADLE_METHOD = /^[\w$]+(?=\[|$)|^[\w$ ]*[\w$](?=\()/;
 
 /** The console launcher runs all tests to list them, because older versions cannot do otherwise. */
 const CONSOLE_TESTS: TestSelector = {
@@ -54,6 +57,7 @@ const CORE_TESTS: TestSelector = {
 };
 
 const MAVEN_TESTS: TestSelector = {
+  startMs: 30_000,
   startsSlowly: true,
   async list(args, run) {
     // Later phases run other tests too, which `-Dtest` does not select.
@@ -86,6 +90,21 @@ const MAVEN_TESTS: TestSelector = {
   ],
 };
 
+const GRADLE_TESTS: TestSelector = {
+  startMs: 90_000,
+  startsSlowly: true,
+  async list(args, run) {
+    const { hasExited, report } = await run([...args, '--continue']);
+    const tests = reportedTests(hasExited ? report : '').map(({ type, name }) => ({
+      type,
+      method: GRADLE_METHOD.exec(name)?.[0],
+    }));
+    const undivided = new Set(tests.filter(({ method }) => method === undefined).map(({ type }) => type));
+    return byClass(tests.map(({ type, method }) => (undivided.has(type) ? type : `${type}#${method!}`)));
+  },
+  only: (args, name) => [...args, `-D${ONLY_PROPERTY}=${name.replace('#', '.')}`],
+};
+
 /** Returns undefined unless `argv[program]` starts one of these runners. */
 export function junitSuite(
   argv: Words,
@@ -100,6 +119,7 @@ export function junitSuite(
     args: argv.slice(last + 1),
     selector,
   });
+  if (hasInitScript(argv)) return split(argv.length - 1, GRADLE_TESTS);
   if (name === 'mvn' || name === 'mvnw') return split(program, MAVEN_TESTS);
   return name === 'java' && main >= 0
     ? split(main, argv[main] === JUNIT_CORE ? CORE_TESTS : CONSOLE_TESTS)

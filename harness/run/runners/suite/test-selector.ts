@@ -29,6 +29,8 @@ export type RunListing = (words: Words) => Promise<Listing>;
 export interface TestSelector {
   /** Set for an interpreter, whose start costs far more than most tests. */
   readonly startsSlowly?: true;
+  /** The CPU time that the runner may need before its first test, in ms, if that exceeds a few seconds. */
+  readonly startMs?: number;
   /** Returns no tests if they cannot be told apart. */
   list(args: Words, run: RunListing): Promise<readonly ListedTest[]>;
   only(args: Words, name: string): Words;

@@ -1,0 +1,85 @@
+/**
+ * Gradle skips tests whose inputs have not changed, and prints nothing about those that pass. An init script therefore makes
+ * it run them, and list each in the report file.
+ */
+import type { TestRunner } from '../runner.ts';
+import { programIndex, programName, withOptions } from './command-line.ts';
+import { runnerFor } from './jvm.ts';
+
+/** The system property with which the init script selects a test, in the syntax of `--tests`. */
+export const ONLY_PROPERTY = 'faultline.only';
+const TEST_TASK = /^(?:[^-].*:|:)?(?:test|check|(?!clean|compile)[a-z]\w*Test)$/;
+const SKIPPED_TASK = /^> Task \S*:test (?:UP-TO-DATE|FROM-CACHE)$/;
+const EXECUTED_TASK = /^> Task \S*:(?:test|(?!clean)\w+Test)$/;
+/** Takes a path, its contents and a command. Gradle reads init scripts only from files, and a recording must need none. */
+const WRITE_AND_RUN = ['sh', '-c', 'printf %s "$1" >"$0" && shift && exec "$@"'];
+
+const initScript = (file: string): string => String.raw`
+class FaultlineReport implements TestListener {
+  void beforeSuite(TestDescriptor suite) {}
+  void afterSuite(TestDescriptor suite, TestResult result) {}
+  void beforeTest(TestDescriptor test) {}
+  void afterTest(TestDescriptor test, TestResult result) {
+    new File('${file}').append("$result.resultType $test.className $test.name\n", 'UTF-8')
+  }
+}
+def only = startParameter.systemPropertiesArgs['${ONLY_PROPERTY}']
+new File('${file}').append('\n')
+allprojects {
+  tasks.withType(Test) {
+    outputs.upToDateWhen { false }
+    outputs.cacheIf { false }
+    addTestListener(new FaultlineReport())
+    if (only) doFirst { task ->
+      task.filter.setIncludePatterns(only)
+      task.filter.failOnNoMatchingTests = false
+    }
+  }
+}`;
+
+/** Returns the tests in a report file that were not skipped. */
+export function reportedTests(report: string): { readonly type: string; readonly name: string }[] {
+  return Array.from(report.matchAll(/^(?:SUCCESS|FAILURE) (\S+) (.*)$/gm), ([, type, name]) => ({
+    type: type!,
+    name: name!,
+  }));
+}
+
+export const hasInitScript = (argv: readonly string[]): boolean =>
+  WRITE_AND_RUN.every((word, at) => argv[at] === word);
+
+const OUTPUT = runnerFor({
+  name: 'Gradle',
+  failure: /^([\w.$]+ > .+) FAILED$/,
+  totals: /^\d+ tests? completed, /,
+  epilogue: /^BUILD FAILED/,
+});
+
+export const GRADLE: TestRunner = {
+  ...OUTPUT,
+  sign: new RegExp(`${OUTPUT.sign.source}|${SKIPPED_TASK.source}`),
+  matches: (argv) =>
+    hasInitScript(argv) ||
+    (/^gradlew?$/.test(programName(argv)) &&
+      argv.some(
+        (arg, at) =>
+          at > programIndex(argv) && TEST_TASK.test(arg) && !/^(?:-x|--exclude-task)$/.test(argv[at - 1]!),
+      )),
+  withReportFile(argv, file) {
+    const script = `${file}.gradle`;
+    return [...WRITE_AND_RUN, script, initScript(file), ...withOptions(argv, '--init-script', script)];
+  },
+  read(output, report) {
+    function* withTasksCounted(): typeof output.lines {
+      for (const line of output.lines) {
+        if (SKIPPED_TASK.test(line.text))
+          report.notes.add('Gradle reused earlier results instead of running tests; give it test --rerun.');
+        else if (output.reportFile === undefined && EXECUTED_TASK.test(line.text)) report.passed++;
+        yield line;
+      }
+    }
+    OUTPUT.read({ ...output, lines: withTasksCounted() }, report);
+    report.passed += output.reportFile?.match(/^SUCCESS /gm)?.length ?? 0;
+    report.skipped += output.reportFile?.match(/^SKIPPED /gm)?.length ?? 0;
+  },
+};
