@@ -16,7 +16,7 @@ import { findRecording } from '../../diagnose/recording/locate.ts';
 import { renderRecording } from '../report/recording-report.ts';
 import { listFiles } from '../../store/folder-files.ts';
 import { isInside } from '../../store/run-files.ts';
-import { findRuns, type RunLocation } from '../tui/inspect/runs.ts';
+import { findRunsBelow, type RunLocation } from '../tui/inspect/runs.ts';
 import { campaignRow, runRow } from './result-rows.ts';
 
 export type SiteResource = { readonly page: string } | { readonly file: string };
@@ -39,7 +39,7 @@ export class ResultsSite {
   constructor(resultsFolder: string) {
     this.#resultsFolder = resultsFolder;
     this.#root = resolve(resultsFolder);
-    this.#runs = findRuns(this.#root);
+    this.#runs = findRunsBelow(this.#root);
     this.#campaigns = findCampaigns(this.#root);
   }
 

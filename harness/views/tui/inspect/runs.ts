@@ -59,14 +59,20 @@ const runSummarySchema = z.object({
 });
 
 /** Returns the runs, newest first. Unreadable directories are skipped. */
+export function findRunsBelow(root: string): readonly RunLocation[] {
+  return locationsOf(root, findRunFolders(root, 0));
+}
+
+/** Also accepts the folder of a campaign, whose runs lie beside it. */
 export function findRuns(root: string): readonly RunLocation[] {
-  const latest = resolveLatestLink(root);
   const campaign = campaignFolderAt(root);
-  // The runs of a campaign lie beside its folder.
-  const folders =
-    campaign !== undefined && isFinished(campaign)
-      ? listLinkedRunFolders(readCampaign(campaign))
-      : findRunFolders(root, 0);
+  return campaign !== undefined && isFinished(campaign)
+    ? locationsOf(root, listLinkedRunFolders(readCampaign(campaign)))
+    : findRunsBelow(root);
+}
+
+function locationsOf(root: string, folders: readonly string[]): readonly RunLocation[] {
+  const latest = resolveLatestLink(root);
   return folders
     .map((path) => ({ path, stamp: timestampOf(path) }))
     .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
