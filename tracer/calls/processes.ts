@@ -20,9 +20,9 @@ const SIGINFO_LAYOUT = { pid: 16, size: 128 } as const;
 export const processCalls: HandlerTable = {
   'exit exit_group': stepHandler(() => PASS_THROUGH),
   shmat: quietHandler(({ process }) => {
-forgetSharedFutexes(process);
-return PASS_THROUGH;
-}),
+    forgetSharedFutexes(process);
+    return PASS_THROUGH;
+  }),
   // The seccomp filter stops it only for executable memory.
   mprotect: quietHandler((thread) => {
     thread.memory.code.beforeProtect(thread.memory, thread.arg(0), thread.arg(0) + thread.arg(1));
