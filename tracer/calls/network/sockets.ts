@@ -57,7 +57,7 @@ export const socketCalls: HandlerTable = {
       reserveTmpInodes(world);
       return PASS_THROUGH;
     }
-    const endpoint = readEndpoint(thread, socket, thread.arg(1), thread.intArg(2));
+    const endpoint = readEndpoint(thread, socket, thread.arg(1), thread.intArg(2), 'local');
     const machine = router.layout.machineOf(thread.process.group);
     if (!socketTypeOf(socket).isStream) datagrams.freePort(machine, endpoint.port);
     return router.bind(socket, machine, endpoint);

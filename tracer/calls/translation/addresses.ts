@@ -100,12 +100,13 @@ export function readEndpoint(
   socket: Descriptor,
   pointer: number,
   length: number,
+  side: 'local' | 'peer' = 'peer',
 ): Endpoint {
   if (length < 2 || length > MAX_ADDRESS_LENGTH) throw new CallError(errno.EINVAL);
   const [address, { family, isStream }] = [memory.load(pointer, length), socketTypeOf(socket)];
-  // Old programs leave out the family. A UDP socket of IPv6 also takes addresses of IPv4.
+  // Old programs leave out the family. A UDP socket of IPv6 also takes peers of IPv4.
   const given = address.readUInt16LE() || family;
-  const expected = given === AF_INET && !isStream ? given : family;
+  const expected = given === AF_INET && !isStream && side === 'peer' ? given : family;
   if (length < MIN_ADDRESS_LENGTH[expected]!) throw new CallError(errno.EINVAL);
   if (given !== expected) throw new CallError(errno.EAFNOSUPPORT);
   return decodeEndpoint(address, given);
