@@ -10,7 +10,7 @@ import type { Finding } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import { folderOf, type Judged, type Outcome, type Subject } from '../run/subject.ts';
 import type { Journal } from './folder/journal.ts';
-import { runInOrder } from './loop.ts';
+import { runInOrder, type LoopOptions } from './loop.ts';
 import { Failures, type Failure, type GroupLimits } from './report/failures.ts';
 import type { RestartKind } from './report/history/disruptions.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
@@ -70,6 +70,11 @@ export interface CampaignOptions<Case, Result extends Judged> {
   readonly endsAt?: (triaged: Triage) => boolean;
   /** Returns whether the campaign ends with these results. */
   readonly isOver?: (results: CampaignResults) => boolean;
+  /**
+   * Returns cases that run one by one after the others, even if the time is up. They have no place in the journal, because a
+   * resumed campaign may run further cases before them.
+   */
+  readonly closingCases?: (results: CampaignResults) => Iterator<Case, undefined> | undefined;
   /** Returns whether earlier outcomes have made a case pointless. */
   readonly omits?: (testCase: Case) => boolean;
   /** Called in order, after a case has been counted. */
@@ -121,7 +126,8 @@ export async function runCampaign<Case, Result extends Judged>(
     options.onCase?.(counted, results);
   }
 
-  await runInOrder<Case, Outcome<Result>>({
+  let taken = 0;
+  const loop: LoopOptions<Case, Outcome<Result>> = {
     jobs: options.jobs,
     signal: options.signal,
     window: learning?.lag ?? MAX_WAITING_CASES,
@@ -139,7 +145,8 @@ export async function runCampaign<Case, Result extends Judged>(
     },
     isLast: (testCase, outcome) =>
       endsAt !== undefined && outcome.kind !== 'aborted' && endsAt(triageOf(testCase, outcome)),
-    take(testCase, outcome, index) {
+    take(testCase, outcome) {
+      const index = taken++;
       if (learning !== undefined) unlearned.push([testCase, outcome]);
       // The case may have started before the outcome that omits it was counted.
       if (omits?.(testCase) === true)
@@ -149,7 +156,17 @@ export async function runCampaign<Case, Result extends Judged>(
       return options.isOver?.(results) === true;
     },
     drop: discard,
-  });
+  };
+  await runInOrder(loop);
+  const closing = options.isOver?.(results) === true ? undefined : options.closingCases?.(results);
+  if (closing !== undefined)
+    await runInOrder({
+      ...loop,
+      jobs: 1,
+      required: 0,
+      caseAt: () => closing.next().value,
+      run: (testCase, signal) => subject.run(testCase, signal),
+    });
   while (unlearned.length > 0) learnNext();
   return results;
 }

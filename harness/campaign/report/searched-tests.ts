@@ -55,12 +55,10 @@ export function whySuiteInconclusive(
   const nameOf = ({ only }: SearchedTest): string => only ?? 'the suite';
   const unfinished = rows.find(({ search }) => search === 'unfinished');
   if (unfinished !== undefined)
-    return `${nameOf(unfinished)} did not end within its limit of CPU time; leave it out with --skip, or lift the limit with --no-split`;
+    return `seed ${unfinished.unfinishedSeed} of ${nameOf(unfinished)} took far longer than its other runs, and may never end; --no-split lifts the limit of CPU time`;
   const doubtful = rows.find(({ unknown, seeds }) => unknown > maxUnknown * seeds);
   if (doubtful !== undefined)
     return `${nameOf(doubtful)} was unknown in ${formatWithCommas(doubtful.unknown)} of ${plural(doubtful.seeds, 'seed')}`;
   const whole = rows.find(({ only, skip }) => only === undefined && skip === undefined);
-  return whole?.seeds === 0
-    ? 'the search ended before the whole suite had run once; give it more time'
-    : undefined;
+  return whole?.seeds === 0 ? 'the search ended before the whole suite had run once' : undefined;
 }

@@ -9,7 +9,7 @@ import { WHOLE_CAMPAIGN } from '../shards/shard.ts';
 import { SuiteStrategy } from './suite-strategy.ts';
 
 /** A test behaves as its name says. */
-const COSTS: Readonly<Record<string, number>> = { slow: 10_000, endless: Infinity };
+const COSTS: Readonly<Record<string, number>> = { slow: 10_000, slow2: 10_000, hourly: 3_600_000 };
 const listed = (name: string): ListedTest => ({
   name,
   isQuiet: () => name.split('+').every((part) => part.startsWith('quiet')),
@@ -18,16 +18,18 @@ const listed = (name: string): ListedTest => ({
 
 function outcomeOf(
   names: readonly string[],
-  { selection: { only, skip } = {}, limit }: TestCase,
+  { selection: { only, skip } = {}, limit, seed }: TestCase,
 ): JudgedTest {
   const running = only === undefined ? names.filter((name) => !skip?.includes(name)) : [only];
   const cpuMs = Math.min(
-    limit!.cpuMs,
-    running.reduce((sum, name) => sum + (COSTS[name] ?? 100), 0),
+    limit?.cpuMs ?? Infinity,
+    only === 'endless' && seed === 3
+      ? Infinity
+      : running.reduce((sum, name) => sum + (COSTS[name] ?? 100), 0),
   );
-  const isCut = cpuMs === limit!.cpuMs;
+  const isCut = cpuMs === limit?.cpuMs;
   const unconfirmed = only === 'dependent' ? ['test: dependent'] : undefined;
-  const isSkipped = unconfirmed !== undefined || (isCut && !limit!.isFinal);
+  const isSkipped = unconfirmed !== undefined || (isCut && !limit.isFinal);
   const activity = { threads: 0, processes: 1, waits: 0, cpus: 1 };
   return {
     ...{ kind: 'judged', findings: [], undecided: [], virtual: 0, details: undefined },
@@ -39,24 +41,20 @@ function outcomeOf(
 
 async function search(
   names: readonly string[],
-  { seeds = 100, jobs = 1, shard = WHOLE_CAMPAIGN, reruns = [] as TestCase[] } = {},
+  { seeds = 100, duration = Infinity, jobs = 1, shard = WHOLE_CAMPAIGN, reruns = [] as TestCase[] } = {},
 ) {
   const suite = { tests: names.map(listed), listingMs: 0, canSkip: true };
-  const strategy = new SuiteStrategy(
-    'suite',
-    suite,
-    { firstSeed: 1, seeds, shard, duration: Infinity },
-    reruns,
-    () => undefined,
-  );
+  const strategy = new SuiteStrategy('suite', suite, { firstSeed: 1, seeds, shard }, reruns, () => undefined);
   const cases: TestCase[] = [];
   const run = async (testCase: TestCase): Promise<JudgedTest> => {
     if (testCase.seed % 3 === 1) await setImmediate();
     return outcomeOf(names, testCase);
   };
   await runCampaign<TestCase, JudgedTest>({
-    ...{ subject: { run }, strategy, jobs, duration: Infinity, signal: new AbortController().signal },
+    ...{ subject: { run }, strategy, jobs, duration, signal: new AbortController().signal },
     knownSignatures: new Set(),
+    now: () => strategy.searched.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
+    closingCases: () => strategy.closingCases(),
     describe: ({ testCase }) => testCase,
     onCase({ testCase, outcome }) {
       cases.push(testCase);
@@ -84,14 +82,25 @@ test('a file is divided into its tests only if it is not quiet', async () => {
   });
 });
 
-test('a slow test runs to its end only after the others have had their seeds', async () => {
-  const { cases, counts, problem } = await search(['slow', 'busy', 'quiet'], { seeds: 10 });
-  expect([counts, problem]).toEqual([{ slow: 1, busy: 10, quiet: 2, rest: 3, whole: 1 }, undefined]);
-  expect(cases.findIndex(({ limit }) => limit!.isFinal)).toBe(cases.length - 2);
+test('a suite with a test of an hour has a verdict from one whole run, after the seeds of the others', async () => {
+  const { cases, counts, problem } = await search(['hourly', 'busy', 'quiet'], { seeds: 10 });
+  expect([counts, problem]).toEqual([{ hourly: 0, busy: 10, quiet: 2, rest: 3, whole: 1 }, undefined]);
+  expect(cases.findIndex(({ limit }) => limit === undefined)).toBe(cases.length - 1);
+});
+
+test('slow tests leave the others a good part of a short search, which still has a verdict', async () => {
+  const names = ['hourly', 'slow', 'busy', 'busy2', 'busy3', 'busy4'];
+  const { counts, problem } = await search(names, { seeds: Infinity, duration: 80_000 });
+  expect([counts['slow'], counts['whole'], problem]).toEqual([1, 1, undefined]);
+  expect(counts['busy']).toBeGreaterThan(80);
+});
+
+test('tests that are all slow get nearly every seed', async () => {
+  expect((await search(['slow', 'slow2'])).counts['slow']).toBeGreaterThan(90);
 });
 
 test.each([
-  ['endless', /^endless did not end/],
+  ['endless', /^seed 3 of endless took far longer/],
   ['unsupported', /^unsupported was unknown in 4 of 4 seeds/],
 ])('a suite with an %s test has no verdict, although the others are searched', async (name, reason) => {
   const { counts, problem } = await search([name, 'busy']);
@@ -103,7 +112,7 @@ test('the whole suite gets every seed if a test cannot run alone', async () => {
 });
 
 test('a search without a number of seeds ends if nothing is left to run', async () => {
-  expect((await search(['endless', 'quiet'], { seeds: Infinity })).problem).toMatch(/^endless/);
+  expect((await search(['hourly', 'quiet'], { seeds: Infinity })).counts['whole']).toBe(1);
 });
 
 test('the cases are the same with any number of jobs', async () => {

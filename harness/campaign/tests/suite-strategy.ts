@@ -9,11 +9,11 @@ import type { JudgedTest, ListedSuite } from '../../run/command/test-subject.ts'
 import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
 import type { SearchedTest } from '../report/searched-tests.ts';
 import { placeInCampaign } from '../shards/shard.ts';
-import { TestBudget } from './test-budget.ts';
+import { shareOfRound, TestBudget } from './test-budget.ts';
 import { seedsOfShard, type SeedRange, type TestStrategy } from './test-strategy.ts';
 
-/** A run is postponed after this many ms of CPU time, and given up after that many. */
-const [SHORT_LIMIT, LONG_LIMIT] = [3000, 120_000];
+/** A seed is given up after this many ms of CPU time, if its tests are known to need less. */
+const FINAL_LIMIT = 120_000;
 /** The limits are higher by this many times the expected cost. */
 const LIMIT_FACTOR = 3;
 /** The tests run together in one of this many rounds, or in each if too few run alone. */
@@ -22,19 +22,9 @@ const TOGETHER_INTERVAL = 4;
 const MAX_SLOW_STARTS = 8;
 /** Batches double in length up to this many rounds. */
 const MAX_BATCH_ROUNDS = 128;
-/** Postponed runs wait for this round, or until the others have cost `patienceOf`. */
-const LONG_RUNS_ROUND = 32;
 /** What a test is expected to add to the first run of the whole command. */
 const TYPICAL_TEST_MS = 10;
 const MAX_CONFIRMED_SIGNATURES = 200;
-
-interface SuiteRange extends SeedRange {
-  /** The campaign's time limit, in ms. */
-  readonly duration: number;
-}
-
-/** The CPU time after which postponed runs get their turn. A short campaign must leave time for them. */
-export const patienceOf = (duration = Infinity): number => Math.min(LONG_LIMIT, duration / 4);
 
 const keyOf = ({ seed, selection }: TestCase): string =>
   JSON.stringify([seed, selection?.only, selection?.skip]);
@@ -44,8 +34,9 @@ export class SuiteStrategy implements TestStrategy {
   readonly total = Infinity;
   readonly #command: string;
   readonly #suite: ListedSuite;
-  readonly #range: SuiteRange;
-  readonly #onSlow: (name: string) => void;
+  readonly #range: SeedRange;
+  readonly #onNote: (line: string) => void;
+  readonly #namedAsSlow = new Set<TestBudget>();
   /** The cases of earlier findings, which do not run a second time. */
   readonly #reruns: ReadonlySet<string>;
   readonly #whole: TestBudget;
@@ -64,11 +55,11 @@ export class SuiteStrategy implements TestStrategy {
   constructor(
     command: string,
     suite: ListedSuite,
-    range: SuiteRange,
+    range: SeedRange,
     reruns: readonly TestCase[],
-    onSlow: (name: string) => void,
+    onNote: (line: string) => void,
   ) {
-    [this.#command, this.#suite, this.#range, this.#onSlow] = [command, suite, range, onSlow];
+    [this.#command, this.#suite, this.#range, this.#onNote] = [command, suite, range, onNote];
     this.required = reruns.length;
     this.#reruns = new Set(reruns.map(keyOf));
     this.#whole = new TestBudget(undefined, this.#startCost);
@@ -89,18 +80,33 @@ export class SuiteStrategy implements TestStrategy {
     return this.#batch.pop();
   }
 
+  /** Finishes the runs that were cut short, since any of them may yet fail. */
+  *closingCases(): Generator<TestCase, undefined> {
+    const whole = this.#whole;
+    if (!whole.isMeasured) {
+      this.#onNote('running the whole suite once to its end; --skip leaves out a slow test');
+      yield this.#caseOf(whole, whole.postponed!.seed, undefined);
+    }
+    for (const budget of this.#all) {
+      const { postponed, isMeasured } = budget;
+      // The whole command stands in for a slow test, unless that took longer alone.
+      if (postponed && (isMeasured || postponed.limit!.cpuMs > whole.meanCost))
+        yield this.#caseOf(budget, postponed.seed, { cpuMs: FINAL_LIMIT, isFinal: true });
+    }
+  }
+
   /** Call for each case, in order. */
   add(testCase: TestCase, outcome: JudgedTest): void {
     const budget = this.#owners.get(testCase);
     if (budget === undefined) return;
-    if (testCase.limit?.isFinal === true) budget.postponed = undefined;
     if (outcome.verdict === 'valid')
       this.#cheapestRun = Math.min(this.#cheapestRun ?? Infinity, outcome.effort!.cpuMs);
-    const before = budget.search;
     budget.add(testCase, outcome);
-    if (before !== 'slow' && budget.search === 'slow' && budget.test && !budget.test.parts)
-      this.#onSlow(budget.test.name);
-    for (const signature of budget === this.#whole ? outcome.findings.map(signatureOf) : []) {
+    if (budget.search === 'slow' && budget.test && !budget.test.parts && !this.#namedAsSlow.has(budget)) {
+      this.#namedAsSlow.add(budget);
+      this.#onNote(`${budget.test.name} is slow, so it gets fewer seeds`);
+    }
+    for (const signature of outcome.findings.map(signatureOf)) {
       if (this.#confirmed.has(signature) || this.#confirmed.size === MAX_CONFIRMED_SIGNATURES) continue;
       this.#confirmed.add(signature);
       for (const other of this.#all) other.confirm(this.#confirmed);
@@ -123,31 +129,27 @@ export class SuiteStrategy implements TestStrategy {
     for (let round = 0; round < rounds;) {
       const end = Math.min(rounds, round + Math.max(1, Math.min(round, MAX_BATCH_ROUNDS)));
       const batch: TestCase[] = [];
-      const intervals = [...this.#testIntervals(), ...(round === 0 ? [] : this.#togetherIntervals())];
+      const intervals = new Map(this.#intervals().filter(([{ test }]) => round > 0 || test !== undefined));
       for (; round < end; round++)
-        for (const [budget, interval] of intervals)
-          if (interval < Infinity && round - budget.lastRound >= interval)
-            batch.push(...this.#choose(budget, round));
+        for (const [budget, interval] of intervals) {
+          if (round - budget.lastRound < interval) continue;
+          batch.push(...this.#choose(budget, round));
+          if (!budget.isMeasured) intervals.delete(budget);
+        }
       yield batch;
       yield this.#divideFiles().flatMap((part) => this.#choose(part, end - 1));
-      const cpuMs = this.searched.reduce((sum, row) => sum + row.cpuMs, 0);
-      const isEarly = round < Math.min(rounds, LONG_RUNS_ROUND) && cpuMs < patienceOf(this.#range.duration);
-      if (isEarly && this.#tests.some(({ postponed }) => postponed)) continue;
-      yield this.#longRuns([...this.#tests, ...this.#rests.values()]);
-      // The whole command would not get past such a test either.
-      if (this.#tests.every(({ search }) => search !== 'unfinished')) yield this.#longRuns([this.#whole]);
-      if (
-        [...this.#testIntervals(), ...this.#togetherIntervals()].every(
-          ([, interval]) => interval === Infinity,
-        )
-      )
-        return;
+      if (this.#intervals().length === 0) return;
     }
   }
 
-  #testIntervals(): readonly (readonly [TestBudget, number])[] {
+  /** Returns the budgets that still get seeds, and every how many rounds. */
+  #intervals(): readonly (readonly [TestBudget, number])[] {
     const least = this.#leastTestInterval;
-    return this.#tests.map((test) => [test, Math.max(least, test.interval())]);
+    const share = shareOfRound(this.#tests, this.#range.seeds === Infinity);
+    return [
+      ...this.#tests.map((test) => [test, Math.max(least, test.interval(share))] as const),
+      ...this.#togetherIntervals(share),
+    ].filter(([, interval]) => interval < Infinity);
   }
 
   get #leastTestInterval(): number {
@@ -156,18 +158,21 @@ export class SuiteStrategy implements TestStrategy {
   }
 
   /** If some tests are slow, the others run together without them, and the whole command only as often as the slowest. */
-  #togetherIntervals(): readonly (readonly [TestBudget, number])[] {
+  #togetherIntervals(share: number): readonly (readonly [TestBudget, number])[] {
     const tests = this.#tests;
-    const slow = tests.filter(({ search }) => search === 'slow' || search === 'unfinished');
+    const slow = tests.filter(({ search }) => search === 'slow');
     const isOnlySearch =
       tests.some(({ search }) => search === 'needs others') || tests.every(({ isActive }) => !isActive);
     const least = isOnlySearch || this.#leastTestInterval > 1 ? 1 : TOGETHER_INTERVAL;
-    const whole = [this.#whole, least * this.#whole.interval(slow.length || tests.length)] as const;
+    // The whole command would not get past a test that has not ended alone.
+    const isBlocked = !this.#whole.isMeasured && slow.some(({ isMeasured }) => !isMeasured);
+    const wholeInterval = isBlocked ? Infinity : this.#whole.interval(share * (slow.length || tests.length));
+    const whole = [this.#whole, least * wholeInterval] as const;
     if (slow.length === 0 || tests.length - slow.length < 2 || !this.#suite.canSkip) return [whole];
     const skip = slow.map(({ test }) => test!.name);
     const rest = this.#rests.get(skip.join('\n')) ?? new TestBudget({ skip }, this.#startCost);
     this.#rests.set(skip.join('\n'), rest);
-    return [whole, [rest, least * rest.interval(tests.length)]];
+    return [whole, [rest, least * rest.interval(share * tests.length)]];
   }
 
   /** Replaces the files that are not quiet by their tests, and returns those. */
@@ -180,38 +185,29 @@ export class SuiteStrategy implements TestStrategy {
     return this.#tests.filter((budget) => !before.has(budget));
   }
 
-  #longRuns(budgets: readonly TestBudget[]): readonly TestCase[] {
-    return budgets.flatMap((budget) =>
-      budget.postponed ? this.#caseOf(budget, budget.postponed.seed, LONG_LIMIT) : [],
-    );
-  }
-
   #rerunOf({ seed, selection }: TestCase): TestCase {
     const own = this.#all.find((budget) => JSON.stringify(budget.selection) === JSON.stringify(selection));
-    return this.#caseOf(own ?? new TestBudget(selection, this.#startCost), seed, LONG_LIMIT);
+    return this.#caseOf(own ?? new TestBudget(selection, this.#startCost), seed, undefined);
   }
 
   #choose(budget: TestBudget, round: number): readonly TestCase[] {
     const { firstSeed, shard } = this.#range;
-    const testCase = this.#caseOf(budget, firstSeed + placeInCampaign(shard, round), SHORT_LIMIT);
+    const seed = budget.isMeasured ? firstSeed + placeInCampaign(shard, round) : budget.postponed!.seed;
+    const testCase = this.#caseOf(budget, seed, { cpuMs: budget.limit, isFinal: false });
     budget.lastRound = round;
-    budget.chosen++;
+    if (budget.isMeasured) budget.chosen++;
     return this.#reruns.has(keyOf(testCase)) ? [] : [testCase];
   }
 
-  #caseOf(budget: TestBudget, seed: number, limit: number): TestCase {
+  #caseOf(budget: TestBudget, seed: number, limit: TestCase['limit']): TestCase {
     const { selection, test } = budget;
     const included = test ? [] : this.#tests.filter((other) => !selection?.skip?.includes(other.test!.name));
     const expectedCost = included.reduce((sum, { meanCost }) => sum + meanCost + TYPICAL_TEST_MS, 0);
+    const margin = LIMIT_FACTOR * (this.#suite.listingMs + Math.max(expectedCost, budget.meanCost));
     const testCase = {
       test: this.#command,
       seed,
-      limit: {
-        cpuMs: Math.ceil(
-          limit + LIMIT_FACTOR * (this.#suite.listingMs + Math.max(expectedCost, budget.meanCost)),
-        ),
-        isFinal: limit === LONG_LIMIT,
-      },
+      ...(limit && { limit: { ...limit, cpuMs: Math.ceil(limit.cpuMs + margin) } }),
       ...(selection && { selection }),
       ...(selection && !budget.isIndependent && { confirmed: [...this.#confirmed] }),
       ...(test && !budget.isActive && { measuresActivity: true }),

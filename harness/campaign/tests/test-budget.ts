@@ -8,27 +8,48 @@ import type { Selection } from '../../run/runners/suite/suite.ts';
 import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
 import type { SearchedTest } from '../report/searched-tests.ts';
 
-/** What a test may cost per seed of the campaign. One that costs n times as much gets every nth seed. */
-const MS_PER_SEED = 400;
+/** A test that costs more per seed is slow. */
+const SLOW_MS = 400;
+/** The limits of the attempts to run a test to its end for the first time. */
+const LIMITS = [3000, 12_000, 48_000, 192_000] as const;
 /** A first run may pay for a new tracer or for the sites of a library, so this much of a test's total is free. */
 const WARM_UP_MS = 1000;
 /** The seeds of a quiet test, and of one that is always skipped or unknown. A test may skip itself on one processor. */
 const [QUIET_SEEDS, FRUITLESS_SEEDS] = [2, 4];
 
+/**
+ * Returns what a test may cost per round. One that costs n times as much gets every nth seed. That is twice the median, or
+ * more if the slow tests would otherwise get less than a third of the time. In a search that `isTimed`, each test's time is
+ * taken from the others; in any other, only slow tests get fewer seeds than were asked for.
+ */
+export function shareOfRound(tests: readonly TestBudget[], isTimed: boolean): number {
+  const costs = tests
+    .filter((test) => test.isActive && test.interval(SLOW_MS) < Infinity)
+    .map(({ costPerRun }) => costPerRun)
+    .sort((a, b) => a - b);
+  const quick = costs.filter((cost) => cost <= SLOW_MS);
+  return Math.max(
+    isTimed ? 1 : SLOW_MS,
+    2 * (costs[(costs.length - 1) >> 1] ?? SLOW_MS),
+    quick.reduce((sum, cost) => sum + cost, 0) / 2 / Math.max(1, costs.length - quick.length),
+  );
+}
+
 export class TestBudget {
   readonly selection: Selection | undefined;
   readonly test: ListedTest | undefined;
-  /** A case that has reached the short limit, and has not run again. */
+  /** A case that has reached its limit, and has not run to its end since. */
   postponed: TestCase | undefined;
   /** The round of the last case that was chosen, and the number of chosen cases. */
   lastRound = -Infinity;
   chosen = 0;
   #isActive = false;
-  /** The signatures with which the selection has failed in every seed, and which the whole command has not shown. */
+  /** The signatures with which the selection has failed in every seed, and which no other has shown. */
   #unconfirmed: readonly string[] = [];
   #unfinishedSeed: number | undefined;
   readonly #counts = { seeds: 0, failed: 0, unknown: 0, skipped: 0, cpuMs: 0 };
   #cost = 0;
+  #cuts = 0;
   readonly #startCost: () => number;
 
   /** `startCost` returns what the runner needs to start, which is not held against the test. */
@@ -46,8 +67,23 @@ export class TestBudget {
     return this.#counts.seeds > this.#counts.unknown;
   }
 
+  /** False while the only runs were cut short. */
+  get isMeasured(): boolean {
+    return this.postponed === undefined || this.#counts.seeds > 0;
+  }
+
+  /** The limit of the next run, beyond its expected cost. Infinite after the last attempt. */
+  get limit(): number {
+    return LIMITS[this.isMeasured ? 0 : this.#cuts] ?? Infinity;
+  }
+
   get meanCost(): number {
     return Math.max(0, (this.#cost - WARM_UP_MS) / Math.max(1, this.#counts.seeds) - this.#startCost());
+  }
+
+  /** Unlike `meanCost`, this includes the start. */
+  get costPerRun(): number {
+    return this.isMeasured ? this.#cost / Math.max(1, this.#counts.seeds) : this.postponed!.limit!.cpuMs;
   }
 
   get search(): SearchedTest['search'] {
@@ -56,20 +92,21 @@ export class TestBudget {
     if (this.#unconfirmed.length > 0 && !this.isIndependent) return 'needs others';
     if (seeds === 0) return this.postponed ? 'slow' : skipped > 0 ? 'skipped' : 'not run';
     if (this.test === undefined) return 'full';
-    return this.meanCost > MS_PER_SEED ? 'slow' : this.#isActive ? 'full' : 'quiet';
+    return this.meanCost > SLOW_MS ? 'slow' : this.#isActive ? 'full' : 'quiet';
   }
 
-  /** Every how many rounds the test runs, if it has the budget of `tests` tests. Infinite while it gets no seeds. */
-  interval(tests = 1): number {
+  /** Every how many rounds the test runs, if it may cost `share` in each. Infinite while it gets no seeds. */
+  interval(share: number): number {
     const { search, chosen } = this;
-    if (this.postponed && this.#counts.seeds === 0) return Infinity;
+    // An attempt is paid for in advance, so that it cannot stall the other tests.
+    if (!this.isMeasured) return Math.ceil(this.limit / share);
     if (search === 'unfinished' || search === 'needs others') return Infinity;
     if (!this.isIndependent) return chosen < FRUITLESS_SEEDS ? 1 : Infinity;
     if (this.test !== undefined && !this.#isActive && chosen >= QUIET_SEEDS) return Infinity;
-    return Math.max(1, Math.ceil(this.meanCost / (tests * MS_PER_SEED)));
+    return Math.max(1, Math.ceil(this.meanCost / share));
   }
 
-  /** `signatures` are those of the whole command. A test that fails in the same way there may run alone again. */
+  /** `signatures` are those of the failures that count. A test that fails in the same way may run alone again. */
   confirm(signatures: ReadonlySet<string>): void {
     this.#unconfirmed = this.#unconfirmed.filter((signature) => !signatures.has(signature));
   }
@@ -78,7 +115,9 @@ export class TestBudget {
     const { cpuMs = 0, activity, isCut, unconfirmed } = effort ?? {};
     const counts = this.#counts;
     counts.cpuMs += cpuMs;
-    if (!isSkipped || isCut) this.#cost += cpuMs;
+    if (!isSkipped || (isCut && counts.seeds > 0)) this.#cost += cpuMs;
+    if (isCut) this.#cuts++;
+    if (testCase.seed === this.postponed?.seed) this.postponed = undefined;
     this.#isActive ||= isCut === true || verdict === 'invalid' || (verdict === 'unknown' && !isSkipped);
     this.#isActive ||= activity !== undefined && this.test?.isQuiet(activity) === false;
     if (isCut && isSkipped) this.postponed ??= testCase;

@@ -17,7 +17,7 @@ import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
 import { localTestExecutor, queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
-import { patienceOf, SuiteStrategy } from './suite-strategy.ts';
+import { SuiteStrategy } from './suite-strategy.ts';
 import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
 import { withTimingTriage } from './timing-triage.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
@@ -39,6 +39,7 @@ export interface TestCampaignSettings {
   /** The results folder. */
   readonly out: string;
   readonly failFast?: boolean;
+  readonly updateKnown?: boolean;
   /** The tolerated share of unknown runs. */
   readonly maxUnknown?: number;
   readonly knownSignatures: KnownSignatures;
@@ -145,11 +146,10 @@ async function runTests<Details>(
   const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION, for: duration = Infinity } = settings;
   const { firstSeed = FIRST_SEED, earlier, request } = start;
   const carryOver = new CarryOver(earlier?.findings ?? [], testCaseCodec(subject), shard);
-  const range = { firstSeed, seeds: settings.seeds, shard, duration };
-  const onSlow = (name: string): void => hooks.listener.onNote(`${name} is slow, so it gets fewer seeds`);
+  const range = { firstSeed, seeds: settings.seeds, shard };
   const suite =
     subject.suite && seedsOfShard(range) + carryOver.reruns.length > 0
-      ? new SuiteStrategy(subject.tests[0]!, subject.suite, range, carryOver.reruns, onSlow)
+      ? new SuiteStrategy(subject.tests[0]!, subject.suite, range, carryOver.reruns, hooks.listener.onNote)
       : undefined;
   const strategy = suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
   const { total, required } = strategy;
@@ -159,6 +159,7 @@ async function runTests<Details>(
   let tally = EMPTY_TALLY;
   let nextSeed = firstSeed;
   let keptRuns = 0;
+  let isClosing = false;
   // A seed of a suite has many runs, whose number is not known in advance.
   const finishedSeeds = (): number =>
     suite ? seedsOfShard({ seeds: nextSeed - 1 - firstSeed, shard }) : tally.seeds;
@@ -169,7 +170,8 @@ async function runTests<Details>(
   };
   const ticks = setInterval(() => {
     showProgress();
-    if (performance.now() - begin >= duration && tally.seeds >= required) executor.abortQueuedSeeds?.();
+    if (!isClosing && performance.now() - begin >= duration && tally.seeds >= required)
+      executor.abortQueuedSeeds?.();
   }, TICK_MS);
   showProgress();
   const results = await runCampaign<TestCase, JudgedTest<Details>>({
@@ -188,6 +190,11 @@ async function runTests<Details>(
       ...('output' in outcome && { output: outcome.output }),
     }),
     endsAt: ({ status }) => settings.failFast === true && status === 'invalid',
+    closingCases() {
+      // Slow tests must not delay the report of a failure, but a file of known findings needs theirs too.
+      isClosing = tally.invalid === 0 || (settings.updateKnown === true && settings.failFast !== true);
+      return isClosing ? suite?.closingCases() : undefined;
+    },
     omits: ({ test }) => hungTests.has(test),
     isOver: () =>
       (limits.total === Infinity && (hungTests.size === subject.tests.length || keptRuns >= MAX_KEPT_RUNS)) ||
@@ -258,7 +265,6 @@ function startOf(
     ...(suite && {
       'the list of tests': String(crc32(JSON.stringify(suite.tests))),
       '--seeds': String(settings.seeds),
-      '--for': String(patienceOf(settings.for)),
     }),
   };
   const start = findStart({

@@ -6,7 +6,7 @@ import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { Engine, RunEffort, SeedRun, TestCase } from './engine.ts';
-import { failsOnlyInIsolation } from './isolation-check.ts';
+import { failsOnlyInIsolation, type Control } from './isolation-check.ts';
 import { hadSettings, keepSeed, type SavedCommand } from './saved-command.ts';
 import { ShownSeeds } from './shown-seeds.ts';
 import type { HoldDropReason } from './sound-run.ts';
@@ -19,6 +19,7 @@ import {
 } from './traced-runs.ts';
 import { folderSeries } from '../../store/seed-folders.ts';
 import { buildTests, needsBuildStep } from '../runners/build/build-tests.ts';
+import { readTestResults } from '../runners/read-reports.ts';
 import { withTestReport } from '../runners/runners.ts';
 import { builtSuite, selectTests, suiteOf, type Selection, type Suite } from '../runners/suite/suite.ts';
 import { digestOfSources } from './sources.ts';
@@ -107,6 +108,11 @@ export function commandEngine(
   const shownSeeds = new ShownSeeds();
   const judge = (traced: TracedRun): CommandOutcome =>
     determineCommandOutcome(traced, commonSettings.timeout, commonSettings.failOnCrash === true);
+  const judgeControl = (traced: TracedRun): Control => ({
+    ...judge(traced),
+    cpuMs: traced.cpuMs,
+    passedSubtests: readTestResults(traced).reports.flatMap((report) => [...report.passedSubtests]),
+  });
 
   function runCase(testCase: TestCase, signal: AbortSignal): Promise<CommandRun> {
     const { test, seed, selection, limit, confirmed, measuresActivity } = testCase;
@@ -114,10 +120,7 @@ export function commandEngine(
     const command = selectedCommand(prepared, settings);
     const cpuLimit = limit?.cpuMs;
     const runControl = (offset: number) =>
-      runs.run(command.argv, seed + offset, signal, (run) => ({ ...judge(run), cpuMs: run.cpuMs }), {
-        cpuLimit,
-        role: 'control',
-      });
+      runs.run(command.argv, seed + offset, signal, judgeControl, { cpuLimit, role: 'control' });
 
     async function finish(traced: TracedRun): Promise<CommandRun> {
       const { virtualMs, steps, cpuMs, activity, hash, folder, holds, holdDropReason } = traced;

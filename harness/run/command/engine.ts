@@ -11,7 +11,7 @@ export interface TestCase {
   readonly selection?: Selection | undefined;
   /** A run that reaches the limit is unknown if it `isFinal`, and otherwise does not count. */
   readonly limit?: { readonly cpuMs: number; readonly isFinal: boolean };
-  /** Set while the selection may need the other tests: the signatures that the whole command has shown. */
+  /** Set while the selection may need the other tests: the signatures of the failures that already count. */
   readonly confirmed?: readonly string[];
   readonly measuresActivity?: boolean;
 }

@@ -22,15 +22,24 @@ export function excerptOf(
     MATCHED_LENGTH,
   );
   const place = finding.place?.replace(/.*\//, '');
+  const test = /^(\S+) failed\b/.exec(finding.summary)?.[1];
+  let lastTest = -Infinity;
   let [best, lastPlace, lastMessage, total] = [{ score: 0, number: 0 }, -Infinity, -Infinity, 0];
   for (const { text, number } of outputLines(run)) {
     if (place !== undefined && /^(?!\d)/.test(text.split(place)[1] ?? '0')) lastPlace = number;
     if (message !== '' && squeeze(text).includes(message)) lastMessage = number;
+    if (test !== undefined && text.endsWith(` ${test}`)) lastTest = number;
     const first = Math.min(lastPlace, lastMessage);
     // Other tests may print the same message, and stacks the same place.
     const score =
-      number - first <= LINES_BEFORE ? 3 : lastMessage === number ? 2 : lastPlace === number ? 1 : 0;
-    if (score > best.score) best = { score, number: score === 3 ? first : number };
+      number - first <= LINES_BEFORE
+        ? 3 + Number(lastTest < first && first - lastTest <= LINES_BEFORE)
+        : lastMessage === number
+          ? 2
+          : lastPlace === number
+            ? 1
+            : 0;
+    if (score > best.score) best = { score, number: score >= 3 ? first : number };
     total = number;
   }
   const start = best.number - LINES_BEFORE;

@@ -3,6 +3,7 @@
  * suite counts only if that part can also pass, or if the whole command fails in the same way.
  */
 import { signatureOf } from '../../judge/findings/finding.ts';
+import { testOf } from '../runners/findings/failure-findings.ts';
 import type { CommandOutcome } from './command-findings.ts';
 
 /** If all of these fail, a race in the test is so frequent that the runs of the whole command find it. */
@@ -11,9 +12,9 @@ const CONTROL_SEEDS = 6;
 const MAX_CONTROL_MS = 30_000;
 
 type Result = Pick<CommandOutcome, 'status' | 'findings'>;
-type Control = Result & { readonly cpuMs: number };
+export type Control = Result & { readonly cpuMs: number; readonly passedSubtests: readonly string[] };
 
-/** `confirmed` has the signatures that the whole command has shown. `runControl` runs the same tests with a later seed. */
+/** `confirmed` has the signatures of the failures that already count. `runControl` runs the same tests with a later seed. */
 export async function failsOnlyInIsolation(
   failure: Result,
   confirmed: readonly string[],
@@ -23,9 +24,13 @@ export async function failsOnlyInIsolation(
     status === 'passed' ||
     (status === 'failed' && findings.every((finding) => confirmed.includes(signatureOf(finding))));
   if (isSound(failure)) return false;
+  // With a hundred subtests, a race may break another one in each seed.
+  const neverPassed = new Set(failure.findings.map(testOf));
   for (let [offset, cpuMs] = [1, 0]; offset <= CONTROL_SEEDS && cpuMs < MAX_CONTROL_MS; offset++) {
     const control = await runControl(offset);
-    if (isSound(control)) return false;
+    const failed = new Set(control.findings.map(testOf));
+    for (const name of control.passedSubtests) if (!failed.has(name)) neverPassed.delete(name);
+    if (isSound(control) || neverPassed.size === 0) return false;
     cpuMs += control.cpuMs;
   }
   return true;

@@ -28,6 +28,8 @@ export const MAX_FAILURES = 5000;
 export class TestReport {
   passed = 0;
   skipped = 0;
+  /** The names of passed tests that the search cannot run alone, because they are parts of another. */
+  readonly passedSubtests = new Set<string>();
   readonly failures: TestFailure[] = [];
   readonly programs: FailedProgram[] = [];
   /** The codes with which the runner exits because of these failures. */

@@ -22,6 +22,10 @@ export const crashFinding = ({ text, template }: CrashReport): SeedFinding => ({
   summary: text,
 });
 
+/** Returns the name of the test or subtest that has failed. A crash or a stall has none. */
+export const testOf = ({ checker, kind }: Pick<SeedFinding, 'checker' | 'kind'>): string | undefined =>
+  checker === 'test' ? kind.split(': ', 1)[0] : undefined;
+
 export const templateOfCrash = (text: string): string => anomalyKindFromOutput(formatLogLine(text.trim()));
 
 /** `crashes` are all reports in the output. Returns at least one finding if the command has exited. */

@@ -1,6 +1,7 @@
 /** Reads the output of one Go test program, and assigns each message to its test. */
 import { join } from 'node:path';
 import { kindOfMessage } from '../../command/message-pattern.ts';
+import { MAX_FAILURES } from '../runner.ts';
 import type { Place, TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
 import { classifyMessage } from './go-messages.ts';
@@ -26,6 +27,7 @@ const MAX_MESSAGE_LINES = 20;
 export class GoTestLog {
   passed = 0;
   skipped = 0;
+  readonly passedSubtests = new Set<string>();
   hasStarted = false;
   /** Whether the last line belongs to the panic of a test. */
   isInPanic = false;
@@ -103,6 +105,8 @@ export class GoTestLog {
     if (result === 'FAIL') return void this.#failed.set((this.#lastFailed = test), number);
     if (result === 'PASS') this.passed++;
     else this.skipped++;
+    if (result === 'PASS' && test.includes('/') && this.passedSubtests.size < MAX_FAILURES)
+      this.passedSubtests.add(test);
     // With `-count`, an earlier run of the test may have failed.
     if (!this.#failed.has(test)) this.#messages.delete(test);
   }

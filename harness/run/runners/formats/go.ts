@@ -63,6 +63,7 @@ class GoPackage {
     for (const failure of failures) report.fail(failure);
     if (log.hasPanicked) report.exitCodes.add(2);
     report.passed += log.passed;
+    for (const name of log.passedSubtests) report.passedSubtests.add(name);
     report.skipped += log.skipped;
     if (program !== undefined && !log.hasStarted)
       report.notes.add(`${program.label} ended before it ran a test; see its TestMain.`);

@@ -44,6 +44,7 @@ function detailsOf(rows: readonly SearchedTest[]): string {
     return `: ${fewest === most ? '' : `${formatWithCommas(fewest)} to `}${plural(most, 'seed')}${countTests(rows) > 1 ? ' each' : ''}`;
   const names = sorted.slice(0, MAX_NAMES).map(({ only, seeds, cpuMs, unfinishedSeed }) => {
     if (search === 'needs others') return only;
+    if (seeds === 0) return `${only} (not run to its end alone)`;
     return `${only} (${search === 'slow' ? plural(seeds, 'seed') : `seed ${unfinishedSeed}`}, ${formatMilliseconds(cpuMs)} of CPU time)`;
   });
   return `: ${names.join(', ')}${rows.length > MAX_NAMES ? ', …' : ''}`;

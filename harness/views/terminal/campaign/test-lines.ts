@@ -51,7 +51,9 @@ export function caveatLines(report: CampaignReport, notes = report.tests?.notes 
           `${plural(unknown, unit)} ${unknown === 1 ? 'was' : 'were'} unknown, such as ${firstUnknown}`,
           `At most ${Number((100 * maxUnknown).toFixed(2))}% of the ${unit}s may be unknown (--max-unknown).`,
         ]),
-    ...(reason === undefined || isSingle ? [] : [`No verdict: ${reason}.`]),
+    ...(reason === undefined || isSingle
+      ? []
+      : [`${report.tally.invalid > 0 ? 'Other failures may be missing' : 'No verdict'}: ${reason}.`]),
   ];
 }
 
