@@ -52,6 +52,7 @@ export {
   formatHoldLocation,
   holdLines,
   holdText,
+  lateEventText,
   unmatchedText,
 } from './client/holds/hold-text.ts';
 export {

@@ -35,6 +35,8 @@ const proofSchema = z.object({
   failed: z.int(),
   failedWithChange: z.int(),
   failedOtherwise: z.int(),
+  /** The signatures of the run's other findings that the change removes as well. */
+  alsoRemoves: z.array(z.string()).readonly().optional(),
 });
 
 export const causeSchema = z.discriminatedUnion('kind', [
@@ -68,6 +70,9 @@ export type TimingCause = Extract<Cause, { kind: 'timing' }>;
 export type RaceStep = z.infer<typeof stepSchema>;
 export type CauseFrame = z.infer<typeof frameSchema>;
 export type Proof = z.infer<typeof proofSchema>;
+
+export const explains = (cause: Cause, signature: string): boolean =>
+  cause.signature === signature || cause.proof.alsoRemoves?.includes(signature) === true;
 
 /** Keeps an earlier cause of the same finding. */
 export function saveCause(folder: string, cause: Cause): void {

@@ -34,8 +34,38 @@ test.each([
     const finding = { checker: 'test', kind: `Test${index}`, summary: '', count: 1, failures: [] };
     return {
       finding,
-      runs: [{ findings: [finding], cause: caller === undefined ? undefined : raceIn(finding.kind, caller) }],
+      runs: [
+        {
+          findings: [finding],
+          output: finding.kind,
+          cause: caller === undefined ? undefined : raceIn(finding.kind, caller),
+        },
+      ],
     };
   });
-  expect(groupByCause(examples, ({ cause }) => cause).map(({ findings }) => findings.length)).toEqual(sizes);
+  expect(groupByCause(examples, ({ cause }) => ({ cause })).map(({ findings }) => findings.length)).toEqual(
+    sizes,
+  );
+});
+
+test('the cause of one failure of a run is shown only with those that its proof has removed', () => {
+  const findings = ['A', 'B', 'C'].map((kind) => ({
+    checker: 'test',
+    kind,
+    summary: '',
+    count: 1,
+    failures: [],
+  }));
+  const race = raceIn('A', 'take');
+  const cause = { ...race, proof: { ...race.proof, alsoRemoves: ['test: B'] } };
+  const runs = [{ findings, selection: { only: 'A' } }];
+  expect(
+    groupByCause(
+      findings.map((finding) => ({ finding, runs })),
+      () => ({ cause }),
+    ),
+  ).toMatchObject([
+    { findings: findings.slice(0, 2), explanation: { cause } },
+    { findings: findings.slice(2), explanation: { cause: undefined } },
+  ]);
 });

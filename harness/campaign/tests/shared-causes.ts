@@ -1,9 +1,12 @@
 /** Chooses the run that explains each finding of `exec`, and groups the findings that have one cause. */
-import { basename, dirname } from 'node:path';
+import { dirname } from 'node:path';
+import { formatFrame, shortName } from '../../../tracer/index.ts';
+import type { ExplainedFindings } from '../../diagnose/cause/explain-findings.ts';
+import type { ExplainedSeed } from '../../diagnose/cause/explain-seed.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { TestCase } from '../../run/command/engine.ts';
 import type { CommandDetails } from '../../run/command/subject.ts';
-import type { Cause, CauseFrame, RaceStep } from '../../store/cause.ts';
+import { explains, type Cause, type CauseFrame, type RaceStep } from '../../store/cause.ts';
 import type { FailureGroup } from '../report/failures.ts';
 import type { CampaignReport } from '../report/report.ts';
 import { testFindings } from './test-findings.ts';
@@ -22,10 +25,11 @@ export interface SharedCause<Details extends Run = CommandDetails> {
   readonly name: string | undefined;
   readonly findings: readonly FailureGroup[];
   readonly run: Details;
+  readonly explanation: ExplainedSeed;
 }
 
-/** A run is examined for its first finding, and a test that ran alone is the quickest to examine. */
-export function examplesOf<Details extends Run>(
+/** The first finding of a run is no consequence of another, and a short run of one test is the quickest to examine. */
+export function examplesOf<Details extends Run & Pick<CommandDetails, 'steps'>>(
   report: CampaignReport,
   results: readonly Details[],
 ): readonly Example<Details>[] {
@@ -33,32 +37,36 @@ export function examplesOf<Details extends Run>(
     const outputs = new Set(finding.failures.map(({ output }) => output));
     const rank = ({ findings, selection }: Run): number =>
       2 * Number(signatureOf(findings[0]!) !== signatureOf(finding)) + Number(selection?.only === undefined);
+    const lengthOf = ({ selection, steps }: Details): number =>
+      selection === undefined ? 0 : Math.floor(Math.log2(steps));
     const runs = results.filter(({ output }) => output !== undefined && outputs.has(output));
     return finding.isKnown || runs.length === 0
       ? []
-      : { finding, runs: runs.sort((a, b) => rank(a) - rank(b)) };
+      : { finding, runs: runs.sort((a, b) => rank(a) - rank(b) || lengthOf(a) - lengthOf(b)) };
   });
 }
 
 export function groupByCause<Details extends Run>(
   examples: readonly Example<Details>[],
-  causeOf: (run: Details) => Cause | undefined,
+  explanationOf: (run: Details) => ExplainedFindings,
 ): readonly SharedCause<Details>[] {
-  const groups = new Map<string | Details, SharedCause<Details>>();
+  const groups = new Map<string | Cause, SharedCause<Details>>();
   for (const { finding, runs } of examples) {
-    const run = runs[0]!;
-    const cause = causeOf(run);
-    const hasExplained = ({ findings }: Run): boolean =>
-      findings.some((one) => signatureOf(one) === cause?.signature);
-    // A further failure of the same test that never occurs by itself is a consequence.
-    const applies =
-      cause?.signature === signatureOf(finding) ||
-      (run.selection?.only !== undefined && runs.every(hasExplained));
-    const name = cause !== undefined && applies ? nameOf(cause) : undefined;
-    const group = groups.get(name ?? run) ?? { name, run, findings: [] };
-    groups.set(name ?? run, { ...group, findings: [...group.findings, finding] });
+    const [run, signature] = [runs[0]!, signatureOf(finding)];
+    const explanation = explanationOf(run);
+    const causes = [explanation.cause, ...(explanation.furtherCauses ?? [])];
+    const cause = causes.find((one) => one && explains(one, signature));
+    // What was found out about one failure of a run must not appear below another.
+    const isMain =
+      cause === explanation.cause &&
+      (cause !== undefined || explanation.preserved?.includes(signature) !== false);
+    const name = cause && nameOf(cause);
+    const key = name ?? cause ?? `${isMain} ${run.output}`;
+    const { shrunk, lack } = isMain ? explanation : {};
+    const group = groups.get(key) ?? { name, run, findings: [], explanation: { cause, shrunk, lack } };
+    groups.set(key, { ...group, findings: [...group.findings, finding] });
   }
-  return [...groups.values()];
+  return [...groups.values()].sort((a, b) => Number(!a.explanation.cause) - Number(!b.explanation.cause));
 }
 
 /** Gives each finding its cause, and makes the run that was examined its first. */
@@ -89,7 +97,7 @@ function nameOf(cause: Cause): string | undefined {
   if (!sides.every((side) => side !== undefined)) return undefined;
   const owner = interruptedFunction(cause.steps);
   const places = [...new Set(sides.map(placeOf))].sort().join(' and ');
-  return `the race ${places}${owner === undefined || sides.some((side) => side.function === owner) ? '' : `, below ${owner}`}`;
+  return `the race ${places}${owner === undefined || sides.some((side) => side.function === owner) ? '' : `, below ${shortName(owner)}`}`;
 }
 
 /** Different races may use the same accessors, so the innermost function that spans both steps of a thread counts too. */
@@ -99,7 +107,5 @@ function interruptedFunction(steps: readonly RaceStep[]): string | undefined {
   return first.stack.find((frame) => last.stack.some((other) => other.function === frame.function))?.function;
 }
 
-function placeOf({ function: name, file, line, address }: CauseFrame): string {
-  const place = file === undefined ? address : `${basename(file)}:${line}`;
-  return name === undefined ? `at ${place}` : `in ${name} (${place})`;
-}
+const placeOf = (frame: CauseFrame): string =>
+  `${frame.function === undefined ? 'at' : 'in'} ${formatFrame(frame)}`;

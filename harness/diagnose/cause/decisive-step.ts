@@ -1,34 +1,56 @@
 /** Finds where to look for a race that no hold points to: at the step after which every schedule fails. */
 import type { Operation } from '../../../tracer/index.ts';
 import { actorKey, isBy } from './operations.ts';
-import { findBoundary } from '../shrink/boundary.ts';
-import { type Trials } from './trials.ts';
+import type { Trials } from './trials.ts';
 
-/** How many schedules must fail after a step during the search, and at its end. */
-const SCHEDULES = { search: 2, confirmation: 6 } as const;
+/** How many schedules must fail after the decisive step, or from the start for there to be none. */
+const SCHEDULES = { confirmation: 6, start: 12 } as const;
 /** The search does not tell steps apart that are closer than this. */
 const RESOLUTION = 8;
+/** The search ends when one block of steps is this likely. */
+const CONFIDENCE = 0.97;
 
-/** Returns an index into `stepTimes`, or undefined if the failure occurs in every schedule that was tried. */
+/**
+ * Returns an index into `stepTimes`, or undefined if the failure occurs in every schedule that was tried.
+ *
+ * A passing schedule proves that the failure is decided later, but a failing one can be chance, which would send a plain
+ * bisection the wrong way. Each run is therefore made at the median of where the step probably is.
+ */
 export async function findDecisiveStep(
-  trials: Trials,
+  trials: Pick<Trials, 'fails'>,
   stepTimes: readonly number[],
 ): Promise<number | undefined> {
-  const isDecided = async (block: number, schedules: number): Promise<boolean> => {
+  /** How many schedules have failed that were drawn anew from each block on. */
+  const failures = new Array<number>(Math.ceil(stepTimes.length / RESOLUTION) + 1).fill(0);
+  /** `open` is the last block from which a schedule has passed. */
+  let [open, passes, seed] = [-1, 0, 0];
+  const sample = async (block: number): Promise<void> => {
     const after = stepTimes[block * RESOLUTION - 1] ?? 0;
-    for (let seed = 1; seed <= schedules; seed++)
-      if (!(await trials.fails({ reschedules: { after, seed: block * SCHEDULES.confirmation + seed } })))
-        return false;
-    return true;
+    if (await trials.fails({ reschedules: { after, seed: ++seed } })) failures[block]!++;
+    else [open, passes] = [block, passes + 1];
   };
-  const blocks = Math.ceil(stepTimes.length / RESOLUTION);
-  if (await isDecided(0, SCHEDULES.confirmation)) return undefined;
-  // One passing schedule is proof, but a few failing ones can be chance, so the search may have to continue.
-  for (let open = 0; ; open++) {
-    open = await findBoundary(open, blocks, (block) => isDecided(block, SCHEDULES.search), open > 0);
-    if (open + 1 === blocks || (await isDecided(open + 1, SCHEDULES.confirmation)))
-      return Math.min(stepTimes.length, (open + 1) * RESOLUTION) - 1;
+  while (open < 0 && seed < SCHEDULES.start) await sample(0);
+  if (open < 0) return undefined;
+  while (open + 2 < failures.length) {
+    const byChance = failures.slice(0, open + 1).reduce((sum, count) => sum + count);
+    const odds = cumulativeOdds(failures.slice(open + 1), (byChance + 1) / (byChance + passes + 2));
+    const total = odds.at(-1)!;
+    if (odds[0]! >= CONFIDENCE * total && failures[open + 1]! >= SCHEDULES.confirmation) break;
+    const above = odds.findIndex((sum) => sum >= total / 2);
+    const isBelowNearer = above > 0 && odds[above - 1]! + odds[above]! > total;
+    await sample(open + 1 + above - Number(isBelowNearer));
   }
+  return Math.min(stepTimes.length, (open + 1) * RESOLUTION) - 1;
+}
+
+/** If a block is the decisive one, all failures before it were chance, each with the probability `chance`. */
+function cumulativeOdds(failures: readonly number[], chance: number): readonly number[] {
+  let [sum, odds] = [0, 1];
+  return failures.map((count) => {
+    sum += odds;
+    odds *= chance ** count;
+    return sum;
+  });
 }
 
 /**

@@ -14,18 +14,24 @@ export interface ExplainedSeed extends CauseResult {
   readonly shrunk?: ShrunkSeed | undefined;
 }
 
-/** Explains the first of the findings. */
-export async function explainSeed(
-  recording: SeedRecording,
-  options: SeedShrinkOptions & Pick<CauseOptions, 'isTimingOnly'>,
-): Promise<ExplainedSeed> {
-  const { findings, budget, signal, onProgress, isTimingOnly } = options;
+interface ExplainOptions extends SeedShrinkOptions, Pick<CauseOptions, 'isTimingOnly'> {
+  readonly maxShrinkingMs?: number;
+  /** A folder stores one cause. If set, it is not this one. */
+  readonly isSecondary?: boolean;
+}
+
+/** Explains the first of the findings, and saves the cause in the folder of the recording. */
+export async function explainSeed(recording: SeedRecording, options: ExplainOptions): Promise<ExplainedSeed> {
+  const { findings, budget, signal, onProgress, isTimingOnly, maxShrinkingMs = Infinity } = options;
   const deadline = performance.now() + budget;
   const { held, isShrunk } = recording.seed;
   const shrunk =
     held.length === 0 || isShrunk
       ? undefined
-      : await shrinkSeed(recording, { ...options, budget: budget * SHRINKING_SHARE });
+      : await shrinkSeed(recording, {
+          ...options,
+          budget: Math.min(maxShrinkingMs, budget * SHRINKING_SHARE),
+        });
   const holds = (shrunk?.held ?? held).map(({ hold }) => hold);
   let runs = shrunk?.runs ?? 0;
   const result = await findCause(recording, findings[0]!, {
@@ -35,7 +41,8 @@ export async function explainSeed(
     signal,
     onRun: () => onProgress?.(holds.length, ++runs),
   });
-  if (shrunk !== undefined && result.cause !== undefined) saveCause(shrunk.folder, result.cause);
+  if (result.cause !== undefined && options.isSecondary !== true)
+    for (const { folder } of shrunk ? [recording, shrunk] : [recording]) saveCause(folder, result.cause);
   return { shrunk, ...result };
 }
 

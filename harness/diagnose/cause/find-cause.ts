@@ -1,10 +1,10 @@
 /** Finds by experiment why a seed of `exec` or `go-test` fails: a timer that is too short, or a race. See README.md. */
 import type { HeldThread, Hold } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
-import { saveCause, type Cause, type RaceCause } from '../../store/cause.ts';
+import type { Cause, RaceCause } from '../../store/cause.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { findDecisiveStep, suspectOperations } from './decisive-step.ts';
-import { isBy } from './operations.ts';
+import { isBy, isLateEvent } from './operations.ts';
 import { explainSwap } from './race.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
 import { findTiming } from './timing.ts';
@@ -14,6 +14,8 @@ import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './tr
 const QUIET_TIMES = [0.4, 12] as const;
 /** How many holds are examined, and how many suspects of each kind. */
 const [MAX_HOLDS, MAX_SUSPECTS] = [4, 8];
+/** Holds that remain at more sites than this only keep the schedule as it was, and do not point to the race. */
+const MAX_TELLING_SITES = 32;
 /** The steps that are listed before a window, and those of the window around a decisive step. */
 const STEPS = { listed: 60, before: 40, after: 160 } as const;
 /** A thread may have to wait this long for its turn after its hold, in ms. */
@@ -32,7 +34,6 @@ export interface CauseResult {
   readonly error?: string;
 }
 
-/** Saves a cause in the folder of the recording. */
 export async function findCause(
   recording: SeedRecording,
   finding: Finding,
@@ -42,9 +43,7 @@ export async function findCause(
   const trials = new Trials(recording, finding, options.holds, options);
   try {
     // A program must not hang however late a thread is.
-    const result = await search(trials, { timing: !isHang(finding), races: options.isTimingOnly !== true });
-    if (result.cause !== undefined) saveCause(recording.folder, result.cause);
-    return result;
+    return await search(trials, { timing: !isHang(finding), races: options.isTimingOnly !== true });
   } catch (error) {
     if (error instanceof OutOfTimeError || options.signal.aborted) return { lack: 'unfinished' };
     // The failure itself must still be reported.
@@ -55,6 +54,8 @@ export async function findCause(
 const isHang = ({ checker, summary }: Finding): boolean =>
   checker === 'stall' || /all goroutines are asleep|test timed out after/.test(summary);
 
+const siteOf = ({ hold }: HeldThread): string => `${hold.binary} ${hold.at}`;
+
 async function search(
   trials: Trials,
   wanted: Readonly<Record<'timing' | 'races', boolean>>,
@@ -62,10 +63,11 @@ async function search(
   const failing = await trials.run({ listsSteps: true });
   const { held, stepTimes, outcome, threadCount } = failing;
   if (outcome !== 'failed' || threadCount < 2 || failing.hasManagedThreads) return {};
-  // A late event delays data instead of a thread, and its own description is the cause.
-  if (held.some(({ path }) => path === '')) return {};
-  if (held.length > 0) {
+  if (held.length > 0 && new Set(held.map(siteOf)).size <= MAX_TELLING_SITES) {
     const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
+    // A late event delays data instead of a thread. Unless it outlasts a timer, its own description is the cause.
+    if (held.every(isLateEvent))
+      return wanted.timing ? { cause: await findTiming(trials, failing, span) } : {};
     const cause =
       (wanted.timing ? await findTiming(trials, failing, span) : undefined) ??
       (wanted.races ? await findRaceAtHolds(trials, failing) : undefined);
@@ -84,7 +86,7 @@ async function search(
 type Lead = (quiet: number) => Promise<SwapSearch | undefined>;
 
 function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
-  const lastOfEachSite = new Map(failing.held.map((held) => [`${held.hold.binary} ${held.hold.at}`, held]));
+  const lastOfEachSite = new Map(failing.held.map((held) => [siteOf(held), held]));
   const holds = new Set([
     ...failing.held.slice(-1),
     ...[...lastOfEachSite.values()].reverse(),
@@ -93,7 +95,10 @@ function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCaus
   return firstRace(
     trials,
     failing,
-    [...holds].slice(0, MAX_HOLDS).map((held) => (quiet) => searchDuring(trials, held, quiet)),
+    [...holds]
+      .filter((held) => !isLateEvent(held))
+      .slice(0, MAX_HOLDS)
+      .map((held) => (quiet) => searchDuring(trials, held, quiet)),
   );
 }
 

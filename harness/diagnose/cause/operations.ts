@@ -3,6 +3,7 @@ import {
   shortName,
   type Actor,
   type CodePlace,
+  type HeldThread,
   type Operation,
   type SharedObject,
 } from '../../../tracer/index.ts';
@@ -12,6 +13,8 @@ const MAX_FRAMES = 8;
 
 export const actorKey = ({ pid, thread, goroutine }: Actor): string =>
   goroutine === undefined ? `${pid} ${thread}` : `${pid} g${goroutine}`;
+
+export const isLateEvent = ({ path }: HeldThread): boolean => path === '';
 
 export const isBy =
   (actor: Actor) =>

@@ -47,6 +47,8 @@ export async function explainSwap(
   if (pair === undefined) return undefined;
   const [early, late] = pair;
   const shared = conflictOf(early, late);
+  // Two unrelated operations then only decide when the timer starts, or how much of it is left.
+  if (shared === undefined && trials.dependsOnTimer) return undefined;
   const proof = await proveSwap(trials, swap, shared !== undefined);
   if (proof === undefined) return undefined;
 
@@ -87,9 +89,13 @@ export async function explainSwap(
       isSwapped && shared === undefined && operation.kind !== 'syscall' && operation.kind !== 'call';
     const [before] = isVague ? ownStack(places.get(next.get(operation) ?? operation)) : [];
     const object = operation.objects.find(({ key }) => key === shared?.key) ?? operation.objects[0];
+    // The first argument of a call need not be an object at all.
+    const isTelling =
+      operation.kind !== 'call' ||
+      log.some((other) => !isBy(operation.actor)(other) && conflictOf(operation, other));
     return {
       actor: actorName(operation.actor, isBy(early.actor)(operation) ? late.actor : early.actor),
-      action: actionOf(operation, place, object && nameOf(object)),
+      action: actionOf(operation, place, object && (isTelling || shared) ? nameOf(object) : undefined),
       stack,
       ...(before !== undefined && lineOf(before) !== lineOf(stack[0]) && { before }),
       isSwapped,

@@ -75,6 +75,13 @@ export function relatedOperations(
     const waiting = earlyAfter.slice(0, NEARBY).findLast(takenBefore);
     return found(waiting === undefined ? [] : [takenBefore(waiting), waiting]);
   }
+  // The end of a process only cuts a failure short. What matters is the state that was torn down before it.
+  if (late.call?.startsWith('exit_group') === true) {
+    const isTornDown = (write: Operation, read: Operation): boolean =>
+      write.kind === 'write' && read.kind === 'read' && write.step === lateBefore.at(-1)!.step;
+    const teardown = lastConflict(isTornDown);
+    if (teardown.length > 0) return found(teardown, conflictOf(teardown[0]!, teardown[1]!));
+  }
   const history = shared === undefined ? [] : historyOf(shared, early);
   if (history[0] !== undefined) return found(history);
   // What both sides write is more often a counter or a lock than the state that one of them relied on.

@@ -4,9 +4,15 @@
  * That a longer timer cures the failure is not enough, because a thread that wakes from a sleep can also run into a race.
  * A race needs the other thread at one place, so it disappears if that thread is delayed earlier instead.
  */
-import type { Actor, HeldThread, OrderWindow, TimerRecord } from '../../../tracer/index.ts';
+import {
+  lateEventText,
+  type Actor,
+  type HeldThread,
+  type OrderWindow,
+  type TimerRecord,
+} from '../../../tracer/index.ts';
 import type { Proof, TimingCause } from '../../store/cause.ts';
-import { actorKey, actorName, isBy, libraryCallOf, ownStack } from './operations.ts';
+import { actorKey, actorName, isBy, isLateEvent, libraryCallOf, ownStack } from './operations.ts';
 import { findBoundary } from '../shrink/boundary.ts';
 import { prove, type Trial, type TrialResult, type Trials } from './trials.ts';
 
@@ -43,7 +49,10 @@ export async function findTiming(
     const by = Math.ceil(heldTime + 2 * MARGIN_MS);
     const lengthened = { lengthens: { timer: timer.number, by } };
     if (await trials.fails(lengthened)) continue;
-    const late = await findLateActor(trials, failing, timer, heldTime);
+    const late =
+      failing.held.length > 0 && failing.held.every(isLateEvent)
+        ? await findLateEvent(trials, failing, timer, by)
+        : await findLateActor(trials, failing, timer, heldTime);
     if (late === undefined) continue;
     const { place } =
       (await trials.run({ timers: span, locates: { timer: timer.number } })).timers.find(
@@ -60,7 +69,7 @@ export async function findTiming(
         lengthened: duration + late.lengthenedBy,
         stack: ownStack(place),
       },
-      late: { actor: actorName(late.actor, actor), stack: late.stack },
+      late: { actor: late.event ?? actorName(late.actor, actor), stack: late.stack },
       proof: late.proof,
     };
   }
@@ -69,9 +78,26 @@ export async function findTiming(
 
 interface LateActor {
   readonly actor: Actor;
+  /** Set if data or a file call is late instead of a thread. */
+  readonly event?: string;
   readonly stack: TimingCause['late']['stack'];
   readonly proof: Proof;
   readonly lengthenedBy: number;
+}
+
+/** Returns the late event that `timer` did not wait for. */
+async function findLateEvent(
+  trials: Trials,
+  { held }: TrialResult,
+  timer: TimerRecord,
+  by: number,
+): Promise<LateActor | undefined> {
+  const late = held.findLast(
+    (one) => one.time <= deadlineOf(timer) && endOf(one) + MARGIN_MS >= deadlineOf(timer),
+  );
+  if (late === undefined) return undefined;
+  const proof = await proveTiming(trials, {}, Math.max(timer.time, late.time), { timer: timer.number, by });
+  return proof && { actor: timer.actor, event: lateEventText(late.hold), stack: [], proof, lengthenedBy: by };
 }
 
 /** Replaces the holds during `timer` by one pause, as early as possible, and returns its thread if the failure remains. */

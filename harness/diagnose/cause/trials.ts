@@ -15,11 +15,14 @@ export interface Trial extends OrderOptions {
 
 export interface TrialResult extends OrderRecord {
   readonly outcome: FindingOutcome;
+  /** The signatures of the recording's other findings that the run shows. */
+  readonly others: readonly string[];
   readonly isUnknown: boolean;
   readonly held: readonly HeldThread[];
 }
 
-type Tally = Readonly<Record<FindingOutcome, number>>;
+/** `others` has a signature once for each run that shows it. */
+type Tally = Readonly<Record<FindingOutcome, number>> & Pick<TrialResult, 'others'>;
 
 export interface TrialLimits {
   /** No run starts after this value of `performance.now()`. */
@@ -39,6 +42,7 @@ export class Trials {
   readonly #finding: Finding;
   readonly #holds: readonly Hold[];
   readonly #limits: TrialLimits;
+  #dependsOnTimer = false;
   readonly #results = new Map<string, TrialResult>();
 
   /** The seed must show `finding` with `holds`. */
@@ -53,6 +57,8 @@ export class Trials {
     const key = JSON.stringify(trial.reschedules?.seed === 0 ? { ...trial, reschedules: undefined } : trial);
     const result = this.#results.get(key) ?? (await this.#runOnce(trial));
     if (trial.listsFrom === undefined) this.#results.set(key, result);
+    this.#dependsOnTimer ||=
+      result.outcome !== 'failed' && trial.lengthens !== undefined && trial.window === undefined;
     return result;
   }
 
@@ -66,7 +72,16 @@ export class Trials {
       ? addBranch(listed, { at: reschedules.after + NANOSECOND, seed: reschedules.seed })
       : listed;
     const run = await this.#recording.reorder!(candidate, order, signal);
-    return { ...run, outcome: run.outcomeOf(this.#finding) };
+    const others = new Set(
+      this.#recording.findings.filter((other) => run.outcomeOf(other) === 'failed').map(signatureOf),
+    );
+    others.delete(this.signature);
+    return { ...run, others: [...others], outcome: run.outcomeOf(this.#finding) };
+  }
+
+  /** Whether the failure has disappeared in a run whose only change was a longer timer. */
+  get dependsOnTimer(): boolean {
+    return this.#dependsOnTimer;
   }
 
   async fails(trial: Trial): Promise<boolean> {
@@ -78,11 +93,12 @@ export class Trials {
    * undefined if one could not run to its end, because that would look like a cure.
    */
   async tally(trial: Trial, after: number, runs: number): Promise<Tally | undefined> {
-    const tally = { failed: 0, passed: 0, undecided: 0 };
+    const tally = { failed: 0, passed: 0, undecided: 0, others: new Array<string>() };
     for (let seed = 0; seed < runs; seed++) {
-      const { outcome, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
+      const { outcome, others, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
       if (isUnknown) return undefined;
       tally[outcome]++;
+      tally.others.push(...others);
     }
     return tally;
   }
@@ -93,13 +109,19 @@ export async function prove(
   needed: number,
   tallyOf: (hasChange: boolean) => Promise<Tally | undefined>,
 ): Promise<Proof | undefined> {
-  const { failed = 0, passed = 0, undecided = 0 } = (await tallyOf(false)) ?? {};
+  const { failed = 0, passed = 0, undecided = 0, others = [] } = (await tallyOf(false)) ?? {};
   const changed = failed < needed ? undefined : await tallyOf(true);
   if (changed === undefined || failed - changed.failed < needed) return undefined;
+  const count = (list: readonly string[], signature: string): number =>
+    list.filter((one) => one === signature).length;
+  const alsoRemoves = [...new Set(others)].filter(
+    (one) => count(others, one) - count(changed.others, one) >= needed,
+  );
   return {
     runs: failed + passed + undecided,
     failed,
     failedWithChange: changed.failed,
     failedOtherwise: changed.undecided,
+    ...(alsoRemoves.length > 0 && { alsoRemoves }),
   };
 }

@@ -2,11 +2,11 @@
 import { unwindDumps, type Comparison, type Dump } from '../../../tracer/index.ts';
 import { readStoredSeed } from '../../run/stored-seed.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
-import { explainSeed, type ExplainedSeed } from '../cause/explain-seed.ts';
+import { explainFindings, type ExplainedFindings } from '../cause/explain-findings.ts';
 import { openSeed } from '../recording/open-seed.ts';
 import type { SeedShrinkOptions } from '../shrink/seed-holds.ts';
 
-export interface ExaminedFailure extends ExplainedSeed {
+export interface ExaminedFailure extends ExplainedFindings {
   /**
    * `exactly`: a second run was identical. `finding`: it differed, but had the same findings. `no`: it lacked one.
    * `untested`: there was no second run.
@@ -20,6 +20,8 @@ export interface ExaminedFailure extends ExplainedSeed {
 
 export interface ExamineOptions extends Omit<SeedShrinkOptions, 'findings'> {
   readonly shrinks: boolean;
+  /** Those of the findings to explain. */
+  readonly signatures?: readonly string[] | undefined;
 }
 
 /** Undefined if the seed did not run again. */
@@ -44,7 +46,7 @@ export async function examineFailure(folder: string, options: ExamineOptions): P
       ...untested,
       repeats,
       ...(repeats !== 'exactly' && { comparison: run.comparison, changed: recording.changedInputs() }),
-      ...(isShrunk && (await explainSeed(recording, { ...options, findings }))),
+      ...(isShrunk && (await explainFindings(recording, options.signatures ?? [], options))),
     };
   } catch (error) {
     if (signal.aborted) return untested;

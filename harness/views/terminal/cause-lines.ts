@@ -41,7 +41,7 @@ function timingLines({ timer, late, proof }: TimingCause): string[] {
       `  ${timer.actor} sets the timer${timer.call === undefined ? '' : ` with ${timer.call}`}`,
       timer.stack,
     ),
-    ...placeLines(`  ${late.actor} is late`, late.stack),
+    ...(late.stack.length === 0 ? [] : placeLines(`  ${late.actor} is late`, late.stack)),
     proofLine(proof, 'with that delay', `if the timer lasts ${lengthened}`),
     'Wait for the event itself, or allow more time. With --allow-timing, such failures pass.',
   ];

@@ -55,7 +55,8 @@ export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): re
 }
 
 /** Returns the stacks, the holds and the cause. */
-export function seedDetailLines({ folder, held, isShrunk }: StoredSeed): readonly string[] {
+export function seedDetailLines({ folder, held, isShrunk, findings }: StoredSeed): readonly string[] {
+  const cause = readCause(folder);
   const shrunk = isShrunk ? held : shrunkHoldsOf(folder);
   const holds =
     shrunk === undefined
@@ -64,7 +65,10 @@ export function seedDetailLines({ folder, held, isShrunk }: StoredSeed): readonl
   return [
     ...readStackLines(folder),
     ...holds.map(printableLine),
-    ...causeLines({ cause: readCause(folder) }),
+    ...(cause !== undefined && findings.length > 1
+      ? [printableLine(`The cause of '${cause.signature}':`)]
+      : []),
+    ...causeLines({ cause }),
   ];
 }
 
@@ -95,11 +99,11 @@ export function failedSeedLines(
   { seed, status, output, holds }: CommandDetails,
   examined: ExaminedFailure,
   repeat: string,
-  { seeds, holdsFrom }: { readonly seeds?: number | undefined; readonly holdsFrom?: string },
+  { isSingleSeed, holdsFrom }: { readonly isSingleSeed?: boolean; readonly holdsFrom?: string },
 ): readonly string[] {
   const [folder, { dumps, shrunk, repeats }] = [dirname(output!), examined];
   // Only a single seed's holds have their functions and lines without shrinking.
-  const unshrunk = seeds === undefined ? holdLines(readHolds(folder)?.held ?? [], false) : [];
+  const unshrunk = isSingleSeed === true ? holdLines(readHolds(folder)?.held ?? [], false) : [];
   const canShrink = status === 'failed' && holds > 0 && shrunk?.isMinimal !== true && holdsFrom === undefined;
   const differs = repeats === 'no' || repeats === 'finding';
   return [

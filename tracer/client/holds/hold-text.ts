@@ -53,7 +53,7 @@ export function unmatchedText(setting: string, names: readonly string[] = []): s
   );
 }
 
-function lateEventText({ at, binary: name, node }: Hold): string {
+export function lateEventText({ at, binary: name, node }: Hold): string {
   if (at === 'file') return `\`${name}\`${node === undefined ? '' : ` of ${node}`}`;
   return `${at === 'split' ? 'the second part of ' : ''}the data ${node === undefined ? '' : `that ${node} `}sent on ${name}`;
 }
@@ -76,7 +76,9 @@ export function formatHoldLocation({ hold, path, location = {} }: HeldThread): s
 /** Returns `add (account.c:17)`, or as much as is known. */
 export function formatFrame({ address, ...location }: Omit<CodeFrame, 'isOwn'>): string {
   if (location.function === undefined) return address;
-  const name = shortName(location.function)
+  // The path of a Go package may end with its major version, and the compiler's shapes of generic types can fill a line.
+  const name = shortName(location.function.replace(/\/v\d+(?=\.)/, ''))
+    .replaceAll(/\[go\.shape\..*?\](?=\)?\.|$)/g, '[...]')
     .replace(/(.*)\.deferwrap\d+$/, 'a deferred call of $1')
     .replace(/(.*?)(?:::\{lambda\})+$/, 'a lambda of $1')
     .replace(/(.*?)(?:::\{\{closure\}\})+$/, 'a closure of $1');

@@ -65,7 +65,8 @@ export function shrinkStoredSeed(
       const result = await findCause(recording, finding, { holds, deadline, signal, onRun }).finally(
         status.clear,
       );
-      if (result.cause !== undefined) saveCause(shrunk.folder, result.cause);
+      if (result.cause !== undefined)
+        for (const { folder } of [recording, shrunk]) saveCause(folder, result.cause);
       makeFolder(options.out);
       updateLatestLink(resolve(options.out), shrunk.folder);
       const repeat = repeatCommandOf(recording, shrunk, options.out);

@@ -2,6 +2,8 @@
 import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { examplesOf, groupByCause, withCauses } from '../../../campaign/tests/shared-causes.ts';
+import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
+import { signatureOf } from '../../../judge/findings/finding.ts';
 import { withSelection } from '../../../run/command/command-engine.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import type { Selection } from '../../../run/runners/suite/suite.ts';
@@ -143,16 +145,24 @@ async function runAndReport(
   const failedSeeds = shown.map((run, index) => ({
     folder: dirname(run.output!),
     name: runName(run),
+    signatures: examples.filter(({ runs }) => runs[0] === run).map(({ finding }) => signatureOf(finding)),
+    steps: run.steps,
     shrinks: index < MAX_EXPLAINED_RUNS && !settings.isSingleSeed && options.shrink === true,
   }));
-  const examined = await examineFailures(failedSeeds, options.out, signal);
+  const examined = await examineFailures(failedSeeds, { out: options.out, searchMs: report.elapsed }, signal);
   const examinedOf = (run: SeedResult) => examined.get(dirname(run.output!))!;
-  const linesOf = (run: SeedResult) => failedSeedLines(run, examinedOf(run), rerunCommand(run), options);
+  const linesOf = (run: SeedResult, explanation?: ExplainedSeed) =>
+    failedSeedLines(run, { ...examinedOf(run), ...explanation }, rerunCommand(run), {
+      ...options,
+      ...settings,
+    });
   const causes =
     examples.length > 0
-      ? groupByCause(examples, (run) => examinedOf(run).cause)
-      : shown.map((run) => ({ name: undefined, findings: [], run }));
-  output.lines(settings.isSingleSeed ? shown.flatMap(linesOf) : causeListLines(causes, linesOf));
+      ? groupByCause(examples, examinedOf)
+      : shown.map((run) => ({ name: undefined, findings: [], run, explanation: {} }));
+  output.lines(
+    settings.isSingleSeed ? shown.flatMap((run) => linesOf(run)) : causeListLines(causes, linesOf),
+  );
   output.lines(report.tests!.holdNotes);
   const explained = { ...campaign, report: withCauses(report, examples, causes, rerunCommand) };
   campaign.saveReport(explained.report);

@@ -123,7 +123,11 @@ async function runAll(
       ? []
       : { folder: first!.folder!, name: `${test}, seed ${first!.seed}`, shrinks: options.shrink === true },
   );
-  const examined = await examineFailures(failedSeeds, options.out, signal);
+  const examined = await examineFailures(
+    failedSeeds,
+    { out: options.out, searchMs: campaign.report.elapsed },
+    signal,
+  );
   const fields = {
     engine: engine.name,
     tests,

@@ -20,12 +20,11 @@ export const runName = ({ seed, selection }: CommandDetails): string =>
 /** `explain` returns what the reruns of a run have shown. */
 export function causeListLines<Run extends CommandDetails>(
   causes: readonly SharedCause<Run>[],
-  explain: (run: Run) => readonly string[],
+  explain: (run: Run, explanation: SharedCause['explanation']) => readonly string[],
 ): readonly string[] {
-  const lines = causes.slice(0, MAX_LISTED).flatMap(({ name, findings, run }) => {
-    // The run's explanation is about one of its findings, and must not appear below another.
-    const owner = causes.find((other) => other.run === run && other.name !== undefined);
-    return [
+  const lines = causes
+    .slice(0, MAX_LISTED)
+    .flatMap(({ name, findings, run, explanation }) => [
       '',
       ...(name === undefined || findings.length === 1
         ? findingLines(findings, true)
@@ -37,9 +36,8 @@ export function causeListLines<Run extends CommandDetails>(
       ...(existsSync(run.output!) ? excerptOf(run.output!, findings[0], SHOWN_LINES) : []).map(
         (line) => `  ${chalk.dim('│')} ${elideMiddle(line.replaceAll('\t', '    '))}`,
       ),
-      ...(name === undefined && owner !== undefined ? [`output:        ${run.output}`] : explain(run)),
-    ];
-  });
+      ...explain(run, explanation),
+    ]);
   return [...lines, ...omissionLines(causes.length)];
 }
 

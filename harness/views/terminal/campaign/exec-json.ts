@@ -24,7 +24,7 @@ export function execJson(
     examined.get(dirname(output ?? ''));
   const failureJson = (run: SeedResult): object => {
     const { seed, status, reason, virtualMs, steps, hash, output, holds, holdsDropped } = run;
-    const { shrunk, cause, dumps = [] } = examinedOf(output) ?? {};
+    const { shrunk, cause, furtherCauses, dumps = [] } = examinedOf(output) ?? {};
     return {
       ...{ seed, status, reason, virtualMs, steps, hash, output, holds, holdsDropped },
       earlier: run.comparisonWithEarlier,
@@ -33,6 +33,7 @@ export function execJson(
       ...run.selection,
       shrunk,
       cause,
+      furtherCauses,
       stacks: dumps.length === 0 ? undefined : dumps,
     };
   };
