@@ -24,6 +24,7 @@ import { waitForRecordLock } from './locks.ts';
 const CLOSE_RANGE_UNSHARE = 2;
 const O_CLOEXEC = 0x80000;
 const EPOLL_CTL_DEL = 2;
+const [F_GETFD, F_SETFD] = [1, 2];
 const SIGNAL_REQUEST_COMMANDS: readonly number[] = [
   FCNTL.setOwner,
   FCNTL.setOwnerExtended,
@@ -171,10 +172,15 @@ function leaveEpollSets({ memory, descriptors }: Process, socket: Descriptor, nu
     const epoll = descriptors.get(Number(name));
     if (epoll?.isEpoll !== true) continue;
     const saved = sys.fcntl(number, FCNTL.duplicate, number + 1);
+    const flags = sys.fcntl(number, F_GETFD, 0);
     const set = epoll.fd === number ? saved : epoll.fd;
     sys.dup2(socket.fd, number);
     sys.epollCtl(set, EPOLL_CTL_DEL, number, null);
-    if (saved >= 0) sys.dup2(saved, number);
+    if (saved >= 0) {
+      sys.dup2(saved, number);
+      // Without its close-on-exec flag, the programs of later runs would inherit the tracer's descriptor.
+      sys.fcntl(number, F_SETFD, flags);
+    }
     sys.close(saved >= 0 ? saved : number);
   }
 }

@@ -1,7 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
@@ -118,6 +120,18 @@ describe.runIf(available)('faultline exec', () => {
         codes.push(exitCode);
       }
       expect(codes).toEqual([0, 2]);
+    },
+  );
+
+  test.runIf(isInstalled('cc'))(
+    'a seed inherits no descriptor after another has closed a socket with late data',
+    { tags: ['deep'] },
+    async () => {
+      execFileSync('cc', ['-o', 'late-close', join(import.meta.dirname, 'fixtures', 'late-close.c')], {
+        cwd: folder,
+      });
+      const { exitCode, stdout } = await exec('--seeds', '12', '--no-shrink', '--', './late-close');
+      expect(exitCode, stdout).toBe(0);
     },
   );
 
