@@ -55,7 +55,7 @@ export function whySuiteInconclusive(
   const nameOf = ({ only }: SearchedTest): string => only ?? 'the suite';
   const unfinished = rows.find(({ search }) => search === 'unfinished');
   if (unfinished !== undefined)
-    return `seed ${unfinished.unfinishedSeed} of ${nameOf(unfinished)} took far longer than its other runs, and may never end; --no-split lifts the limit of CPU time`;
+    return `seed ${unfinished.unfinishedSeed} of ${nameOf(unfinished)} did not end within its limit of CPU time; leave out a slow test with --skip, or lift the limit with --no-split`;
   const doubtful = rows.find(({ unknown, seeds }) => unknown > maxUnknown * seeds);
   if (doubtful !== undefined)
     return `${nameOf(doubtful)} was unknown in ${formatWithCommas(doubtful.unknown)} of ${plural(doubtful.seeds, 'seed')}`;

@@ -9,7 +9,12 @@ import { WHOLE_CAMPAIGN } from '../shards/shard.ts';
 import { SuiteStrategy } from './suite-strategy.ts';
 
 /** A test behaves as its name says. */
-const COSTS: Readonly<Record<string, number>> = { slow: 10_000, slow2: 10_000, hourly: 3_600_000 };
+const COSTS: Readonly<Record<string, number>> = {
+  slow: 10_000,
+  slow2: 10_000,
+  long: 300_000,
+  stress: Infinity,
+};
 const listed = (name: string): ListedTest => ({
   name,
   isQuiet: () => name.split('+').every((part) => part.startsWith('quiet')),
@@ -82,14 +87,14 @@ test('a file is divided into its tests only if it is not quiet', async () => {
   });
 });
 
-test('a suite with a test of an hour has a verdict from one whole run, after the seeds of the others', async () => {
-  const { cases, counts, problem } = await search(['hourly', 'busy', 'quiet'], { seeds: 10 });
-  expect([counts, problem]).toEqual([{ hourly: 0, busy: 10, quiet: 2, rest: 3, whole: 1 }, undefined]);
-  expect(cases.findIndex(({ limit }) => limit === undefined)).toBe(cases.length - 1);
+test('a suite with a test of five minutes has a verdict from one whole run, after the seeds of the others', async () => {
+  const { cases, counts, problem } = await search(['long', 'busy', 'quiet'], { seeds: 10 });
+  expect([counts, problem]).toEqual([{ long: 0, busy: 10, quiet: 2, rest: 3, whole: 1 }, undefined]);
+  expect(cases.findIndex(({ limit }) => limit!.isFinal)).toBe(cases.length - 1);
 });
 
 test('slow tests leave the others a good part of a short search, which still has a verdict', async () => {
-  const names = ['hourly', 'slow', 'busy', 'busy2', 'busy3', 'busy4'];
+  const names = ['long', 'slow', 'busy', 'busy2', 'busy3', 'busy4'];
   const { counts, problem } = await search(names, { seeds: Infinity, duration: 80_000 });
   expect([counts['slow'], counts['whole'], problem]).toEqual([1, 1, undefined]);
   expect(counts['busy']).toBeGreaterThan(80);
@@ -100,9 +105,10 @@ test('tests that are all slow get nearly every seed', async () => {
 });
 
 test.each([
-  ['endless', /^seed 3 of endless took far longer/],
+  ['endless', /^seed 3 of endless did not end/],
+  ['stress', /^seed 1 of the suite did not end/],
   ['unsupported', /^unsupported was unknown in 4 of 4 seeds/],
-])('a suite with an %s test has no verdict, although the others are searched', async (name, reason) => {
+])('a suite with the test "%s" has no verdict, although the others are searched', async (name, reason) => {
   const { counts, problem } = await search([name, 'busy']);
   expect([counts['busy'], problem]).toEqual([100, expect.stringMatching(reason)]);
 });
@@ -112,7 +118,7 @@ test('the whole suite gets every seed if a test cannot run alone', async () => {
 });
 
 test('a search without a number of seeds ends if nothing is left to run', async () => {
-  expect((await search(['hourly', 'quiet'], { seeds: Infinity })).counts['whole']).toBe(1);
+  expect((await search(['long', 'quiet'], { seeds: Infinity })).counts['whole']).toBe(1);
 });
 
 test('the cases are the same with any number of jobs', async () => {

@@ -14,6 +14,8 @@ import { seedsOfShard, type SeedRange, type TestStrategy } from './test-strategy
 
 /** A seed is given up after this many ms of CPU time, if its tests are known to need less. */
 const FINAL_LIMIT = 120_000;
+/** The limit for the last run of the whole command. Some stress tests would take hours under the tracer. */
+const WHOLE_LIMIT = 600_000;
 /** The limits are higher by this many times the expected cost. */
 const LIMIT_FACTOR = 3;
 /** The tests run together in one of this many rounds, or in each if too few run alone. */
@@ -84,8 +86,11 @@ export class SuiteStrategy implements TestStrategy {
   *closingCases(): Generator<TestCase, undefined> {
     const whole = this.#whole;
     if (!whole.isMeasured) {
-      this.#onNote('running the whole suite once to its end; --skip leaves out a slow test');
-      yield this.#caseOf(whole, whole.postponed!.seed, undefined);
+      this.#onNote(
+        `running the whole suite once, for up to about ${WHOLE_LIMIT / 60_000} CPU minutes; --skip leaves out a slow test`,
+      );
+      yield this.#caseOf(whole, whole.postponed!.seed, { cpuMs: WHOLE_LIMIT, isFinal: true });
+      if (whole.search === 'unfinished') return;
     }
     for (const budget of this.#all) {
       const { postponed, isMeasured } = budget;
