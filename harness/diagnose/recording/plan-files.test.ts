@@ -45,7 +45,7 @@ async function projectWithNode(script: string, host = 'lockstep') {
 }
 
 describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: ['deep'] }, () => {
-  test('is confirmed, replayed, traced and shrunk from the recorded state, and only its first run changes them', async () => {
+  test('is confirmed, replayed and diagnosed from the recorded state, and only its first run changes them', async () => {
     const { project, snapshot, run } = await projectWithNode(ONE_TIME_NODE);
     expect(await run()).toMatch(/running the seed again[^]*SIGSEGV[^]*^to reproduce: /m);
     expect(readFileSync(join(project.folder, 'mine/log'), 'utf8')).toBe('1\nstarted\n');
@@ -54,11 +54,13 @@ describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: [
     expect((await project.faultline('replay')).all).toMatch(/^identical/m);
     for (const command of [
       ['trace', '--syscalls'],
+      ['debug', '--core', 'server.core'],
       ['shrink', '--budget', '1s'],
     ]) {
       const { exitCode, all } = await project.faultline(...command);
       expect(exitCode, all).toBe(0);
     }
+    expect((await project.faultline('why', '--budget', '1s')).all).toContain('SIGSEGV');
     expect(snapshot()).toBe(before);
   });
 
