@@ -96,8 +96,8 @@ test('a suite with a test of five minutes has a verdict from one whole run, afte
 test('slow tests leave the others a good part of a short search, which still has a verdict', async () => {
   const names = ['long', 'slow', 'busy', 'busy2', 'busy3', 'busy4'];
   const { counts, problem } = await search(names, { seeds: Infinity, duration: 80_000 });
-  expect([counts['slow'], counts['whole'], problem]).toEqual([1, 1, undefined]);
-  expect(counts['busy']).toBeGreaterThan(80);
+  expect([counts['slow'], counts['whole'], problem]).toEqual([2, 1, undefined]);
+  expect(counts['busy']).toBeGreaterThan(60);
 });
 
 test('tests that are all slow get nearly every seed', async () => {

@@ -98,8 +98,9 @@ export class TestBudget {
   /** Every how many rounds the test runs, if it may cost `share` in each. Infinite while it gets no seeds. */
   interval(share: number): number {
     const { search, chosen } = this;
-    // An attempt is paid for in advance, so that it cannot stall the other tests.
-    if (!this.isMeasured) return Math.ceil(this.limit / share);
+    // An attempt is paid for in advance, so that it cannot stall the other tests. The second comes sooner, because
+    // many tests need only a little more than the first limit.
+    if (!this.isMeasured) return Math.ceil((this.#cuts === 1 ? LIMITS[0] / 2 : this.limit) / share);
     if (search === 'unfinished' || search === 'needs others') return Infinity;
     if (!this.isIndependent) return chosen < FRUITLESS_SEEDS ? 1 : Infinity;
     if (this.test !== undefined && !this.#isActive && chosen >= QUIET_SEEDS) return Infinity;
