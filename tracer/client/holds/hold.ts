@@ -45,7 +45,7 @@ export interface HeldThread extends ThreadName {
   readonly meanwhile: readonly ThreadName[];
 }
 
-export interface HoldRecord {
+interface HoldRecord {
   /** What the seed drew, such as `dense, memory sites, up to 10 ms`. */
   readonly policy: string;
   readonly held: readonly HeldThread[];

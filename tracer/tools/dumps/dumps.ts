@@ -110,7 +110,9 @@ export class Dumps implements Observer {
   /** Takes the first process of each node, then the second, and so on. */
   #dumpAllProcesses(reason: DumpReason): void {
     const all = [...this.#world.threads.processes.values()].filter((process) => this.#isUnderTest(process));
-    const programProcesses = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
+    const programProcesses = all.filter(
+      (process) => !isLauncher(executableOf(process.memory.tid)) && !this.#world.jvms.runsOnlyTools(process),
+    );
     const processes = programProcesses.length > 0 ? programProcesses : all;
     const rank = (process: Process): number =>
       processes.filter(({ group }) => group === process.group).indexOf(process);

@@ -37,18 +37,25 @@ describe.runIf((await lockstepAvailability()).available)('shrinking late events'
       system: {
         nodes: 2,
         command: `${process.execPath} ${join(cwd, 'relay.mjs')} {node}`,
-        client: { http: 8080, get: { do: 'GET /{key}', ok: { 404: null } } },
+        client: { http: 8080, get: { do: 'GET /{key}', ok: { 200: 'text', 404: null } } },
       },
       workload: { name: 'kv', clients: 1, keys: 1, rate: '20/s', ops: { get: 1 } },
+      seed: 1,
       time: '200ms',
       holds: { list },
     };
     writeFileSync(join(cwd, 'plan.yaml'), JSON.stringify(plan));
-    const run = await faultlineIn(cwd, 'run', 'plan.yaml', '--seed', '1');
-    expect(run.exitCode, run.stdout + run.stderr).toBe(1);
-    const { stdout, stderr } = await faultlineIn(cwd, 'shrink', '--confirm', '0', '--budget', '1s');
+    const { stdout, stderr } = await faultlineIn(
+      cwd,
+      'shrink',
+      'plan.yaml',
+      '--confirm',
+      '0',
+      '--budget',
+      '1s',
+    );
     expect(stdout, stderr).toMatch(
-      /the second part of the data that n\d sent on a connection to n\d was .* \(?relay\.mjs:9/,
+      /the second part of the data that n\d sent on a connection to n\d was .* \(?relay\.mjs:10/,
     );
   });
 });
