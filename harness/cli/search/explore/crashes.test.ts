@@ -31,6 +31,8 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
     ['abort', 'netns', 1, ['nodes: crash: killed by SIGABRT']],
     ['read-only', 'lockstep', 1, ['recovery: writes stuck']],
     ['deadlock', 'lockstep', 1, ['recovery: stuck']],
+    ['no-reads, read-only', 'lockstep', 1, ['recovery: stuck']],
+    ['no-reads', 'lockstep', 2, []],
     ['read-only', 'netns', 2, []],
     ['io-uring', 'lockstep', 2, []],
     ['handled, slow', 'lockstep', 0, []],

@@ -63,10 +63,14 @@ export async function runFinalOperations(
     untilAborted(runFinalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
   if (signal.aborted || unanswered.length > 0) {
     // One successful write shows that the system answers, and so that its data is unreadable.
-    const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
+    // A read that has never succeeded may be a mistake of the client, so a write that has succeeded before decides.
+    const isOpen = !areReadsStuck && isDecided();
+    const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(isOpen ? limit : 0);
+    const isWritten = probe?.completion.type === 'ok';
+    const isStuck = areReadsStuck || (isOpen && probe !== undefined && !isWritten && isDecided());
     return {
-      write: probe?.completion.type === 'ok' ? finalWriteEntry(probe) : undefined,
-      stuckEntry: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
+      write: isWritten ? finalWriteEntry(probe) : undefined,
+      stuckEntry: isStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
   const members = (): readonly Member[] =>
