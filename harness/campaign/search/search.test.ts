@@ -414,12 +414,12 @@ describe('step limits', () => {
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: OutcomeOverrides = { virtual: 12_000, observed: { steps: 9e6 } };
     const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
-    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, ...Array<number>(5).fill(200_000)]);
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([150_000, ...Array<number>(5).fill(200_000)]);
   });
 
   test('if the first seed ends early at its limit on scheduler steps, explore gives the next seed four times as many', () => {
-    const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 500_000 } }));
-    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([500_000, 2_000_000]);
+    const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 150_000 } }));
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([150_000, 600_000]);
   });
 
   test("explore keeps the plan's own limit on scheduler steps", () => {

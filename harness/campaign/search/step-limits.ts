@@ -9,7 +9,7 @@ const STEP_LIMIT_MULTIPLIER = 4;
 /** A run below this many steps costs a few seconds, so ending it early would save little. */
 const MIN_STEP_LIMIT = 100_000;
 /** The limit of a seed without similar earlier ones. If it is too low for the program, the next limit is higher. */
-const INITIAL_STEP_LIMIT = 500_000;
+const INITIAL_LIMIT = { perMs: 10, min: 150_000, max: 500_000 } as const;
 const MAX_SAMPLES = 25;
 
 export class StepLimits {
@@ -32,13 +32,18 @@ export class StepLimits {
     const { space, plan } = candidate;
     if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
     const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
-    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: INITIAL_STEP_LIMIT } };
+    if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: initialLimit(plan.time) } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
     // A short seed needs as many steps to start as any other.
     const time = space.isTimeFree === true ? Math.max(plan.time, space.base.time) : plan.time;
     const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
+}
+
+function initialLimit(time: number): number {
+  const { perMs, min, max } = INITIAL_LIMIT;
+  return Math.min(max, Math.max(min, roundToThreeDigits(perMs * time)));
 }
 
 function configurationKey({ space: { variants = [] }, plan }: Candidate): string {
