@@ -2,7 +2,7 @@
  * Lists the timeouts and sleeps of programs, and makes one of them longer. They are the timed waits of threads, except in
  * Go, whose scheduler waits on behalf of the goroutines. There they are the calls that set a timer.
  */
-import type { CodePlace, OrderOptions, TimerRecord } from '../../client/order/protocol.ts';
+import type { Actor, CodePlace, OrderOptions, TimerRecord } from '../../client/order/protocol.ts';
 import { splitWords, syscallNumber } from '../../client/syscall-names.ts';
 import type { ObservedStep, Observer } from '../../schedule/observer.ts';
 import { MAX_DEADLINE, MILLISECOND } from '../../world/clock.ts';
@@ -21,6 +21,13 @@ const TIMED_CALLS = new Set(
   ),
 );
 const MAX_LISTED_TIMERS = 10_000;
+/** Two timers of one actor that end within this many ms of each other are for the same deadline. */
+const SAME_DEADLINE_MS = 0.05;
+
+type Timeout = Pick<TimerRecord, 'actor' | 'time' | 'duration'>;
+
+const isSameActor = (one: Actor, other: Actor): boolean =>
+  one.pid === other.pid && (one.goroutine ?? one.thread) === (other.goroutine ?? other.thread);
 
 export class TimerLog implements Probe, Observer {
   readonly #world: World;
@@ -30,6 +37,7 @@ export class TimerLog implements Probe, Observer {
   readonly #waits = new WeakMap<Thread, TimerRecord>();
   readonly #armedSpaces = new WeakSet<AddressSpace>();
   #count = 0;
+  #lengthened: Timeout | undefined;
 
   constructor(world: World, options: OrderOptions, places: Places) {
     [this.#world, this.#options, this.#places] = [world, options, places];
@@ -46,8 +54,9 @@ export class TimerLog implements Probe, Observer {
   onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
     const register = goFunctionsOf(file).timers.get(site)!;
     const duration = thread.register(register);
-    if (duration <= 0 || duration > MAX_DEADLINE) return true;
-    thread.setRegister(register, duration + this.#extensionOf(this.#add(thread, space, duration)));
+    if (duration === 0 || Math.abs(duration) > MAX_DEADLINE) return true;
+    const timer = duration > 0 ? this.#add(thread, space, duration) : this.#describe(thread, space, duration);
+    thread.setRegister(register, duration + this.#extensionOf(timer));
     thread.storeRegisters();
     return true;
   }
@@ -79,18 +88,29 @@ export class TimerLog implements Probe, Observer {
       .map((timer) => ({ ...timer, place: places.get(timer) }));
   }
 
+  #describe(thread: Thread, space: AddressSpace, ns: number): Timeout {
+    const time = this.#world.clock.now / MILLISECOND;
+    return { actor: actorOf(thread, space), time, duration: ns / MILLISECOND };
+  }
+
   #add(thread: Thread, space: AddressSpace, ns: number): TimerRecord {
-    const { timers: span, locates } = this.#options;
-    const [time, duration] = [this.#world.clock.now / MILLISECOND, ns / MILLISECOND];
-    const timer = { number: this.#count++, actor: actorOf(thread, space), time, duration };
+    const { timers: span, locates, lengthens } = this.#options;
+    const timer = { ...this.#describe(thread, space, ns), number: this.#count++ };
+    const { time, duration } = timer;
+    if (lengthens?.timer === timer.number) this.#lengthened = timer;
     const isPending = span !== undefined && time <= span.until && time + duration >= span.from;
     if (isPending && this.#timers.size < MAX_LISTED_TIMERS) this.#timers.add(timer);
     if (locates?.timer === timer.number) this.#places.take(timer, thread, thread.position !== 'elsewhere');
     return timer;
   }
 
-  #extensionOf({ number }: TimerRecord): number {
-    const { lengthens } = this.#options;
-    return lengthens?.timer === number ? Math.round(lengthens.by * MILLISECOND) : 0;
+  /** A loop may set a new timer for its deadline after each wake-up, and all of them must move together. */
+  #extensionOf({ actor, time, duration }: Timeout): number {
+    const first = this.#lengthened;
+    const isSame =
+      first !== undefined &&
+      isSameActor(first.actor, actor) &&
+      Math.abs(first.time + first.duration - time - duration) <= SAME_DEADLINE_MS;
+    return isSame ? Math.round(this.#options.lengthens!.by * MILLISECOND) : 0;
   }
 }
