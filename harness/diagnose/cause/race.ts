@@ -70,14 +70,13 @@ export async function explainSwap(
     (pattern: RegExp) =>
     (operation: Operation): boolean =>
       pattern.test(libraryCallOf(places.get(operation)) ?? '');
-  if (pair.some(calls(TIMER_FUNCTION)) || !pair.some((one) => isOwn(one) || one.kind === 'syscall'))
-    return undefined;
+  const isNamed = (operation: Operation): boolean => isOwn(operation) || operation.kind === 'syscall';
+  if (pair.some(calls(TIMER_FUNCTION)) || !pair.some(isNamed)) return undefined;
+  // If the other order fails too, a bystander has only decided which test is hit.
+  if (shared === undefined && proof.failedOtherwise === proof.runs && !pair.every(isNamed)) return undefined;
   const isLock = pair.every(calls(LOCKING_FUNCTION));
   const { data, operations } = isLock ? withLock : withoutLock;
-  const isShown =
-    isLock && data === undefined
-      ? calls(LOCKING_FUNCTION)
-      : (one: Operation) => isOwn(one) || one.kind === 'syscall';
+  const isShown = isLock && data === undefined ? calls(LOCKING_FUNCTION) : isNamed;
   const chosen = new Set([...pair, ...operations.filter(isShown)]);
   const nameOf = (object: SharedObject): string => objectName(object, places);
 
