@@ -20,6 +20,7 @@ export async function confirmInRealTime(
   times: number,
   catalogue: Catalogue,
   signal: AbortSignal,
+  onStart?: () => void,
 ): Promise<RealTimeConfirmation | undefined> {
   const host = selectTrialRunner(plan).isDeterministic
     ? defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)
@@ -28,6 +29,7 @@ export async function confirmInRealTime(
   if (real === undefined || selectTrialRunner(real).isDeterministic) return undefined;
   let [runs, reproducedCount] = [0, 0];
   while (runs < times && !signal.aborted) {
+    if (runs === 0) onStart?.();
     const run = await selectTrialRunner(real).run(real, {
       signal,
       replaySettings: { rerun: { of: undefined } },

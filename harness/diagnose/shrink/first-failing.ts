@@ -1,7 +1,7 @@
 /** Shrinks a plan on the first host on which it fails, and records the result. */
 import { plural } from '../../../platform/text/text.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
-import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
+import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import type { Catalogue, Plan } from '../../plan/index.ts';
@@ -61,14 +61,13 @@ export async function shrinkFirstFailing(
       write(
         'the result is not run in real time, because its programs change files outside their data folders',
       );
-    else if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
-      write(`running the result ${plural(confirmations, 'time')} in real time …`);
     const recorded = await recordShrunkRun(shrunk, {
       resultsFolder: out,
       reproduce,
       signal,
       catalogue,
       confirmations: isUnsafe ? 0 : confirmations,
+      onConfirming: () => write(`running the result ${plural(confirmations, 'time')} in real time …`),
     });
     if (original !== undefined) addShrunkRun(original, recorded.folder);
     return { ...recorded, plan: shrunk.smallestRun.plan };

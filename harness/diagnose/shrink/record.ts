@@ -24,6 +24,8 @@ export interface RecordOptions {
   readonly catalogue: Catalogue;
   /** Number of real-time runs of a program's shrunk plan. */
   readonly confirmations: number;
+  /** Called before the first of them. Not called if no real-time host can inject the plan's faults. */
+  readonly onConfirming?: () => void;
   /** Returns the commands that repeat the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }
@@ -39,7 +41,13 @@ export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptio
     return rerunAndRecord(shrunk, options, signal);
   const folder = new RunFolder(recording.folder);
   updateLatestLink(resolve(resultsFolder), folder.path);
-  const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
+  const confirmation = await confirmInRealTime(
+    shrunk,
+    confirmations,
+    catalogue,
+    signal,
+    options.onConfirming,
+  );
   const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
   return { ...recording, report };

@@ -29,7 +29,7 @@ test('a host that lacks only a device is usable without the faults that need it'
   expect(
     summarizeAbilities(machineWith({ 'host netns': { state: 'poor', isUsable: true, limits } })),
   ).toMatchObject({
-    cannot: ['inject disk and flip in real time'],
+    cannot: ['inject disk and flip on host netns'],
     advice: { change: 'open the device' },
   });
 });

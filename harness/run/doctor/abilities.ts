@@ -31,7 +31,7 @@ export function summarizeAbilities(findings: readonly Diagnostic[]): Abilities {
     ? [
         ability('test programs in real time, on host netns', 'host netns'),
         ...(netns?.limits ?? []).map(({ faults, hint }) => ({
-          action: `inject ${formatList(faults)} in real time`,
+          action: `inject ${formatList(faults)} on host netns`,
           works: false,
           change: hint,
         })),

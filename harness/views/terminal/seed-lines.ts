@@ -54,7 +54,7 @@ export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): re
   ];
 }
 
-/** Returns the stacks, the holds and the cause. */
+/** Returns the cause, the stacks and the holds. */
 export function seedDetailLines({ folder, held, isShrunk, findings }: StoredSeed): readonly string[] {
   const cause = readCause(folder);
   const shrunk = isShrunk ? held : shrunkHoldsOf(folder);
@@ -63,12 +63,12 @@ export function seedDetailLines({ folder, held, isShrunk, findings }: StoredSeed
       ? holdLines(held, false)
       : [`${plural(shrunk.length, 'hold')} remained after shrinking`, ...holdLines(shrunk, false).slice(1)];
   return [
-    ...readStackLines(folder),
-    ...holds.map(printableLine),
     ...(cause !== undefined && findings.length > 1
       ? [printableLine(`The cause of '${cause.signature}':`)]
       : []),
     ...causeLines({ cause }),
+    ...readStackLines(folder),
+    ...holds.map(printableLine),
   ];
 }
 

@@ -103,9 +103,10 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
     ...schedule.flatMap(({ at, until, on, effect }) => [
       {
         at,
-        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : `, delayed until ${momentText(on)}`}`,
+        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : ` for ${formatDuration(until - at)}, waiting for its moment: ${momentText(on)}`}`,
       },
-      { at: until, text: `▲ ${effect.fault} ${effect.about} over` },
+      // A fault that waits for a moment has no fixed end.
+      ...(on === undefined ? [{ at: until, text: `▲ ${effect.fault} ${effect.about} over` }] : []),
     ]),
   ].sort((a, b) => a.at - b.at);
   const width = Math.max(0, ...happenings.map(({ at }) => formatDuration(at).length));

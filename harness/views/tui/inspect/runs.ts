@@ -34,7 +34,8 @@ export interface RunSummary {
   readonly expect: 'valid' | 'invalid';
   readonly met: boolean;
   readonly interrupted: boolean;
-  readonly ops: number;
+  /** Absent for a seed of a test, which has no history. */
+  readonly ops?: number;
   /** The name of the failure pattern, such as "stale read", if one was recognized. */
   readonly pattern: string | null;
 }
@@ -118,7 +119,6 @@ function readSeedState(path: string): RunState {
         seed,
         host: madeBy,
         started: recordedAt.toISOString(),
-        ops: 0,
         pattern: findings[0]?.summary ?? null,
       },
     };

@@ -150,7 +150,7 @@ export class RunsPane implements Pane {
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
-      numberCell(formatWithCommas(ops), OPS_WIDTH),
+      numberCell(ops === undefined ? '' : formatWithCommas(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
