@@ -34,8 +34,7 @@ export interface RunSummary {
   readonly expect: 'valid' | 'invalid';
   readonly met: boolean;
   readonly interrupted: boolean;
-  /** Absent for a seed of a test, which has no history. */
-  readonly ops?: number;
+  readonly ops: number;
   /** The name of the failure pattern, such as "stale read", if one was recognized. */
   readonly pattern: string | null;
 }
@@ -119,6 +118,7 @@ function readSeedState(path: string): RunState {
         seed,
         host: madeBy,
         started: recordedAt.toISOString(),
+        ops: 0,
         pattern: findings[0]?.summary ?? null,
       },
     };

@@ -10,6 +10,7 @@ import { Cursor } from '../cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { readRunState, type RunLocation, type RunState } from '../runs.ts';
 import { expectationSpan, verdictSpan } from '../words.ts';
+import { isSeedFolder } from '../../../../store/seed-folders.ts';
 
 const YIELD_INTERVAL_MS = 8;
 
@@ -150,7 +151,7 @@ export class RunsPane implements Pane {
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
-      numberCell(ops === undefined ? '' : formatWithCommas(ops), OPS_WIDTH),
+      numberCell(isSeedFolder(runLocation.path) ? '' : formatWithCommas(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
