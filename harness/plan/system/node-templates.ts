@@ -12,6 +12,7 @@ export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
   readonly values?: TemplateVars;
 }
 
+type NodeList = NonNullable<ProgramFields['lists']>[string];
 type TextsByName = { readonly [name: string]: string };
 
 export function expandCommand(
@@ -31,7 +32,16 @@ export function expandWords(
   templates: TemplateFields,
 ): readonly string[] {
   const fillings = templateVarsFor(node, templates);
-  return words.map((word) => expandTemplate(word, fillings));
+  const lists = Object.entries(templates.lists ?? {});
+  return words.flatMap((word) => {
+    const list = lists.find(([name, { split }]) => split === true && word === `{${name}}`)?.[1];
+    if (list === undefined) return expandTemplate(word, fillings);
+    // The template is split before it is expanded, because a path may contain spaces.
+    const parts = list.each.trim().split(/\s+/);
+    return varsOfMembers(node, list, templates.folder).flatMap((vars) =>
+      parts.map((part) => expandTemplate(part, vars)),
+    );
+  });
 }
 
 export function expandTexts(
@@ -50,23 +60,37 @@ export function templateVarsFor(
   { lists = {}, folder, values }: TemplateFields,
 ): TemplateVars {
   if (node === undefined) return { ...values };
+  const expanded = Object.entries(lists).map(([name, list]) => [
+    name,
+    varsOfMembers(node, list, folder)
+      .map((vars) => expandTemplate(list.each, vars))
+      .join(list.join),
+  ]);
+  const own = { ...varsOf(node, node.id, folder), ip: node.address };
+  return { ...own, ...(Object.fromEntries(expanded) as TemplateVars), ...values };
+}
+
+function varsOfMembers(
+  node: ProgramNode,
+  { of, self = of !== 'others' }: NodeList,
+  folder: string,
+): readonly TemplateVars[] {
+  const members = Object.entries(node.kinds ?? {}).find(([kind]) => kind === of)?.[1] ?? node.nodes;
+  return members.filter((id) => self || id !== node.id).map((id) => varsOf(node, id, folder));
+}
+
+/** Returns the placeholders of the node `id`, as `node` sees it. */
+function varsOf(node: ProgramNode, id: NodeId, folder: string): TemplateVars {
   const kinds = Object.entries(node.kinds ?? {});
-  const varsOf = (id: NodeId): TemplateVars => {
-    const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
-    return {
-      node: id,
-      number: String(node.nodes.indexOf(id) + 1),
-      kind,
-      index: String(peers.indexOf(id) + 1),
-      host: node.at(id, 0).replace(/:0$/, ''),
-      ip: node.addressOf(id),
-    };
+  const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];
+  return {
+    node: id,
+    number: String(node.nodes.indexOf(id) + 1),
+    kind,
+    index: String(peers.indexOf(id) + 1),
+    host: node.at(id, 0).replace(/:0$/, ''),
+    ip: node.addressOf(id),
+    data: node.data,
+    folder,
   };
-  const nodeVars = { ...varsOf(node.id), ip: node.address, data: node.data, folder };
-  const expanded = Object.entries(lists).map(([name, { of, self = of !== 'others', each, join }]) => {
-    const members = kinds.find(([kind]) => kind === of)?.[1] ?? node.nodes;
-    const listed = members.filter((id) => self || id !== node.id);
-    return [name, listed.map((id) => expandTemplate(each, { ...nodeVars, ...varsOf(id) })).join(join)];
-  });
-  return { ...nodeVars, ...(Object.fromEntries(expanded) as TemplateVars), ...values };
 }

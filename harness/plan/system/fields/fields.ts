@@ -203,6 +203,10 @@ const nodeListSchema = strictObjectSchema({
     .describe('With `false`, the list of a kind omits the node being started.'),
   each: nonEmptyStringSchema('a string such as {node}={host}:8080').describe('Template for one node.'),
   join: z.string({ error: 'a string' }).prefault(',').describe('Separator between nodes.'),
+  split: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('Makes each word of each node a separate argument, where the placeholder is a whole argument.'),
 });
 
 const LOWERCASE_NAME_ERROR_TEXT = 'a name made of lowercase letters, digits and "-"';
