@@ -38,14 +38,14 @@ export function unwrapTag(json: Json | undefined, tag: string): Json | undefined
   return isObject(json) && Object.keys(json).length === 1 ? json[tag] : undefined;
 }
 
-/** A step of a path: a name, `*`, or a condition such as `[name=n1]`, whose value may contain dots. */
+/** A step of a path: a name that may contain one `*`, or a condition such as `[name=n1]`, whose value may contain dots. */
 const PATH_STEP = /\[[^\]=]+=[^\]]*\]|\[(\d+|\*)\]|[^.[]+|\[/g;
 const PATH_CONDITION = /^\[([^\]=]+)=([^\]]*)\]$/;
 
 /**
  * Returns the value at a path such as `raft.peers[0].match`. A key may itself contain dots, as in `{ "raft.state": … }`.
  * `peers[id=3].match` continues with the first member whose `id` is 3. `peers.*.match` returns a list with the value of
- * each member that has one, and undefined if there are members but none has.
+ * each member that has one, and undefined if there are members but none has. `peers.s-*.match` does so for keys that start with `s-`.
  */
 export function valueAt(json: Json | undefined, path: string): Json | undefined {
   const direct = descend(json, [path]);
@@ -53,6 +53,11 @@ export function valueAt(json: Json | undefined, path: string): Json | undefined 
   const steps = [...path.replace(/^\$?\./, '').matchAll(PATH_STEP)].map(([step, index]) => index ?? step);
   return descend(json, steps);
 }
+
+const isWildcard = (step: string): boolean => /^[^[*]*\*[^*]*$/.test(step);
+
+const hasEnds = (key: string, prefix: string, suffix: string): boolean =>
+  key.startsWith(prefix) && key.slice(prefix.length).endsWith(suffix);
 
 function descend(at: Json | undefined, steps: readonly string[]): Json | undefined {
   const [step, ...rest] = steps;
@@ -65,10 +70,13 @@ function descend(at: Json | undefined, steps: readonly string[]): Json | undefin
     if (value !== undefined) return value;
   }
   const members = Object.values(at) as readonly Json[];
-  if (step === '*') {
-    const found = members.map((member) => descend(member, rest)).filter((value) => value !== undefined);
+  if (isWildcard(step)) {
+    const [prefix = '', suffix = ''] = step.split('*');
+    const keys = Object.keys(at);
+    const matching = members.filter((_, index) => hasEnds(keys[index]!, prefix, suffix));
+    const found = matching.map((member) => descend(member, rest)).filter((value) => value !== undefined);
     if (found.length === 0 && members.length > 0) return undefined;
-    return rest.includes('*') ? found.flatMap((value) => value) : found;
+    return rest.some(isWildcard) ? found.flatMap((value) => value) : found;
   }
   const [, field, expected] = PATH_CONDITION.exec(step) ?? [];
   if (field === undefined) return undefined;

@@ -61,7 +61,8 @@ export class LeaderHasCommittedEntries extends SteadyRule {
   readonly #nodes = new Set<string>();
 
   protected appliesTo(observation: Observation): boolean {
-    return observation.status.commit !== undefined || this.leads(observation);
+    const { commit, logEnd } = observation.status;
+    return commit !== undefined || (logEnd !== undefined && this.leads(observation));
   }
 
   protected check({ now }: Step): Broken | undefined {

@@ -27,6 +27,7 @@ test.each<[string, StatusFields, object]>([
     { ...leaderStatus, term: 7 },
   ],
   ['{"x9":{"s":"Primary","t":3},"up":1}', { role: '*.s', term: '*.t' }, { ...leaderStatus, term: 3 }],
+  ['{"C-x":{"s":"Backup"},"S-y":{"s":"Primary"}}', { role: 'S-*.s' }, leaderStatus],
   ['[{"s":"Primary","t":3},{"s":"Primary","t":4}]', { role: '*.s', term: '*.t' }, leaderStatus],
   ['[{"n":"n10","s":"Backup"},{"n":"n1","s":"Primary"}]', { role: '[n={node}].s' }, leaderStatus],
   ['{"raft.state":"Backup"}', { role: 'raft.state' }, { role: 'backup', leader: null }],

@@ -123,7 +123,9 @@ export class NodeSteps {
     const shown = new Set<string>();
     for (;;) {
       try {
-        return (await this.#send(step, node, receiver, this.#valuesOf(node), env, runOn)).taken;
+        const { taken } = await this.#send(step, node, receiver, this.#valuesOf(node), env, runOn);
+        if (shown.size > 0) env.notify?.(`${name} has now succeeded ${place}`);
+        return taken;
       } catch (error) {
         const reason = elideMiddle(fullReason(error), MAX_REASON_LENGTH.prepare);
         if (env.now() > deadline)

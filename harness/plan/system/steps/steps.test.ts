@@ -188,6 +188,7 @@ test('a step of `prepare` that fails is shown before it is retried, with the who
   await steps.prepare(describedEnv(notices, port), runLocally);
   expect(notices).toEqual([
     `\`prepare\` failed on n1, and is retried for up to 30 s: PUT :1/b on n1: status 400: ${page}`,
+    '`prepare` has now succeeded on n1',
   ]);
 });
 
