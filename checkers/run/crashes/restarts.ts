@@ -23,7 +23,7 @@ interface Restart {
   readonly isSecond?: true;
 }
 
-const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
+export const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
 
 export class RestartTracker {
   /** The latest restart of each node that has not answered a client since. */
@@ -85,7 +85,10 @@ function mayExplainFailure(other: Fault, node: string, restart: Restart): boolea
   if (other === restart.fault) return false;
   // An action may have removed the node from its cluster while it was down.
   const startTime = other.name === 'do' ? restart.fault.from : restart.time;
-  if ((other.endTime ?? Infinity) < startTime || other.name === 'delay') return false;
+  const { endTime = Infinity } = other;
+  // In virtual time, a second restart can follow the last heal at the same instant.
+  const isOver = restart.isSecond ? endTime <= startTime : endTime < startTime;
+  if (isOver || other.name === 'delay') return false;
   if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
   return other.name !== 'clock' || isHit;
 }

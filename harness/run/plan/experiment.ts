@@ -160,6 +160,8 @@ export async function runExperiment(
       end: endEarly,
     });
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, stopSignal)]);
+    if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
+      await restartAgain(host, happened, history);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
     if (!signal.aborted && (timeline.isVirtual || !haveAllNodesEnded(host))) {

@@ -5,17 +5,25 @@
 import type { Recorder } from '../../../history/recorder.ts';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { Host } from '../../hosts/host.ts';
+import { STOP_FAULTS } from '../../../checkers/run/crashes/restarts.ts';
 
-/** Restarts such a node if all other nodes are up. Faults of one lane never overlap, so they leave no doubt. */
+/** Restarts such nodes if all other nodes are up. Faults of one lane never overlap, so they leave no doubt. */
 export async function restartAgain(
   host: Host,
   faults: readonly RecordedFault[],
   history: Recorder,
 ): Promise<void> {
-  const [node, ...others] = host.nodes.filter((id) => host.state(id) !== 'up');
-  if (node === undefined || others.length > 0 || host.hasExitedInRestart?.(node) !== true) return;
+  const nodes = host.nodes.filter((id) => host.state(id) !== 'up');
+  if (!nodes.every((node) => host.hasExitedInRestart?.(node) === true)) return;
   if (new Set(faults.map(({ lane }) => lane)).size < 2) return;
-  history.record({ process: 'runner', type: 'info', f: 'second-restart', node });
-  // If the node exits again, the host records that in the history, so the error can be ignored.
-  await host.restart(node).catch(() => undefined);
+  // Only a fault that stops several nodes at once demands that they can start together.
+  if (nodes.length > 1 && !faults.some((fault) => stopsAll(fault, nodes))) return;
+  for (const node of nodes) history.record({ process: 'runner', type: 'info', f: 'second-restart', node });
+  // If a node exits again, the host records that in the history, so the error can be ignored.
+  await Promise.allSettled(nodes.map((node) => host.restart(node)));
+}
+
+function stopsAll({ effect }: RecordedFault, nodes: readonly string[]): boolean {
+  const stopped = STOP_FAULTS.includes(effect.fault) && 'nodes' in effect ? effect.nodes : [];
+  return nodes.every((node) => stopped.includes(node));
 }

@@ -81,6 +81,17 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
     expect(exitCode).toBe(1);
   });
 
+  test('nodes that all exit while restarting during another fault are restarted again together', async () => {
+    const { stdout, exitCode } = await faultline(
+      'run',
+      ...argsWithFailures("one-start, '{data}'"),
+      ...['--set', 'system.nodes=2', '--set'],
+      'nemesis=[{ fault: partition, after: 300ms, for: 1s, every: 9s }, { fault: crash, target: all, after: 500ms, for: 100ms, every: 9s }]',
+    );
+    expect(stdout).toContain('could not restart on its own data');
+    expect(exitCode).toBe(1);
+  });
+
   test('a crash fails the exploration and is shrunk, although a lost element is a known finding', async () => {
     const explore = (failures: string, ...args: string[]) =>
       faultline(
