@@ -34,13 +34,20 @@ export function beginMemberChange({
   const attempt = (step: () => Promise<void>) => async (): Promise<void> => {
     if (signal.aborted) throw new NothingToDo('the run was interrupted');
     await step().catch((error: unknown) => {
-      throw new Error(redact(errorText(error)));
+      const text = errorText(error);
+      const exit = node.state === 'up' ? undefined : node.expectedExit;
+      // The exit is usually why the step fails, and nothing else reports it.
+      throw new Error(redact(exit === undefined || exit === text ? text : `${exit}; then ${text}`));
     });
   };
   node.membership = 'changing';
+  node.expectedExit = undefined;
   return {
     remove: attempt(async () => steps('remove', nextReceiver([...peers, node]))),
-    wipe: attempt(() => node.wipe()),
+    wipe: attempt(async () => {
+      await node.wipe();
+      node.expectedExit = undefined;
+    }),
     add: attempt(async () => steps('add', nextReceiver(peers))),
     join: attempt(async () => {
       if (node.state === 'down' || node.state === 'halted') await node.start();
