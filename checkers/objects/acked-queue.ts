@@ -181,7 +181,7 @@ function lossBreach(
   const wait = quietMs >= 1000 ? ` after ${Math.floor(quietMs / 1000)} s of final receives` : '';
   return {
     kind: 'lost message',
-    what: `message ${formatValue(element)} was enqueued (op ${enqueue}) and ${fate}; the queue was empty${wait} (op ${empty.index})`,
+    what: `message ${formatValue(element)} was enqueued (op ${enqueue}) and ${fate}; a receive found nothing${wait} (op ${empty.index})`,
     ops: [enqueue, ...(lastDelivery === undefined ? [] : [lastDelivery.index]), empty.index],
   };
 }

@@ -58,6 +58,8 @@ export interface ObjectKind {
 interface ObjectCheck {
   readonly judge: ObjectJudge;
   malformedError: MalformedOpError | undefined;
+  /** Whether an operation other than `read` was invoked. */
+  mayBeWritten?: boolean;
 }
 
 export class PerObjectChecker implements Checker {
@@ -90,7 +92,7 @@ export class PerObjectChecker implements Checker {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
     if (this.#objects.size === 0) return this.#buildResult('unknown', 'no operation to check', null);
     const found: Anomaly[] = [];
-    const objects = [...this.#objects].map(([key, { judge, malformedError }]) => {
+    const judged = [...this.#objects].map(([key, { judge, malformedError }]) => {
       const { anomalies = [], ...result } = malformedError
         ? malformedJudgement(malformedError)
         : judge.finish(this.#finalReads);
@@ -98,10 +100,18 @@ export class PerObjectChecker implements Checker {
         found.push({ kind, summary: prefixSummaryWithKey(key, summary) });
       return { key, ...result };
     });
+    // A workload may move on to a new key just before its end, which says nothing about the other keys.
+    const telling = judged.filter(({ key, verdict }) => verdict !== 'unknown' || !this.#isUnused(key));
+    const objects = telling.length > 0 ? telling : judged;
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
     const result = this.#buildResult(verdict, summaryOf(objects), { objects });
     return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
+  }
+
+  #isUnused(key: string): boolean {
+    const { mayBeWritten, malformedError } = this.#objects.get(key)!;
+    return this.#functions.has('add') && mayBeWritten !== true && malformedError === undefined;
   }
 
   #addOp(op: Op): void {
@@ -115,6 +125,7 @@ export class PerObjectChecker implements Checker {
     }
     const object = this.#getOrCreateObjectCheck(invocation.key ?? '');
     if (object.malformedError) return;
+    object.mayBeWritten ||= invocation.f !== 'read';
     try {
       if (paired.kind === 'invoked') object.judge.onInvocation(invocation);
       else object.judge.onCompletion(invocation, paired.completion);

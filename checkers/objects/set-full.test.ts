@@ -324,3 +324,12 @@ describe('properties of set-full', () => {
 function verdictOf(history: readonly Op[], linearizable: boolean): string {
   return runCheckerOnHistory(createSetFullChecker({ linearizable }), history).verdict;
 }
+
+test.each([
+  ['was only read', 'valid', '30 0 invoke read\n31 0 ok read []'],
+  ['has an element that nobody added', 'invalid', '30 0 invoke read\n31 0 ok read [7]'],
+  ['was written and never read', 'unknown', '30 0 invoke add 2\n31 0 ok add'],
+])('if a second key %s, the history is %s', (_, expected, lines) => {
+  const history = parseOps(`${STALE_READ}\n${lines}`).map((op) => ({ ...op, key: op.index < 6 ? 'a' : 'b' }));
+  expect(checkHistory(history).verdict).toBe(expected);
+});

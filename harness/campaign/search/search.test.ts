@@ -398,15 +398,18 @@ test(
   },
 );
 
-test('every plan that explore generates for a program has a write operation, whichever operations it omits', () => {
-  const space = {
-    ...buildTestSpace(),
-    ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },
-  };
-  const mixes = Array.from({ length: 40 }, (_, seed) => freshCandidate(space, seed).plan.workload.ops);
-  expect(mixes.filter((ops) => !('put' in ops))).toEqual([]);
-  expect(mixes.some((ops) => 'delete' in ops)).toBe(true);
-});
+test.each(['put', 'enqueue'])(
+  'every plan that explore generates for a program has its write %s, whichever operations it omits',
+  (write) => {
+    const space = {
+      ...buildTestSpace(),
+      ops: { get: [1], [write]: [0, 0, 3], delete: [0, 1] },
+    };
+    const mixes = Array.from({ length: 40 }, (_, seed) => freshCandidate(space, seed).plan.workload.ops);
+    expect(mixes.filter((ops) => !(write in ops))).toEqual([]);
+    expect(mixes.some((ops) => 'delete' in ops)).toBe(true);
+  },
+);
 
 describe('step limits', () => {
   const usual: OutcomeOverrides = { virtual: 12_000, observed: { steps: 60_000 } };

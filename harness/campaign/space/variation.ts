@@ -42,7 +42,7 @@ export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
 /** Functions that give an empty key a value. */
-const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch'];
+const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 'send'];
 
 /** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: SearchSpace, seed: number): Variation {

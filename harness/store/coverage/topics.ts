@@ -26,7 +26,7 @@ const TOPICS: readonly Topic[] = [
   },
   {
     name: 'handing over the leadership',
-    words: ['leader|failover|switchover', 'transfer|move|resign|manual|command|switchover'],
+    words: ['leader|failover|switchover', 'transfer|move|resign|step ?down|manual|command|switchover'],
     advice: 'add an action that moves the leader to `system.actions`',
   },
   {
