@@ -39,10 +39,13 @@ const [LOSS, SUCCESSOR] = [fault('pause', 'n1', 1000, 9000), status(6000, 'n2', 
 test('an election lasts from the loss of the leader to the first sign of its successor', () => {
   expect(observe(LOSS, SUCCESSOR).election).toBe(5000);
   expect(observe(LOSS, SUCCESSOR, put(5400, 5500, 'ok')).election).toBe(4500);
+  expect(observe(LOSS, SUCCESSOR, put(1100, 1200, 'ok')).election).toBe(5000);
 });
 
 test.each([
   ['another fault overlaps it', [LOSS, fault('crash', 'n3', 2000, 5000)]],
+  ['an earlier fault has hit the same leader', [fault('crash', 'n1', 200, 900), LOSS]],
+  ['an action may have moved the leader', [fault('do', 'n2', 800, 810), LOSS]],
   ['the leader hands over', [fault('shutdown', 'n1', 1000, 9000)]],
   ['the fault hits a follower', [fault('pause', 'n3', 1000, 9000)]],
 ])('an election is not measured if %s', (_, faults) => {

@@ -15,6 +15,9 @@ export interface ReactionTimes {
   readonly recovery?: number | undefined;
 }
 
+/** How long statuses may take to show a new leader. */
+const STATUS_LAG_MS = 1500;
+
 interface Write {
   readonly from: number;
   readonly until: number;
@@ -29,10 +32,15 @@ export function measureReactions(
   takeovers: readonly Takeover[],
 ): ReactionTimes {
   const writes = findWrites(history);
+  const actions = history
+    .filter(({ f, type }) => f === 'do.start' && type === 'ok')
+    .map(({ time }) => time / 1e6);
   const longest = (times: readonly number[]): number | undefined =>
     times.length === 0 ? undefined : Math.round(Math.max(...times));
   return {
-    election: longest(disruptions.flatMap((one) => electionAfter(one, disruptions, takeovers, writes) ?? [])),
+    election: longest(
+      disruptions.flatMap((one) => electionAfter(one, disruptions, takeovers, writes, actions) ?? []),
+    ),
     recovery: longest(disruptions.flatMap(({ until }) => recoveryAfter(until, disruptions, writes) ?? [])),
   };
 }
@@ -42,6 +50,7 @@ function electionAfter(
   disruptions: readonly Disruption[],
   takeovers: readonly Takeover[],
   writes: readonly Write[],
+  actions: readonly number[],
 ): number | undefined {
   const { fault, targets, from, until } = loss;
   const next = takeovers.findIndex(({ at }) => at > from);
@@ -49,12 +58,18 @@ function electionAfter(
   if (next < 1 || fault === 'shutdown' || fault === 'rejoin' || fault === 'upgrade') return undefined;
   const [leader, successor] = [takeovers[next - 1]!, takeovers[next]!];
   if (targets.length !== 1 || targets[0] !== leader.node) return undefined;
-  // Statuses may be a second apart, so a write often shows the new leader first.
-  const write = writes.find((one) => one.isOk && one.from > from && one.node === successor.node);
-  const end = Math.min(successor.at, write?.until ?? Infinity);
-  const isAlone = disruptions.every(
-    (other) => other === loss || other.from >= successor.at || other.until <= from,
+  // Statuses may be a second apart, so a write often shows the new leader first. An earlier one needed no new leader.
+  const write = writes.find(
+    (one) =>
+      one.isOk && one.from > from && one.until > successor.at - STATUS_LAG_MS && one.node === successor.node,
   );
+  const end = Math.min(successor.at, write?.until ?? Infinity);
+  // An earlier fault on this leader, or an action, may have started the election already.
+  const isOver = (other: Disruption): boolean =>
+    other.until <= (other.targets.length === 1 && other.targets[0] !== leader.node ? from : leader.at);
+  const isAlone =
+    disruptions.every((other) => other === loss || other.from >= successor.at || isOver(other)) &&
+    actions.every((at) => at < from - STATUS_LAG_MS || at > end);
   return isAlone && successor.at <= until ? end - from : undefined;
 }
 
