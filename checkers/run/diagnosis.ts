@@ -97,7 +97,7 @@ function quoteCommonLogLine(logs: Iterable<LogLines>): readonly string[] {
       if (++count > MAX_LINES) break;
       const line = stripVTControlCharacters(printed);
       // An indented line continues a message.
-      if (!/^\S/.test(line)) continue;
+      if (!/^\S/.test(line) || !/\p{L}/u.test(line)) continue;
       const template = templateOf(line.slice(0, 500));
       const kind = kinds.get(template) ?? { node, line, count: 0 };
       kind.count++;

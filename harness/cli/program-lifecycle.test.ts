@@ -128,11 +128,13 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
       const plan = fileURLToPath(
         new URL('../../bench/track-record/plain/etcd-members.yaml', import.meta.url),
       );
-      const nemesis = [{ fault: 'rejoin', target: 'leader', after: '500ms', for: '100ms', every: '1h' }];
+      const nemesis = [{ fault: 'rejoin', target: 'one', after: '500ms', for: '100ms', every: '1h' }];
       writeFileSync(
         join(folder, 'plan.yaml'),
         JSON.stringify({
           extends: plan,
+          // etcd can panic if it is asked for its status just after its removal.
+          system: { status: null },
           nemesis,
           time: '3s',
           workload: { name: 'register', ops: { read: 1, write: 1 } },

@@ -35,7 +35,7 @@ export class OneLeaderPerTerm implements GroupRule {
   }
 
   missingEvidence(): string | undefined {
-    return this.#hasLeader ? undefined : 'no status showed a leader with its term';
+    return this.#hasLeader ? undefined : 'too few statuses showed a leader with its term';
   }
 }
 

@@ -39,7 +39,7 @@ export abstract class SteadyRule implements GroupRule {
   }
 
   missingEvidence(): string | undefined {
-    return this.#lastSteady.size > 0 ? undefined : `no status showed ${this.subject}`;
+    return this.#lastSteady.size > 0 ? undefined : `too few statuses showed ${this.subject}`;
   }
 
   protected leads({ status }: Observation): boolean {

@@ -83,6 +83,8 @@ function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
   ]);
 }
 
+const formatRounded = (ms: number): string => formatDuration(Math.round(ms * 10) / 10);
+
 /** Lists the operations and faults in chronological order. */
 function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): readonly string[] {
   if (workload.operations === undefined) {
@@ -103,14 +105,14 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
     ...schedule.flatMap(({ at, until, on, effect }) => [
       {
         at,
-        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : ` for ${formatDuration(until - at)}, waiting for its moment: ${momentText(on)}`}`,
+        text: `▼ ${effect.fault} ${effect.about}${on === undefined ? '' : ` for ${formatRounded(until - at)}, waiting for its moment: ${momentText(on)}`}`,
       },
       // A fault that waits for a moment has no fixed end.
       ...(on === undefined ? [{ at: until, text: `▲ ${effect.fault} ${effect.about} over` }] : []),
     ]),
   ].sort((a, b) => a.at - b.at);
-  const width = Math.max(0, ...happenings.map(({ at }) => formatDuration(at).length));
-  return happenings.map(({ at, text }) => `  ${formatDuration(at).padStart(width)}  ${printableLine(text)}`);
+  const width = Math.max(0, ...happenings.map(({ at }) => formatRounded(at).length));
+  return happenings.map(({ at, text }) => `  ${formatRounded(at).padStart(width)}  ${printableLine(text)}`);
 }
 
 /** Formats one table row. Values that are unchanged from `before` are left blank. */
