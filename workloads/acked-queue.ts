@@ -45,6 +45,7 @@ interface QueueState {
 
 class AckedQueueGenerator implements Generator {
   readonly takesTurns = true;
+  readonly hasLateFinal = true;
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #canAck: boolean;

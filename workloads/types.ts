@@ -27,6 +27,8 @@ export interface WorkloadOptions {
 export interface Generator {
   /** If true, the client that has been idle longest runs next. Otherwise a few clients do all the work at low load. */
   readonly takesTurns?: boolean;
+  /** If true, `final` depends on the results of listed operations. Otherwise it is called before they run. */
+  readonly hasLateFinal?: boolean;
   next(process: number): Invocation;
   /** Called for each operation that a plan lists explicitly, so that `final` can take the operation into account. */
   listed?(invocation: Invocation): void;

@@ -324,7 +324,7 @@ function makeLoad(
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
     workload,
     source: operations
-      ? new ScriptedSource(operations, generator.final(), generator)
+      ? new ScriptedSource(operations, generator)
       : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
     clients,
     opTimeout,

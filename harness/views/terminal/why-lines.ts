@@ -133,6 +133,7 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   return [
     ...having('necessary').map((factor) => line(chalk.bold('necessary  '), factor)),
     ...undecided.filter((factor) => factor.with.runs > 0).map((factor) => line('undecided  ', factor)),
+    ...(untested.length === 0 && undecided.length > 0 ? [chalk.dim('A larger --budget may decide.')] : []),
     ...(untested.length === 0
       ? []
       : [`not tested   ${summarizeFactors(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),

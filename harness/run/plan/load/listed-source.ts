@@ -7,23 +7,19 @@ import type { Generator } from '../../../../workloads/types.ts';
 import type { PlanOperation } from '../../../plan/index.ts';
 import type { IdleClient, NextOperation, OperationSource } from './source.ts';
 
-type CompletionListener = Pick<Generator, 'completed' | 'isSettled'>;
+type FinalSource = Pick<Generator, 'final' | 'hasLateFinal' | 'completed' | 'isSettled'>;
 
 export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
   readonly #remainingOperations: PlanOperation[];
-  readonly #finalOperations: readonly Invocation[];
-  readonly #completionListener: CompletionListener;
+  readonly #finalOperations: readonly Invocation[] | undefined;
+  readonly #generator: FinalSource;
 
-  /** `completionListener` tracks acknowledged operations to decide whether a final read is complete. */
-  constructor(
-    operations: readonly PlanOperation[],
-    finalOperations: readonly Invocation[],
-    completionListener: CompletionListener = {},
-  ) {
+  /** `generator` tracks acknowledged operations to decide whether a final read is complete. */
+  constructor(operations: readonly PlanOperation[], generator: FinalSource) {
     this.#remainingOperations = [...operations].sort((a, b) => a.at - b.at);
-    this.#finalOperations = finalOperations;
-    this.#completionListener = completionListener;
+    this.#finalOperations = generator.hasLateFinal === true ? undefined : generator.final();
+    this.#generator = generator;
   }
 
   nextOperation(now: number, idleClients: readonly IdleClient[]): NextOperation | undefined {
@@ -42,15 +38,14 @@ export class ScriptedSource implements OperationSource {
 
   onCompletion(invocation: Invocation, completion: Completion): void {
     // Results do not affect the listed operations, but they determine when a final read is complete.
-    if (this.#completionListener.isSettled !== undefined)
-      this.#completionListener.completed?.(invocation, completion);
+    if (this.#generator.isSettled !== undefined) this.#generator.completed?.(invocation, completion);
   }
 
   finalInvocations(): readonly Invocation[] {
-    return this.#finalOperations;
+    return this.#finalOperations ?? this.#generator.final();
   }
 
   isSettled(invocation: Invocation, completion: Completion): boolean {
-    return this.#completionListener.isSettled?.(invocation, completion) ?? true;
+    return this.#generator.isSettled?.(invocation, completion) ?? true;
   }
 }

@@ -272,7 +272,7 @@ test('operations scripted in the plan are invoked at their times by their client
   const operations = [put(250, 2, 'c'), put(0, 1, 'a'), put(100, 0, 'b'), put(100, 2, 'b2')];
   const load = loadOf(completeAfter(10, { type: 'ok' }), {
     clients: 3,
-    source: new ScriptedSource(operations, []),
+    source: new ScriptedSource(operations, { final: () => [] }),
   });
   load.start();
   const start = performance.now();
@@ -295,7 +295,7 @@ test('an operation scripted in the plan waits only for its own client, which sta
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
   const load = loadOf(completeAfter(100, { type: 'info' }), {
     clients: 2,
-    source: new ScriptedSource(operations, []),
+    source: new ScriptedSource(operations, { final: () => [] }),
   });
   load.start();
   const start = performance.now();
@@ -319,7 +319,9 @@ test('an operation scripted in the plan waits only for its own client, which sta
 });
 
 test('scripted operations that are still waiting for their client are not invoked after the load ends', async () => {
-  const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
+  const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], {
+    final: () => [{ f: 'get', key: 'k1' }],
+  });
   const load = loadOf(completeAfter(100, { type: 'ok' }), { clients: 1, source });
   load.start();
   await vi.advanceTimersByTimeAsync(50);
@@ -360,7 +362,7 @@ test('a paused workload starts nothing, and resumes without a burst, shifting sc
 test('operations scripted in the plan are delayed by the length of a workload pause', async () => {
   const operations = [100, 300].map((at) => ({ at, client: 0, f: 'get', key: 'k1' }));
   const load = loadOf(completeAfter(1, { type: 'ok', value: null }), {
-    source: new ScriptedSource(operations, []),
+    source: new ScriptedSource(operations, { final: () => [] }),
   });
   const start = performance.now();
   load.start();
