@@ -12,6 +12,8 @@ export interface RealTimeConfirmation {
   readonly runs: number;
   /** Number of runs that showed the violation. */
   readonly shown: number;
+  /** Number of inconclusive runs. Absent if there were none. */
+  readonly unknown?: number;
 }
 
 /** Runs the shrunk plan up to `times` times in real time. Returns undefined if no run was made. */
@@ -27,7 +29,7 @@ export async function confirmInRealTime(
     : plan.host;
   const real = revalidate({ ...plan, host }, catalogue).plan;
   if (real === undefined || selectTrialRunner(real).isDeterministic) return undefined;
-  let [runs, reproducedCount] = [0, 0];
+  let [runs, reproducedCount, unknown] = [0, 0, 0];
   while (runs < times && !signal.aborted) {
     if (runs === 0) onStart?.();
     const run = await selectTrialRunner(real).run(real, {
@@ -37,6 +39,7 @@ export async function confirmInRealTime(
     if (signal.aborted) break;
     runs++;
     if (matchingFinding(run, violation) !== undefined) reproducedCount++;
+    else if (run.verdict === 'unknown') unknown++;
   }
-  return runs === 0 ? undefined : { host, runs, shown: reproducedCount };
+  return runs === 0 ? undefined : { host, runs, shown: reproducedCount, ...(unknown > 0 && { unknown }) };
 }

@@ -70,8 +70,11 @@ export function shrinkLines(
 
 function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
   if (confirmation === undefined) return [];
-  const { host, runs, shown } = confirmation;
-  return [`in real time on ${host}, ${shown} of ${plural(runs, 'run')} of this plan showed the violation`];
+  const { host, runs, shown, unknown } = confirmation;
+  const rest = unknown === undefined ? '' : `; ${unknown} had no verdict`;
+  return [
+    `in real time on ${host}, ${shown} of ${plural(runs, 'run')} of this plan showed the violation${rest}`,
+  ];
 }
 
 function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {

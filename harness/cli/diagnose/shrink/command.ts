@@ -8,7 +8,10 @@ export function shrinkCommand(): Command {
   return new Command('shrink')
     .description('reduce a failing run to a minimal case')
     .argument('[run]', 'folder of a run or a failing seed, plan file or built-in plan name', 'results/latest')
-    .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program or Maelstrom nodes')
+    .option(
+      '--budget <duration>',
+      'time limit, without the runs of --confirm; defaults to 60s, or 5m for a program or Maelstrom nodes',
+    )
     .option(
       '--host <name>',
       'how nodes run; defaults to sim or lockstep if the failure occurs there, and otherwise to real time',
