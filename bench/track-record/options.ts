@@ -46,7 +46,7 @@ export function parseOptions(): Options {
       parsePositive,
     )
     .option('--baseline <dir>', 'also measure plain plans with this built checkout of another commit')
-    .option('--ablation', 'also measure plain plans without coverage, without dense faults and without holds')
+    .option('--ablation', 'also measure plain plans without dense faults and without holds')
     .option('--no-control', 'skip the control')
     .option('--write', 'update bench/track-record/README.md')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 254))

@@ -15,7 +15,6 @@ const CAMPAIGN_SEED_STRIDE = 1000;
 
 /** The columns of the ablation, with the options of `explore` that turn a mechanism off. */
 const ABLATION_COLUMNS = {
-  'no coverage': ['--no-coverage'],
   'no dense faults': ['--set', 'explore.dense=false'],
   'no holds': ['--no-holds'],
 };

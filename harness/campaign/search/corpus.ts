@@ -7,7 +7,7 @@ import type { Feature } from './feedback.ts';
 /** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
 const RARE_FEATURE_FRACTION = 0.2;
 const MAX_KEPT_FEATURES = 32;
-/** One unusual run reaches hundreds of new blocks, which must not displace all other parents. */
+/** One unusual run reaches many new features, which must not displace all other parents. */
 const MAX_FEATURES_PER_KIND = 3;
 const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
@@ -46,10 +46,10 @@ export class Corpus {
     }
   }
 
-  /** Leaves out blocks, whose addresses change with the build, and features too rare to count in the next campaign. */
+  /** Leaves out features too rare to count in the next campaign. */
   get shares(): FeatureShares {
     const common = [...this.#seedCountByFeature]
-      .filter(([key, seeds]) => !key.startsWith('block ') && seeds * EARLIER_SEEDS >= this.#seedCount)
+      .filter(([, seeds]) => seeds * EARLIER_SEEDS >= this.#seedCount)
       .sort(([, a], [, b]) => b - a)
       .slice(0, MAX_SAVED_FEATURES);
     return Object.fromEntries(common.map(([key, seeds]) => [key, Math.min(1, seeds / this.#seedCount)]));
@@ -72,8 +72,7 @@ export class Corpus {
       const seeds = (this.#seedCountByFeature.get(key) ?? 0) + 1;
       if (seeds === 1 && this.#seedCountByFeature.size >= MAX_COUNTED_FEATURES) continue;
       this.#seedCountByFeature.set(key, seeds);
-      // A run reports few of the blocks that earlier runs have reached, so their counts mean nothing.
-      if (seeds === 1 || (feature.kind !== 'block' && this.#isRare(key))) novelty += 1 / seeds;
+      if (this.#isRare(key)) novelty += 1 / seeds;
     }
     for (const key of this.#parents.keys()) if (!this.#isRare(key)) this.#parents.delete(key);
     return novelty;

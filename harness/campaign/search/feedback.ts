@@ -4,7 +4,7 @@ import type { JudgedSeed } from '../outcome.ts';
 /** Something that a run reached. */
 export interface Feature {
   /** `status`: a log template or a change of role. `files`: a sequence of file operations. */
-  readonly kind: 'mark' | 'status' | 'files' | 'block';
+  readonly kind: 'mark' | 'status' | 'files';
   readonly name: string;
   /** When the run first reached it, in ms of the history, if that is known. */
   readonly time?: number | undefined;
@@ -17,19 +17,12 @@ const CPU_COST_MS = {
   realTime: { start: 2000, perMs: 0.3 },
 } as const;
 
-export function featuresOf({ marks, markTimes, observed, code = [] }: JudgedSeed): Feature[] {
+export function featuresOf({ marks, markTimes, observed }: JudgedSeed): Feature[] {
   const reached = Object.keys(marks).filter((name) => marks[name]! > 0);
   return [
     ...reached.sort().map((name): Feature => ({ kind: 'mark', name, time: markTimes?.[name] })),
     ...(observed?.features ?? []).map((name): Feature => ({ kind: 'status', name })),
     ...(observed?.sequences ?? []).map((steps): Feature => ({ kind: 'files', name: steps.join('\n') })),
-    ...code.flatMap(({ id, blocks, times }) =>
-      blocks.map((address, index): Feature => ({
-        kind: 'block',
-        name: `${id} ${address}`,
-        time: times[index],
-      })),
-    ),
   ];
 }
 

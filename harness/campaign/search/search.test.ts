@@ -3,7 +3,6 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
 import { randomStream } from '../../../nemesis/random.ts';
-import type { RunCoverage } from '../../../tracer/index.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../space/draw-faults.ts';
@@ -249,47 +248,13 @@ describe('at-file-operation', () => {
   });
 });
 
-describe('with coverage', DEEP_TEST_OPTIONS, () => {
-  /** Seed 3 alone reaches `loadSnapshot`, at 4 s, and a function of a library. */
-  function covered({ seed }: Plan): OutcomeOverrides {
-    const entered = (name: string, address: number, isOwn = true) => ({ name, address, time: 4000, isOwn });
-    const functions = [
-      entered('serve', 1),
-      ...(seed === 3 ? [entered('loadSnapshot', 2), entered('inflate', 3, false)] : []),
-    ];
-    const blocks = functions.map(({ address }) => address);
-    return {
-      code: [
-        { id: 'a', path: 'server', blocks, times: blocks.map(() => 4000), functions },
-      ] satisfies RunCoverage,
-    };
-  }
-  const aimsOf = (plans: readonly Plan[]): Set<string> =>
-    new Set(
-      plans.flatMap(({ nemesis, seeds }) =>
-        nemesis.flatMap(({ fault, timing }) =>
-          timing.kind === 'moment' && timing.moment.function && seeds.network !== undefined
-            ? `${fault} at ${timing.moment.function} after seed ${seeds.network}`
-            : [],
-        ),
-      ),
-    );
+describe('with a rare mark', DEEP_TEST_OPTIONS, () => {
+  const covered = ({ seed }: Plan): OutcomeOverrides =>
+    seed === 3 ? { marks: { asserted: 1 }, markTimes: { asserted: 4000 } } : {};
   let plans: Plan[];
   beforeAll(() => void (plans = searchedPlans('', 60, covered)));
 
-  test("with code coverage, explore aims thread delays and power losses at the program's rarely reached functions", () => {
-    expect(aimsOf(plans)).toEqual(
-      new Set(['hold at loadSnapshot after seed 3', 'power-loss at loadSnapshot after seed 3']),
-    );
-  });
-
-  test('with thread delays turned off, explore aims only power losses at rarely reached functions', () => {
-    expect(aimsOf(searchedPlans('holds: false', 30, covered))).toEqual(
-      new Set(['power-loss at loadSnapshot after seed 3']),
-    );
-  });
-
-  test('a run that explore branches from an earlier one repeats it up to the time at which a new code block was covered', () => {
+  test('a run that explore branches from an earlier one repeats it up to the time of the mark', () => {
     const child = plans.find(({ branches }) => branches !== undefined)!;
     expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
     expect(child.nemesis).toEqual(plans[3]!.nemesis);

@@ -10,7 +10,6 @@ import { chance, pickWeighted } from '../../plan/faults/draw.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
-import { ReachedCode } from '../../store/coverage/reached-code.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
@@ -59,7 +58,6 @@ export class Search implements Strategy {
   readonly pace = new Pace();
   /** How many parents of an earlier campaign have run again, and how many were kept. */
   readonly earlierParents = { rerun: 0, kept: 0 };
-  readonly #reachedCode = new ReachedCode();
   readonly #lineages = new Lineages();
   readonly #wasteTracker = new WasteTracker();
   readonly #stepLimits = new StepLimits();
@@ -108,11 +106,7 @@ export class Search implements Strategy {
     return candidate;
   }
 
-  learn(candidate: Candidate, reported: JudgedSeed): void {
-    // Which blocks a run skips depends on the runs that had finished in its process, and so on timing and on resumes.
-    const code = reported.code && this.#reachedCode.withoutSettledBlocks(reported.code);
-    const outcome = code === undefined ? reported : { ...reported, code };
-    this.#reachedCode.add(code ?? []);
+  learn(candidate: Candidate, outcome: JudgedSeed): void {
     const { mutator, onOutcome } = this.#proposals.get(candidate)!;
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
@@ -142,8 +136,8 @@ export class Search implements Strategy {
     const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
     const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
     const isEarlier = mutator === EARLIER_CASES.parent;
-    // An earlier campaign's counts tell which features of the first seed are rare, except for blocks.
-    const telling = isFirst ? features.filter(({ kind }) => isEarlier && kind !== 'block') : features;
+    // An earlier campaign's counts tell which features of the first seed are rare.
+    const telling = isFirst && !isEarlier ? [] : features;
     const isKept = parent !== undefined && this.corpus.keepSeed(parent, telling);
     if (isEarlier) this.earlierParents.rerun++;
     if (isEarlier && isKept) this.earlierParents.kept++;

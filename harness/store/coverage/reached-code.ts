@@ -74,17 +74,6 @@ export class ReachedCode {
     return this.binaries.get(binary)?.seedCountByFunction.get(address) ?? 0;
   }
 
-  /** Returns a run's coverage as `nextCoverageOptions` would have limited it. */
-  withoutSettledBlocks(run: RunCoverage): RunCoverage {
-    return run.map((covered) => {
-      const binary = this.binaries.get(covered.id);
-      const isOpen = covered.blocks.map((address) => binary === undefined || !isSettled(binary, address));
-      const open = <T>(values: readonly T[]): T[] => values.filter((_, index) => isOpen[index]);
-      const functions = covered.functions.filter(({ address }) => !binary || !isSettled(binary, address));
-      return { ...covered, blocks: open(covered.blocks), times: open(covered.times), functions };
-    });
-  }
-
   /** Returns the options under which a further seed records only what may change this object. */
   nextCoverageOptions(): CoverageOptions {
     const skipped = [...this.binaries].map(([id, binary]): [string, number[]] => {

@@ -1,6 +1,5 @@
 import type { SearchSpace } from '../../space/space.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
-import { FunctionTriggerMutator } from './at-function.ts';
 import { MarkTriggerMutator } from './at-mark.ts';
 import { UnsyncedFileMutator } from './at-unsynced-file.ts';
 import { branchMutator } from './branch.ts';
@@ -17,7 +16,6 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     branchMutator,
     new MarkTriggerMutator(),
     new FileOperationMutator(),
-    new FunctionTriggerMutator(),
     new UnsyncedFileMutator(),
     ...(space.isProgram ? [new FailoverMutator()] : []),
   ];

@@ -55,7 +55,7 @@ export function exploreCommand(): Command {
         'with --moments, which data a power loss discards (see below); defaults to unsynced',
       ).choices(['nothing', ...DATA_LOSS_KINDS]),
     )
-    .option('--no-coverage', 'do not record which code of a program the seeds reach, nor steer by it')
+    .option('--no-coverage', 'do not record which code of a program the seeds reach')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',
@@ -97,7 +97,7 @@ seeds that reached rare code or marks (named code paths; see "faultline list mar
 An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. For a
 program that Faultline already knows how to run, give its name as the plan: "faultline explore etcd" uses
 the etcd plan in plans/explore/. Its seeds range from one fault in a run to one every second. Some rerun an
-earlier seed and cut the power, or hold a thread, at a file operation or function that few seeds reach.
+earlier seed and cut the power at a file operation that few seeds reach.
 
 Values of --loses:
   nothing    no data is lost; the process is only killed
