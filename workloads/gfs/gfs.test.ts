@@ -213,18 +213,18 @@ test('a correct run of the workload gfs-file also passes the gfs-regions check',
   expect(await verdictOf(gfsFile, 'gfs-regions', generateHistory(gfsFile, generator, 200))).toBe('valid');
 });
 
-test.each<[FileSystemBug, Workload, Check]>([
-  ['torn', gfsFile, 'linearizable'],
-  ['torn', gfsFile, 'gfs-regions'],
-  ['elsewhere', gfsFile, 'linearizable'],
-  ['elsewhere', gfsFile, 'gfs-regions'],
-  ['torn', gfsSnapshot, 'linearizable'],
-  ['shared-snapshot', gfsSnapshot, 'linearizable'],
-  ['half-rename', gfsNamespace, 'linearizable'],
-  ['lost-record', gfsAppend, 'linearizable'],
-  ['lost-record', gfsAppend, 'record-append'],
-  ['doubled-record', gfsAppend, 'linearizable'],
-])('the defect %s is found by the workload $name', async (broken, workload, check) => {
+test.each<[FileSystemBug, Check, Workload]>([
+  ['torn', 'linearizable', gfsFile],
+  ['torn', 'gfs-regions', gfsFile],
+  ['elsewhere', 'linearizable', gfsFile],
+  ['elsewhere', 'gfs-regions', gfsFile],
+  ['torn', 'linearizable', gfsSnapshot],
+  ['shared-snapshot', 'linearizable', gfsSnapshot],
+  ['half-rename', 'linearizable', gfsNamespace],
+  ['lost-record', 'linearizable', gfsAppend],
+  ['lost-record', 'record-append', gfsAppend],
+  ['doubled-record', 'linearizable', gfsAppend],
+])('the defect %s is found by the check %s', async (broken, check, workload) => {
   const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(11));
   expect(await verdictOf(workload, check, generateHistory(workload, generator, 200, broken))).toBe('invalid');
 });
