@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/crashes/log-lines.ts';
 import { getOwnProperty } from '../../history/json.ts';
-import { MACHINE_ERRORS_FILE } from '../../tracer/index.ts';
+import { CRASH_SITES_FILE, MACHINE_ERRORS_FILE, type CrashSite } from '../../tracer/index.ts';
 import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
@@ -50,6 +50,17 @@ export function readCallErrors(history: string, node: string): readonly string[]
     return Array.isArray(errors) ? errors.map(String) : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Returns where the tracer saw the processes of nodes crash. */
+export function readCrashSites(history: string): readonly CrashSite[] {
+  const run = dirname(history);
+  try {
+    const sites = JSON.parse([...readLogLines(run, join(run, CRASH_SITES_FILE))].join('')) as CrashSite[];
+    return sites.map((site) => ({ ...site, functions: site.functions.map(String) }));
+  } catch {
+    return [];
   }
 }
 

@@ -91,6 +91,11 @@ export interface Architecture {
     readonly redZone: number;
     /** Returns the stack pointers that are saved in the frames of signal handlers on `stack`. */
     interruptedStackPointers(stack: Buffer): number[];
+    /** If `sp` is the stack pointer after a signal handler has returned, returns the registers that the signal interrupted. */
+    interruptedRegisters(
+      sp: number,
+      read: (address: number, length: number) => Buffer,
+    ): Readonly<Record<'pc' | 'sp' | 'fp', number>> | undefined;
     /** Returns the registers of a goroutine whose thread has switched to its system stack to report a panic. */
     goroutineRegisters(registers: Buffer, read: (address: number, length: number) => Buffer): Buffer;
   };

@@ -22,7 +22,7 @@ const GENERATED_GO_FUNCTION = /\.gowrap\d+$|-fm$/;
 
 export class CodeFile {
   readonly elf: ElfFile;
-  readonly #path: string;
+  readonly path: string;
   readonly #source: string;
   readonly #goTable: GoTable | undefined;
   readonly #functions: readonly FunctionRange[];
@@ -30,7 +30,7 @@ export class CodeFile {
 
   /** `path` is the file's name in the program, and `source` one at which other processes can read it. */
   constructor(elf: ElfFile, path: string, source: string) {
-    [this.elf, this.#path, this.#source] = [elf, path, source];
+    [this.elf, this.path, this.#source] = [elf, path, source];
     this.#goTable = GoTable.fromElf(elf);
     this.#functions = listFunctions(elf, this.#goTable);
     this.#stepFrame = createFrameStepper(elf);
@@ -57,7 +57,7 @@ export class CodeFile {
     const isOwnGo = this.#createGoClassifier();
     const framesOf = (at: number): CodeFrame[] => {
       if (stubSections(this.elf).some(({ start, size }) => start <= at && at < start + size)) return [];
-      const [func, address] = [this.#functionAt(at), `${basename(this.#path)}+0x${at.toString(16)}`];
+      const [func, address] = [this.#functionAt(at), `${basename(this.path)}+0x${at.toString(16)}`];
       const isGo = func !== undefined && isGoFunction(func);
       const positions = isGo
         ? this.#goTable!.positionsAt(func, at)
@@ -68,17 +68,23 @@ export class CodeFile {
           address,
           isOwn: (isGo ? isOwnGo : isOwnPosition)(position),
         }));
-      const symbol = func?.name;
-      const name = symbol && plainName(symbol);
-      const isOwn =
-        !isRuntime &&
-        !isGo &&
-        name !== '_start' &&
-        !isSupportCode(symbol ?? '') &&
-        isOwnPosition({ function: name ?? '', file: '', line: 0 });
-      return [{ function: name, address, isOwn }];
+      return [{ ...this.symbolAt(at, isRuntime), address }];
     };
     return new Map(addresses.map((address) => [address, framesOf(address)]));
+  }
+
+  /** Names native code by the file's own symbols, which gives the same result on every machine. */
+  symbolAt(address: number, isRuntime: boolean): Pick<CodeFrame, 'function' | 'isOwn'> {
+    const func = this.#functionAt(address);
+    const symbol = func?.name;
+    const name = symbol && plainName(symbol);
+    const isOwn =
+      !isRuntime &&
+      (func === undefined || !isGoFunction(func)) &&
+      name !== '_start' &&
+      !isSupportCode(symbol ?? '') &&
+      isOwnPosition({ function: name ?? '', file: '', line: 0 });
+    return { function: name, isOwn };
   }
 
   /** Returns the name of the function that the instruction at `address` calls. */

@@ -168,3 +168,35 @@ test('one message from two functions is two kinds of crash', () => {
     'crash: panic: nil map (in main.put)',
   ]);
 });
+
+const tracedAt = (seconds: number, ...functions: string[]) => ({
+  node: 'n1',
+  time: seconds * 1e9,
+  functions,
+});
+
+test('two exits by one signal in different traced functions have different kinds', () => {
+  const segfault = exit('it was killed by SIGSEGV');
+  const crashSites = () => [tracedAt(1, 'apply', 'main'), tracedAt(2, 'panic', 'compact', 'main')];
+  expect(check([successfulGet, segfault, segfault], { crashSites }).kinds).toEqual([
+    'crash: killed by SIGSEGV (in apply)',
+    'crash: killed by SIGSEGV (in compact)',
+  ]);
+});
+
+test.each([
+  ['of another node', 'it was killed by SIGSEGV', { ...tracedAt(3, 'apply'), node: 'n2' }],
+  ['long before the exit', 'it was killed by SIGSEGV', tracedAt(0, 'apply')],
+  ['without symbols', 'it was killed by SIGSEGV', tracedAt(3)],
+  ['beside a message', "it was killed by SIGABRT: db: a.c:9: f: Assertion `n' failed.", tracedAt(3, 'f')],
+])('a traced crash %s does not change the kind of an exit', (_, reason, site) => {
+  const lines = [successfulGet, successfulGet, successfulGet, exit(reason)];
+  expect(check(lines, { crashSites: () => [site] }).kinds).toEqual(check(lines).kinds);
+});
+
+test('equal reports of crashed children get one kind for each traced function', () => {
+  const report = 'LOG:  server process (PID 7) was terminated by signal 11';
+  const crashSites = () => [tracedAt(0, 'scan'), tracedAt(1, 'vacuum'), tracedAt(2, 'scan')];
+  const { kinds } = check([successfulGet], { ...createOptionsWithLog(report, report), crashSites });
+  expect(kinds).toEqual([expect.stringMatching(/ \(in scan\)$/), expect.stringMatching(/ \(in vacuum\)$/)]);
+});

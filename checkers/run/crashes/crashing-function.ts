@@ -15,6 +15,8 @@ const SHARED_FRAME =
   /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
 /** The function in which these happen is a matter of chance. */
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
+const BARE_CRASH =
+  /\bSIG(SEGV|BUS|ILL|FPE|ABRT)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
 /** How many lines may precede the first frame or separate two frames. */
 const MAX_GAP_LINES = 8;
 const MAX_NAME_LENGTH = 100;
@@ -39,6 +41,20 @@ export function raisingFunction(error: string, preceding: readonly string[]): st
   const traceback = preceding.slice(preceding.findLastIndex((line) => !/^\s/.test(line)) + 1);
   const name = traceback.map((line) => PYTHON_FRAME.exec(line)?.[1]).findLast(Boolean);
   return name && stableName(name);
+}
+
+/** A process of a node that a signal has crashed at `time`, with its own functions, innermost first. */
+export interface TracedCrash {
+  readonly node: string;
+  readonly time: number;
+  readonly functions: readonly string[];
+}
+
+/** Returns the functions of traced crashes, if `text` says no more about a crash than how the process ended. */
+export function tracedFunctions(text: string, crashes: readonly TracedCrash[]): readonly string[] {
+  if (!BARE_CRASH.test(text)) return [];
+  const names = crashes.flatMap(({ functions }) => functions.find((name) => !SHARED_FRAME.test(name)) ?? []);
+  return [...new Set(names.map(stableName))];
 }
 
 /** Adds the function to the kind of a crash. */

@@ -13,7 +13,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
-import { kindWithFunction } from './crashing-function.ts';
+import { kindWithFunction, tracedFunctions, type TracedCrash } from './crashing-function.ts';
 import { reportsMachineError, type CallErrors } from './excuses.ts';
 import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
@@ -28,6 +28,9 @@ export type NodeEnd = {
   readonly how: string;
   readonly time: number;
   readonly reason: string;
+  /** The index of the exit in the history. */
+  readonly index?: number;
+  readonly isRestarting?: true;
   readonly failedRestart?: FailedRestart;
   /** Set if the exit is a violation other than a failed restart. */
   readonly isCrash?: true;
@@ -50,10 +53,13 @@ export type NodesDetails = {
 export interface NodesOptions {
   readonly logs?: (() => Iterable<LogLines>) | undefined;
   readonly callErrorsOf?: ((node: string) => CallErrors) | undefined;
+  readonly crashSites?: (() => readonly TracedCrash[]) | undefined;
   /** Matches the lines that another check reports. */
   readonly reportedPattern?: RegExp | undefined;
 }
 
+/** A wrapper script or a parent process may exit this long after the crash, in ns. */
+const MAX_EXIT_DELAY = 1e9;
 /** Faults whose effect is never undone. */
 const PERMANENT_FAULTS = ['flip'];
 
@@ -88,6 +94,8 @@ export class NodeCrashChecker implements Checker {
       how: op.f.slice('node.'.length),
       time: op.time,
       reason: op.error ?? '',
+      index: op.index,
+      ...(getOwnProperty(op.value, 'restarting') === true && { isRestarting: true as const }),
     };
     const isRestartDisturbed = this.#restarts.isRestartDisturbed(exit.node, faults);
     const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
@@ -122,17 +130,19 @@ export class NodeCrashChecker implements Checker {
     const unexcused = ended.filter(({ because }) => because === null);
     const others = unexcused.length + crashes.length - 1;
     const moreSuffix = others > 0 ? `, and ${others} more` : '';
+    const traced = others < 0 ? [] : (this.#options.crashSites?.() ?? []);
     const crashAnomaly = (end: NodeEnd): Anomaly => {
       const { kind, summary } = exitAnomaly(end);
-      return { kind: kindWithFunction(kind, functionOfExit(end, this.#options.logs)), summary };
+      const recent = traced.filter(
+        ({ node, time }) => node === end.node && time <= end.time && time >= end.time - MAX_EXIT_DELAY,
+      );
+      const name = functionOfExit(end, this.#options.logs) ?? tracedFunctions(kind, recent.slice(-1))[0];
+      return { kind: kindWithFunction(kind, name), summary };
     };
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(crashAnomaly),
       ...unexcused.filter((end) => end.isCrash).map(crashAnomaly),
-      ...crashes.map((crash) => ({
-        kind: kindWithFunction(CRASH_PREFIX + crash.template, crash.function),
-        summary: describeLoggedCrash(crash),
-      })),
+      ...crashes.flatMap((crash) => loggedAnomalies(crash, traced)),
     ]);
     if (anomalies[0] !== undefined)
       return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
@@ -190,6 +200,16 @@ function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anoma
     kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : anomalyKindFromOutput(text),
     summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
   };
+}
+
+/** A log has only the first of several equal reports, which may stand for crashes in different functions. */
+function loggedAnomalies(crash: LoggedCrash, traced: readonly TracedCrash[]): readonly Anomaly[] {
+  const ofNode = traced.filter(({ node }) => node === crash.node);
+  const names = crash.function === undefined ? tracedFunctions(crash.template, ofNode) : [];
+  return (names.length > 0 ? names : [crash.function]).map((name) => ({
+    kind: kindWithFunction(CRASH_PREFIX + crash.template, name),
+    summary: describeLoggedCrash(crash),
+  }));
 }
 
 function describeLoggedCrash({ node, file, line, text }: LoggedCrash): string {

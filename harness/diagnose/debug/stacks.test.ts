@@ -1,6 +1,14 @@
 /** The stacks and core files of failures, through the built command. */
 import { execa } from 'execa';
-import { existsSync, mkdirSync, readdirSync, statSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { findExecutable } from '../../../platform/os/executables.ts';
@@ -119,6 +127,30 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     );
     const { all } = await project.debug([], ['print count']);
     expect(gdbPrintedValues(all), all).toEqual(['5']);
+  });
+
+  test.each([
+    ['', 'killed by SIGSEGV (in put)'],
+    ['crash-handler.c', 'killed by SIGABRT (in put)'],
+    ['-static -DEXITS crash-handler.c', 'exit code 11 (in put)'],
+    ['-s', 'killed by SIGSEGV'],
+  ])('a node that is built with "%s" and prints no stack has the signature "%s"', async (flags, kind) => {
+    const project = await Project.create(`cc -O0 -o server server.c ${flags}`);
+    await project.run('crash');
+    const { findings } = JSON.parse(
+      readFileSync(join(project.folder, 'results/latest/verdict.json'), 'utf8'),
+    );
+    expect(findings).toMatchObject([{ signature: `nodes: crash: ${kind}` }]);
+  });
+
+  test('a crash with a traced function is known by its released signature, and is confirmed in real time', async () => {
+    const project = await Project.create('cc -O0 -o server server.c');
+    await project.run('crash');
+    const shrunk = await project.faultline('shrink', '--budget', '1s', '--confirm', '1');
+    expect(shrunk.all).toMatch(/in real time on \w+, 1 of 1 run /);
+    writeFileSync(join(project.folder, 'known.yaml'), "- signature: 'nodes: crash: killed by SIGSEGV'\n");
+    const { all } = await project.faultline('run', 'plan.yaml', '--seed', '1', '--known', 'known.yaml');
+    expect(all).toContain('every finding is known');
   });
 
   test('a stuck system is reported with the stacks at which its nodes wait', async () => {

@@ -3,6 +3,7 @@
  * become one that reads unwritten values, which indicates a different bug.
  */
 import { detailsOf } from '../../../checkers/details.ts';
+import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
 import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
 import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
@@ -34,7 +35,10 @@ export function matchingFinding(
   return (
     checkerFindings.find((finding) =>
       matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
-    ) ?? (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
+    ) ??
+    // Only the tracer knows the function of a crash that prints no stack.
+    checkerFindings.find(({ kind }) => kind === kindWithoutFunction(targetFinding.kind)) ??
+    (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
   );
 }
 

@@ -5,7 +5,7 @@ import { inProcess } from './in-process.ts';
 import { decode, isLibraryStub, setsFramePointer } from './instructions.ts';
 import { ARGUMENT_REGISTERS, REGISTERS } from './registers.ts';
 import { skewedClock } from './skewed-clock.ts';
-import { goroutineRegisters, interruptedStackPointers } from './stacks.ts';
+import { goroutineRegisters, interruptedRegisters, interruptedStackPointers } from './stacks.ts';
 import { STAT, SYSCALL_NAMES } from './syscalls.ts';
 import { findUnrepeatable, trapFor } from './unrepeatable.ts';
 
@@ -35,7 +35,13 @@ export const x86_64: Architecture = {
   breakpoint: { instruction: Buffer.of(0xcc), advance: 1, signalCode: 0x80 },
   cloneChildIdArgument: 3,
   code: { decode, isLibraryStub, setsFramePointer, findUnrepeatable, trapFor },
-  stacks: { dwarf: { sp: 7, fp: 6 }, redZone: 128, interruptedStackPointers, goroutineRegisters },
+  stacks: {
+    dwarf: { sp: 7, fp: 6 },
+    redZone: 128,
+    interruptedRegisters,
+    interruptedStackPointers,
+    goroutineRegisters,
+  },
   clock,
   inProcess,
   skewedClock,

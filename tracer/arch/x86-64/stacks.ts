@@ -3,6 +3,8 @@ import { REGISTERS } from './registers.ts';
 
 /** The segment registers in the frame of a signal handler, and how far before them the interrupted `rsp` is saved. */
 const SIGNAL_FRAME = { segments: Buffer.from('3300000000002b00', 'hex'), toStackPointer: 24 } as const;
+/** Offsets in `ucontext_t`, which follows the return address of a handler. */
+const CONTEXT = { fp: 120, sp: 160, pc: 168, segments: 184 } as const;
 /** The runtime prints a panic only a few calls after the switch. */
 const MAX_FRAMES = 32;
 
@@ -14,6 +16,17 @@ export function interruptedStackPointers(stack: Buffer): number[] {
   for (let at: number = toStackPointer; (at = stack.indexOf(segments, at)) >= 0; at++)
     pointers.push(readLong(stack, at - toStackPointer));
   return pointers;
+}
+
+export function interruptedRegisters(
+  sp: number,
+  read: (address: number, length: number) => Buffer,
+): Readonly<Record<'pc' | 'sp' | 'fp', number>> | undefined {
+  const { segments } = SIGNAL_FRAME;
+  const context = read(sp, CONTEXT.segments + segments.length);
+  if (!context.subarray(CONTEXT.segments).equals(segments)) return undefined;
+  const at = (offset: number): number => readLong(context, offset);
+  return { pc: at(CONTEXT.pc), sp: at(CONTEXT.sp), fp: at(CONTEXT.fp) };
 }
 
 /** Unwinders stop at the switch. Returns `registers` as they were before the switch, or unchanged if the frame pointers do not lead to another stack. */
