@@ -207,3 +207,29 @@ test('a node that halted without a fault makes the run unknown, with its reason'
   ]);
   expect(thrown.summary).toBe('n2 exited unexpectedly at 1.0 s: Error: oh no; see nodes/n2/node.log');
 });
+
+test('a final write that fails on another node than the last successful one names the errors of both', () => {
+  const add = (type: Op['type'], node: string, error?: string): Line => ({
+    process: 1,
+    type,
+    f: 'add',
+    node,
+    ...(error && { error }),
+  });
+  const finalWrite = { f: 'add', outcome: 'fail' };
+  const { verdict, summary } = runChecker(new RecoveryChecker(), [
+    add('info', 'n1', 'reset'),
+    add('ok', 'n1'),
+    add('info', 'n1', 'timeout'),
+    add('fail', 'n2', 'not master'),
+    add('fail', 'n2', 'not master'),
+    finalReadsMark,
+    invoke(0, 'a'),
+    ok(0, 'a'),
+    { process: 'runner', type: 'info', f: 'final-write', node: 'n2', error: 'not master', value: finalWrite },
+  ]);
+  expect(verdict).toBe('unknown');
+  expect(summary).toMatch(
+    /on n2 ended with: not master; n1 accepted the last one at 1\.000 s, .* since is: timeout$/,
+  );
+});

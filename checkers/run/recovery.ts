@@ -17,6 +17,7 @@
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { formatNsAsSeconds } from '../wording.ts';
 import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
@@ -45,7 +46,6 @@ interface RecoveryOptions {
 export class RecoveryChecker implements Checker {
   readonly #isViolationExpected: boolean;
   readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
-  #isServing = false;
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
@@ -55,6 +55,8 @@ export class RecoveryChecker implements Checker {
   readonly #nodes: { [node: string]: Json } = {};
   readonly #faults = new FaultLog();
   readonly #readErrors = new ErrorCounts();
+  /** The last success of each function, and the errors of that function on the same node since. */
+  readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
   #finalWrite: Op | undefined;
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
@@ -65,7 +67,7 @@ export class RecoveryChecker implements Checker {
   }
 
   push(op: Op): void {
-    if (op.type === 'ok' && isClientOp(op)) this.#isServing = true;
+    if (op.type !== 'invoke' && isClientOp(op)) this.#addOutcome(op);
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
@@ -119,7 +121,11 @@ export class RecoveryChecker implements Checker {
       return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };
     }
     if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
-    if (this.#recoveryTimeoutOp !== undefined && !this.#isServing && this.#isViolationExpected) {
+    if (
+      this.#recoveryTimeoutOp !== undefined &&
+      this.#lastSuccesses.size === 0 &&
+      this.#isViolationExpected
+    ) {
       return result(
         'unknown',
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
@@ -150,9 +156,25 @@ export class RecoveryChecker implements Checker {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
         ...(this.#catchUp && judgeCatchUp(this.#catchUp)),
       };
-    const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}`;
+    const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
     if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);
     return { ...result('valid', answered), warnings: [`${unwritable}; a disk fault may explain this`] };
+  }
+
+  #addOutcome(op: Op): void {
+    if (op.type === 'ok') return void this.#lastSuccesses.set(op.f, { op });
+    const last = this.#lastSuccesses.get(op.f);
+    if (last !== undefined && last.op.node === op.node) (last.errors ??= new ErrorCounts()).add(op.error);
+  }
+
+  /** The last attempt may have gone to a node that never takes writes, which says nothing about the one that did. */
+  #describeLastWriter(): string {
+    const f = String(getJsonField(this.#finalWrite?.value, 'f'));
+    const { op, errors } = this.#lastSuccesses.get(f) ?? {};
+    if (op?.node === undefined || op.node === this.#finalWrite?.node) return '';
+    const error = errors?.mostCommon()?.error;
+    const since = error === undefined ? '' : `, and its most common error since is: ${error}`;
+    return `; ${op.node} accepted the last one at ${formatNsAsSeconds(op.time)}${since}`;
   }
 
   /** Describes the last attempt of a final write that never succeeded. */

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkersByName, type CheckerName } from '../../../../checkers/catalogue.ts';
+import { NodeCrashChecker } from '../../../../checkers/run/crashes/nodes.ts';
+import { RecoveryChecker } from '../../../../checkers/run/recovery.ts';
 import type { Op } from '../../../../history/op.ts';
 import { historyOf } from '../testing/explained.ts';
 import { CheckExplainer } from './index.ts';
@@ -89,3 +91,49 @@ test.each<[CheckerName, string, string, RegExp]>([
     expect(await judgeAroundCrash(name, before, after)).toMatch(expected);
   },
 );
+
+function explainRun(
+  checker: RecoveryChecker | NodeCrashChecker,
+  lines: readonly Partial<Op>[],
+): readonly string[] {
+  const ops = lines.map(
+    (op, index) => ({ node: 'n1', type: 'info', ...op, index, time: (index + 1) * 1e7 }) as Op,
+  );
+  for (const op of ops) checker.push(op);
+  const explainer = new CheckExplainer(checker.finish());
+  for (const op of ops) explainer.push(op);
+  const { pattern, sentences } = explainer.finish();
+  return [pattern, ...sentences];
+}
+
+test('the explanation of stuck writes has the last success, the next failure on its node and the faults', () => {
+  const refusal = historyOf(['1 add 2', '1 fail follower']).map((op) => ({ ...op, node: 'n2' }));
+  expect(
+    explainRun(new RecoveryChecker(), [
+      ...historyOf(['0 add 1', '0 ok']),
+      ...CRASH_OPS,
+      ...refusal,
+      ...historyOf(['0 add 3', '0 info timeout', '2 add 4', '2 info timeout']),
+      { process: 'runner', f: 'final-reads' },
+      ...historyOf(['1 read', '1 ok [1]']),
+      { process: 'runner', f: 'final-write', value: { f: 'add', outcome: 'info' } },
+      { process: 'runner', f: 'stuck', value: { within: 60_000 } },
+    ]),
+  ).toEqual([
+    'writes stuck',
+    "Process 0's add of 1 (op 0) was acknowledged on n1 at 0.020 s. The workload had no later successful add.",
+    "Process 0's add of 3 (op 8) ended with an unknown outcome (timeout) on n1 at 0.100 s.",
+    'n1 had been killed by 0.040 s and was started again at 0.050 s.',
+  ]);
+});
+
+test('the explanation of a crash has its time and the earlier faults of its node, but no later one', () => {
+  const exit = { process: 'host', f: 'node.exited', error: 'it was killed by SIGSEGV' } as const;
+  expect(
+    explainRun(new NodeCrashChecker(), [...CRASH_OPS, ...historyOf(['0 add 1', '0 ok']), exit, ...CRASH_OPS]),
+  ).toEqual([
+    'crash',
+    'n1 exited at 0.070 s.',
+    'n1 had been killed by 0.020 s and was started again at 0.030 s.',
+  ]);
+});

@@ -12,13 +12,17 @@ import { citedOperationsExplainer } from './cited.ts';
 import { queueExplainer, setExplainer } from './collections.ts';
 import { catchUpExplainer, replicasExplainer } from './convergence.ts';
 import { counterExplainer, finalSumExplainer } from './counters.ts';
+import { crashExplainer } from './crashes.ts';
 import { invariantsExplainer } from './invariants.ts';
 import { lostAppends } from './loss.ts';
 import { drawsCheckExplainer, sequentialExplainer } from './orders.ts';
 import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './responses.ts';
+import { stallExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 
-const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => ViolationExplainer } = {
+type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
+
+const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | readonly ExplainerFactory[] } = {
   set: setExplainer,
   'set-full': setExplainer,
   'total-queue': queueExplainer,
@@ -38,7 +42,8 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) =
   'acked-queue': ruleViolationExplainer,
   'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
-  recovery: catchUpExplainer,
+  recovery: [catchUpExplainer, stallExplainer],
+  nodes: crashExplainer,
   replicas: replicasExplainer,
 };
 
@@ -55,9 +60,9 @@ export class CheckExplainer {
   period: ProofPeriod = WHOLE_RUN;
 
   constructor(check: CheckResult) {
-    const specific = EXPLAINER_BY_CHECKER[check.checker]?.(check);
-    this.#explainers = [...(specific ? [specific] : []), citedOperationsExplainer(check)].map((topic) => ({
-      topic,
+    const specific = EXPLAINER_BY_CHECKER[check.checker] ?? [];
+    this.#explainers = [specific, citedOperationsExplainer].flat().map((create) => ({
+      topic: create(check),
       operations: [],
     }));
   }

@@ -1,0 +1,51 @@
+/** Explains a system that has stopped answering, by its last success and the faults before its first failure. */
+import { detailsOf } from '../../../../checkers/details.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { getOwnProperty } from '../../../../history/json.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { displayValue } from '../value.ts';
+import { outcomeSentence, type ViolationExplainer } from './topic.ts';
+
+export function stallExplainer(check: CheckResult): ViolationExplainer {
+  const { stuck, write, unanswered = [] } = detailsOf([check], 'recovery') ?? {};
+  const pattern = check.anomalies?.[0]?.kind ?? 'stuck';
+  const stuckFunction = pattern === 'writes stuck' ? getOwnProperty(write, 'f') : undefined;
+  const isAffected = ({ f, key }: ObservedOperation): boolean =>
+    stuckFunction === undefined ? key === undefined || key === unanswered[0] : f === stuckFunction;
+  let lastSuccess: ObservedOperation | undefined;
+  let nextFailure: ObservedOperation | undefined;
+  return {
+    retain(operation) {
+      if (!isAffected(operation) || operation.outcome === 'mismatch') return undefined;
+      if (operation.outcome === 'ok') [lastSuccess, nextFailure] = [operation, undefined];
+      else if (lastSuccess !== undefined && isFailureAfter(lastSuccess, operation, nextFailure))
+        nextFailure = operation;
+      return undefined;
+    },
+    explain() {
+      if (stuck == null || lastSuccess === undefined) return undefined;
+      const { f, key } = lastSuccess;
+      const subject =
+        stuckFunction !== undefined || key === undefined ? f : `operation on key ${displayValue(key)}`;
+      return {
+        pattern,
+        sentences: [
+          `${outcomeSentence(lastSuccess)} The workload had no later successful ${subject}.`,
+          ...(nextFailure === undefined ? [] : [outcomeSentence(nextFailure)]),
+        ],
+        citedOperations: [lastSuccess, ...(nextFailure === undefined ? [] : [nextFailure])],
+        // Any fault before the first failure may be the cause, and any later one may have kept the system from recovering.
+        span: { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes: [] },
+      };
+    },
+  };
+}
+
+/** Other nodes may always have refused, so only the node of the last success counts. */
+function isFailureAfter(
+  success: ObservedOperation,
+  failure: ObservedOperation,
+  earliest: ObservedOperation | undefined,
+): boolean {
+  return failure.node === success.node && failure.op > success.op && failure.op < (earliest?.op ?? Infinity);
+}
