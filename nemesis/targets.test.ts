@@ -126,6 +126,15 @@ test('a fault that targets a role finds a node that reports its role slowly, and
   };
   expect(await resolve({ role: 'volume' })).toEqual({ nodes: ['n1'] });
   expect(await resolve({ role: 'filer' })).toEqual({
-    skipped: 'no node is filer among those that answered; n2 reported no status in time',
+    skipped: 'no node is filer among those that answered; n2 reported no readable status in time',
+  });
+});
+
+test('a search for the leader among nodes with other roles lists those roles', async () => {
+  const { host, resolve } = createFixture(3);
+  const status = { leader: null, term: 0, logEnd: 0, commit: 0, applied: 0 };
+  host.status = async (node) => ({ ...status, role: node === 'n1' ? 'master' : 'replica' });
+  expect(await resolve('leader')).toEqual({
+    skipped: 'no node leads (the roles are master, replica; system.leader names that of a leader)',
   });
 });

@@ -86,7 +86,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
     case 'followers': {
       const search = await findLeader(options);
       const [leader] = search.matchingNodes;
-      if (leader === undefined) return skippedTarget('no node leads', search);
+      if (leader === undefined) return skippedTarget(`no node leads${roleHint(search, options)}`, search);
       if (target === 'leader') return { nodes: [leader] };
       return skipIfNoNodes(
         nodes.filter((node) => node !== leader),
@@ -127,6 +127,8 @@ interface NodeSearchResult {
   readonly matchingNodes: readonly NodeId[];
   /** Running nodes that never reported a status. */
   readonly silentNodes: readonly NodeId[];
+  /** The roles in all statuses. */
+  readonly roles: ReadonlySet<string>;
 }
 
 /**
@@ -138,7 +140,7 @@ async function findNodeByStatus(
   { host, clock, signal }: TargetOptions,
 ): Promise<NodeSearchResult> {
   const start = clock.now();
-  const answered = new Set<NodeId>();
+  const [answered, roles] = [new Set<NodeId>(), new Set<string>()];
   for (;;) {
     // Measure the polling interval from the start of the round, so that a slow response cannot arrive unnoticed between
     // two rounds.
@@ -151,6 +153,7 @@ async function findNodeByStatus(
       const status = statuses[index];
       if (status === undefined) continue;
       answered.add(node);
+      roles.add(status.role);
       const { term = 0 } = status;
       if (!matches(node, status) || term < highest) continue;
       if (term > highest) matchingNodes = [];
@@ -160,7 +163,7 @@ async function findNodeByStatus(
     const silent = runningNodes.filter((node) => !answered.has(node));
     const deadline = start + (silent.length > 0 ? SLOW_SEARCH_TIMEOUT_MS : SEARCH_TIMEOUT_MS);
     if (matchingNodes.length > 0 || signal.aborted || Math.max(next, clock.now()) > deadline)
-      return { matchingNodes, silentNodes: silent };
+      return { matchingNodes, silentNodes: silent, roles };
     if (clock.now() < next) await clock.sleepUntil(next, signal);
   }
 }
@@ -168,8 +171,14 @@ async function findNodeByStatus(
 function skippedTarget(reason: string, { silentNodes }: NodeSearchResult): ResolvedTarget {
   if (silentNodes.length === 0) return { skipped: reason };
   return {
-    skipped: `${reason} among those that answered; ${silentNodes.join(', ')} reported no status in time`,
+    skipped: `${reason} among those that answered; ${silentNodes.join(', ')} reported no readable status in time`,
   };
+}
+
+/** A program may have another name for the leader's role. Followers and candidates are the usual sight during an election. */
+function roleHint({ roles }: NodeSearchResult, { leaderRole }: TargetOptions): string {
+  if (leaderRole !== 'leader' || roles.size < 2 || roles.has('follower')) return '';
+  return ` (the roles are ${[...roles].sort().join(', ')}; system.leader names that of a leader)`;
 }
 
 function isLeader(node: NodeId, { role, leader }: ProgramStatus, leaderRole: string): boolean {

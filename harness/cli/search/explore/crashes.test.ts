@@ -45,6 +45,19 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
     },
   );
 
+  test('a status that never has the field of its role is reported with the response', async () => {
+    const status = "system.status={ http: 'GET :8080/k1', role: state }";
+    const { stdout, stderr } = await faultline(
+      'run',
+      ...argsWithFailures(''),
+      '--set',
+      status,
+      '--set',
+      'nemesis=[{ fault: pause, target: leader, after: 100ms, for: 100ms, every: 9s }]',
+    );
+    expect(stdout + stderr).toMatch(/no status could be read.*the status of n1 has no field state: "\[/);
+  });
+
   test('an interrupted exploration reports the finding of its unfinished seed, and keeps the run folder', async () => {
     const running = faultline(
       'explore',

@@ -18,6 +18,7 @@ import {
   type Shape,
   type Skew,
 } from '../../../../nemesis/host.ts';
+import { errorText } from '../../../../nemesis/holds.ts';
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
@@ -75,6 +76,9 @@ class ProgramHost implements Host {
   /** The nodes whose latest restart ended with an exit. */
   readonly #failedRestarts = new Set<NodeId>();
   #isUp = false;
+  #hasReadStatus = false;
+  /** Why the latest status request to a running node has failed. */
+  #statusProblem: string | undefined;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
   /** Each entry is a node and the folder of a release that it was upgraded to. */
@@ -312,6 +316,7 @@ class ProgramHost implements Host {
       )
         .then((status) => {
           if (status === undefined) return undefined;
+          this.#hasReadStatus = true;
           // Count the lines that the node printed before it responded.
           void node.recentOutput;
           return {
@@ -320,7 +325,10 @@ class ProgramHost implements Host {
             ...this.#outputPosition(node.id),
           };
         })
-        .catch(() => undefined)
+        .catch((error: unknown) => {
+          if (this.#isUp && node.state === 'up') this.#statusProblem = errorText(error);
+          return undefined;
+        })
         .finally(() => this.#pendingStatuses.delete(node.id));
       this.#pendingStatuses.set(node.id, question);
     }
@@ -417,6 +425,10 @@ class ProgramHost implements Host {
 
   async stop(): Promise<void> {
     this.#stopController.abort();
+    if (!this.#hasReadStatus && this.#statusProblem !== undefined)
+      this.#options.onNotice?.(
+        `no status could be read; check system.status: ${this.#redact(this.#statusProblem)}`,
+      );
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
   }
