@@ -58,6 +58,8 @@ export interface SearchSpace {
   readonly documentedFindings?: Expectation;
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
+  /** The choices that the command line or the host rules out, in the same form. */
+  readonly omittedVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
   readonly configure?: (seed: number) => SearchSpace;
   /** Returns the variants that `configure` would choose, at less cost. */

@@ -305,3 +305,17 @@ test(
     expect(settles.toSorted().join('')).toBe('1122334499999999');
   },
 );
+
+test('a choice whose fault starts after a time from the command line is left out and named', () => {
+  const text = `explore:
+  variants:
+    cluster:
+      plain: {}
+      late: { nemesis: [{ fault: crash, after: 20s, every: 1h }] }
+`;
+  expect(() => swarmSpaceOf(text)).toThrow(/cluster=late/);
+  expect(swarmSpaceOf(text, [], { isTimeFixed: true })).toMatchObject({
+    allVariants: ['cluster=plain'],
+    omittedVariants: ['cluster=late'],
+  });
+});

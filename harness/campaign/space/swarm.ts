@@ -45,7 +45,7 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
   checkPinnedChoices(pinnedChoices, variants);
   if (!hasChoices(plan)) return root;
   const swarm = new Swarm(plan, options);
-  const allVariants: string[] = [];
+  const [allVariants, omittedVariants]: [string[], string[]] = [[], []];
   for (const [dimension, choices] of Object.entries(variants))
     for (const choice of Object.keys(choices)) {
       if ((pinnedChoices[dimension] ?? choice) !== choice) continue;
@@ -56,9 +56,11 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
       else if (
         Object.keys(pinnedChoices).length === 0 &&
         !options.fixedPaths?.length &&
+        !options.isTimeFixed &&
         !options.skipsInvalidChoices
       )
         throw new UnexplorableError(full.problem);
+      else omittedVariants.push(`${dimension}=${choice}`);
     }
   const spaceFor = (seed: number, isFull = false): SearchSpace => {
     const space = swarm.drawValidConfiguration(seed, pinnedChoices, isFull);
@@ -71,6 +73,7 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
   return {
     ...root,
     allVariants,
+    ...(Object.keys(pinnedChoices).length === 0 && { omittedVariants }),
     configure: (source) => ({ ...spaceFor(source), source }),
     ...(allVariants.length > 0 && { variantsFor }),
   };

@@ -59,6 +59,10 @@ export async function loadCampaign(
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
   const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
+  if (space.omittedVariants?.length)
+    stderr.line(
+      `variants that do not fit these options and are left out: ${space.omittedVariants.join(', ')}`,
+    );
   if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic)
     reportMissingIsolation((note) => stderr.line(note));
   const trial = selectTrialRunner(plan);
