@@ -76,14 +76,16 @@ test('if a node has exited after its last status, the warning says so and does n
   );
 });
 
-test.each(['started: electionTimeout = 300ms', 'timeout_ms=300', '{"election-timeout":"1s"}'])(
-  'the diagnosis quotes a timeout error, not the more frequent setting %s',
-  (setting) => {
-    expect(warningsOf('fail', [], [setting, setting, 'dial: i/o timeout'])?.[0]).toMatch(
-      /problem.*dial: i\/o timeout$/,
-    );
-  },
-);
+test.each([
+  'started: electionTimeout = 300ms',
+  'timeout_ms=300',
+  '{"election-timeout":"1s"}',
+  "set 'replication_timeout' to 0.2",
+])('the diagnosis quotes a timeout error, not the more frequent setting %s', (setting) => {
+  expect(warningsOf('fail', [], [setting, setting, 'dial: i/o timeout'])?.[0]).toMatch(
+    /problem.*dial: i\/o timeout$/,
+  );
+});
 
 test('a run with a successful operation gets no diagnosis', () => {
   expect(warningsOf('ok', [status('n1', followerStatus)], ['error'])).toBeUndefined();

@@ -7,9 +7,9 @@ import type { ErrorCounts } from './function-outcomes.ts';
 import { NODE_LOG, formatLogLine, type LogLines } from './crashes/log-lines.ts';
 import { templateOf } from './crashes/log-template.ts';
 
-/** A timeout with a value is a setting, which many programs print at every start. */
+/** A timeout with a value, or at the end of a longer name, is a setting, which many programs print at every start. */
 const PROBLEM_PATTERN =
-  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out(?![\w-]*(?: ?=|":))|exception|warn/i;
+  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|(?<![_.-])timed? ?out(?![\w-]*(?: ?=|":))|exception|warn/i;
 const MAX_LINES = 50_000;
 const MAX_LINE_LENGTH = 200;
 const MAX_LISTED_ERRORS = 3;

@@ -4,12 +4,16 @@ import { isList, getOwnProperty } from '../../../history/json.ts';
 import { formatValue } from '../../../history/notation.ts';
 import { isClientOp, type Json, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
 import { describeFault } from '../../plan/faults/describe.ts';
 import { holdText, readDumps, readHolds } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
+
+/** A fault may first have to find its target, so operations after its invocation need not have met it. */
+const MIN_SHOWN_LAG_NS = 20e6;
 
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
   const { nodeByInvocation: answeredBy, faultStarts } = readCompletions(history);
@@ -27,7 +31,10 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
       const listed = getOwnProperty(op.value, 'targets');
       if (op.f.endsWith('.start')) targets.set(op.process, isList(listed) ? listed.map(String) : []);
       const text = describeFault(op);
-      if (text !== undefined) yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text, op };
+      const lag =
+        op.time - time < MIN_SHOWN_LAG_NS ? '' : ` (requested; in effect by ${formatRunTime(op.time / 1e6)})`;
+      if (text !== undefined)
+        yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text: text + lag, op };
     } else
       yield {
         time,

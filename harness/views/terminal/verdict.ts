@@ -129,7 +129,7 @@ function findingLines(run: RunVerdict, folder: string, room: TerminalSize): read
     .filter(({ verdict }) => verdict !== 'valid')
     .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
-    `${verdictText}, ${expectationText(run)} · ${formatWithCommas(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...formatCheckResults(run.verdict, failedChecks, run.explanation ?? undefined, room),
     ...nodeLogLines(run, folder),

@@ -64,7 +64,7 @@ export function whyLines(whyReport: WhyReport): readonly string[] {
     `${plural(runs, 'run')} in ${formatMilliseconds(elapsedMs)}${whyReport.interrupted ? ', interrupted' : ''}` +
       (undecided === 0
         ? ''
-        : `; ${formatWithCommas(undecided)} were unknown or had another finding, and are not counted above`),
+        : `; ${formatWithCommas(undecided)} of them, unknown or with another finding, did not count`),
   ];
 }
 

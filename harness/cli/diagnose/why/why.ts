@@ -1,5 +1,5 @@
 /** Implements `faultline why`. */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { statusLine } from '../../../../platform/text/status-line.ts';
@@ -9,6 +9,7 @@ import { chosenFinding } from '../../../diagnose/recording/open.ts';
 import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
+import { RunFolder } from '../../../store/run-folder.ts';
 import { isDecided, saveWhy, WHY_FILE, type WhyReport } from '../../../store/why.ts';
 import {
   changedInputLines,
@@ -83,6 +84,11 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
         ...whyLines(report),
         saveAndDescribe(recording.folder, path, report),
         ...nextStepLines(report, path, recording.summary !== undefined),
+        ...(isDecided(report) ||
+        recording.kind === 'seed' ||
+        existsSync(new RunFolder(recording.folder).shrink)
+          ? []
+          : [`a smaller run needs fewer experiments: faultline shrink ${shellWord(path)}`]),
       ]);
       return isDecided(report) ? EXIT.met : EXIT.unknown;
     }),

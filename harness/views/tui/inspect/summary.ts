@@ -73,7 +73,7 @@ function findingLines({ findings }: Run, width: number, hint: string | undefined
   ];
 }
 
-/** Renders the checks that did not pass, the explanation, and then the other checks. */
+/** Renders the checks that found a violation, its explanation, and then the other checks. */
 function resultLines(findings: CheckFindings, width: number): readonly Line[] {
   const block = (...verdicts: RunVerdict['verdict'][]): readonly Line[] => {
     const checks = verdicts.flatMap((verdict) =>
@@ -81,7 +81,7 @@ function resultLines(findings: CheckFindings, width: number): readonly Line[] {
     );
     return checks.length === 0 ? [] : [...checks.flatMap((check) => checkLines(check, width)), []];
   };
-  return [...block('invalid', 'unknown'), ...explanationLines(findings, width), ...block('valid')];
+  return [...block('invalid'), ...explanationLines(findings, width), ...block('unknown'), ...block('valid')];
 }
 
 const CHECKER_WIDTH = 14;

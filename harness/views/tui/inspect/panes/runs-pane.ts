@@ -141,13 +141,14 @@ export class RunsPane implements Pane {
         span(runLocation.name, isChosen ? 'bold' : 'plain'),
       ];
     }
-    const { plan, seed, host, started, verdict, pattern, ops, interrupted } = state.headline;
+    const { plan, seed, host, started, verdict, pattern, ops, met, interrupted } = state.headline;
     const expectation = expectationSpan(state.headline);
     return [
       ...begin,
       cell(formatLocalTime(new Date(started), widths.startTime), widths.startTime, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
-      cell(expectation.text, EXPECTATION_WIDTH, expectation.style),
+      // What was found says more than that it was not expected.
+      cell((!widths.isWide && !met && pattern) || expectation.text, EXPECTATION_WIDTH, expectation.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
