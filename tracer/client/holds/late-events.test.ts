@@ -53,6 +53,18 @@ describe.runIf((await lockstepAvailability()).available)('late events', { tags: 
     },
   );
 
+  test('with slow threads, a file call outlasts a timeout of 50 ms, and its list repeats the run', async () => {
+    const run = await runnerOf('slowFile');
+    for (let seed = 1; ; seed++) {
+      expect(seed, 'a seed fails').toBeLessThan(100);
+      const { output, hash, held } = await run(seed, { slowsThreads: true });
+      if (output === '') continue;
+      expect(holdText(held.at(-1)!)).toMatch(/^`mkdir state` was [\d.]+ ms late$/);
+      expect((await run(seed, { list: held.map(({ hold }) => hold), slowsThreads: true })).hash).toBe(hash);
+      return;
+    }
+  });
+
   test.for([
     ['events.mjs', ['mkdir direct'], ['openat stream', 'write promise']],
     ['events.py', ['openat direct', 'TCP descriptor 50'], ['mkdir executor', 'mkdir task']],

@@ -137,7 +137,7 @@ export class Holds implements Probe, Observer {
       this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
     if (list !== undefined) this.#lateEvents = LateEvents.listed(list);
     else if (policy !== undefined && !scope.isLimited)
-      this.#lateEvents = LateEvents.drawn(world.streams.events, isForNodes);
+      this.#lateEvents = LateEvents.drawn(world.streams.events, policy, isForNodes);
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {

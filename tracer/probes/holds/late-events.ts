@@ -19,7 +19,7 @@ import {
   readIntegerOption,
   socketTypeOf,
 } from '../../world/network/sockets.ts';
-import { interpolateLogarithmically, randomFraction } from './hold-policy.ts';
+import { drawDuration, interpolateLogarithmically, randomFraction, type HoldPolicy } from './hold-policy.ts';
 
 /** The argument with the path. The others take a descriptor first. */
 const PATH_ARGUMENTS = new Map(
@@ -53,7 +53,7 @@ export class LateEvents {
   readonly #durationOf: (event: Omit<Hold, 'for'>) => number | undefined;
   readonly #passes = new Map<string, number>();
 
-  static drawn(random: Random, isForNodes: boolean): LateEvents {
+  static drawn(random: Random, policy: HoldPolicy, isForNodes: boolean): LateEvents {
     const pick = (choices: readonly number[]): number => choices[random.int(choices.length)]!;
     const odds = new Map<Hold['at'], number>(
       (['file', 'send', 'split'] as const).map((at) => [
@@ -66,6 +66,8 @@ export class LateEvents {
     return new LateEvents(kinds, ({ at }) => {
       if (randomFraction(random) * odds.get(at)! >= 1) return undefined;
       if (!isForNodes) odds.set(at, odds.get(at)! * 2 ** (1 / EVENTS_PER_HALVING));
+      // An event loop has no sites, so its threads can be slow only at their file calls.
+      if (at === 'file' && policy.name === 'slow') return drawDuration(policy, random) / MILLISECOND;
       return (
         Math.round(interpolateLogarithmically(longest / 10, longest, randomFraction(random)) * MILLISECOND) /
         MILLISECOND
