@@ -14,7 +14,8 @@ export function kindOfMessage(message: string): string {
   const masked = message
     .replace(/\[[^\]]*(\]|$)|\{[^}]*(\}|$)|"[^"]*("|$)/g, '#')
     .replace(/(?<![\w.])(?:\/[^\s/"':]+)+/g, '#')
-    .replace(/-?[\w-]*\d[\w.-]*/g, '#');
+    // The class of an exception stays, even if its package has a digit, as `org.opentest4j` does.
+    .replace(/-?[\w-]*\d(?:[\w-]|\.(?!\w*(?:Error|Exception)\b))*/g, '#');
   const collapse = (text: string): string =>
     text.replace(/(.{1,24}?)\1+/g, (all, unit: string) => (unit.includes('#') ? unit : all));
   return collapse(collapse(masked)).trim();
