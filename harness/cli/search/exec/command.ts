@@ -53,9 +53,9 @@ network and /tmp, no other network, and no input. Requires Linux on x86-64.
 Every seed starts from the same files, in a copy-on-write view. At the end, the changes of the only seed, or else
 of the first whole run that passed, are applied, except to files that have changed meanwhile.
 
-Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
-For the first failure, the holds that it needs are named with their functions and lines. "go test" and
-"cargo test" build once, and each seed runs only the tests.
+Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust, Go and Java,
+and make file calls and TCP data late. A failure is explained by both sides of its race, or else by the holds that
+it needs. "go test" and "cargo test" build once, and each seed runs only the tests.
 
 With several seeds, the tests of Go, cargo, GoogleTest, CTest, JUnit, pytest and "node --test" run one by one, and
 together in every fourth seed. Slow tests, and those without threads or waits, get fewer seeds.
