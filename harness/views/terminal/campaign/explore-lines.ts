@@ -86,7 +86,8 @@ function paceLines({ pace }: CampaignReport): readonly string[] {
   const { election, recovery, scale, times } = pace;
   const parts = [
     election !== undefined && `elects in ${formatMilliseconds(election)}`,
-    recovery !== undefined && `recovers in ${formatMilliseconds(recovery)}`,
+    recovery !== undefined &&
+      (recovery === 0 ? 'recovers at once' : `recovers in ${formatMilliseconds(recovery)}`),
     scale !== 1 && `faults scaled by ${scale}`,
     times !== undefined && `seeds of ${times.map((time) => formatMilliseconds(time)).join(' or ')}`,
   ];
