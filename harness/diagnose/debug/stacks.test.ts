@@ -133,6 +133,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     ['', 'killed by SIGSEGV (in put)'],
     ['crash-handler.c', 'killed by SIGABRT (in put)'],
     ['-static -DEXITS crash-handler.c', 'exit code 11 (in put)'],
+    ['-DSMASHES crash-handler.c', 'killed by SIGSEGV (in on_crash)'],
     ['-s', 'killed by SIGSEGV'],
   ])('a node that is built with "%s" and prints no stack has the signature "%s"', async (flags, kind) => {
     const project = await Project.create(`cc -O0 -o server server.c ${flags}`);

@@ -32,12 +32,22 @@ export class CrashSites {
   /** `firstFrame` applies if the thread is not in a handler. */
   #add(thread: Thread, time: number, firstFrame: number | undefined): void {
     if (this.#sites.length === MAX_SITES) return;
-    const frames = this.#walker.walk(thread, false) ?? [];
+    const frames = this.#framesOf(thread);
     const interrupted = frames.findLastIndex(({ isInterrupted }) => isInterrupted);
     const first = interrupted < 0 ? firstFrame : interrupted;
     if (first === undefined) return;
     const functions = isOverflow(frames) ? [] : ownFunctions(frames.slice(first));
     this.#sites.push({ node: thread.process.group.name, time, functions });
+  }
+
+  #framesOf(thread: Thread): readonly StackFrame[] {
+    try {
+      return this.#walker.walk(thread, false) ?? [];
+    } catch (error) {
+      // An executable that cannot be read must not change the result of the run.
+      if (error instanceof Error && 'syscall' in error) return [];
+      throw error;
+    }
   }
 }
 
