@@ -18,12 +18,10 @@ import {
   type Shape,
   type Skew,
 } from '../../../../nemesis/host.ts';
-import { errorText } from '../../../../nemesis/holds.ts';
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
-import type { PrintedStatus, Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
-import { withTimeout } from '../../../../systems/programs/wire/within.ts';
+import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { topologyOf, type Topology } from '../../topology.ts';
 import type { Host, HostStatus } from '../../host.ts';
 import { startOrCleanUp } from '../../start-host.ts';
@@ -41,8 +39,7 @@ import { Marks } from './marks.ts';
 import { beginMemberChange } from './member-change.ts';
 import { holdFirstNodeAtMoment } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
-import { LeaderNumbers } from './leader-numbers.ts';
-import { PrintedStatuses } from './printed-statuses.ts';
+import { NodeStatuses } from './node-statuses.ts';
 import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
@@ -62,23 +59,14 @@ class ProgramHost implements Host {
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
-  readonly #printedStatuses = new PrintedStatuses((node, status) =>
-    this.#options.onStatus?.(node, { ...status, ...this.#outputPosition(node) }),
-  );
+  readonly #statuses: NodeStatuses;
   readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
-  readonly #leaderNumbers = new LeaderNumbers();
-  readonly #lineCounts = new Map<NodeId, number>();
-  /** Pending status requests. A node gets no new request until the previous one settles. */
-  readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
   readonly #restartingNodes = new Set<NodeId>();
   /** The nodes whose latest restart ended with an exit. */
   readonly #failedRestarts = new Set<NodeId>();
   #isUp = false;
-  #hasReadStatus = false;
-  /** Why the latest status request to a running node has failed. */
-  #statusProblem: string | undefined;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
   /** Each entry is a node and the folder of a release that it was upgraded to. */
@@ -95,6 +83,11 @@ class ProgramHost implements Host {
       this.#stopController.signal,
       ...(options.signal ? [options.signal] : []),
     ]);
+    this.#statuses = new NodeStatuses(options, {
+      node: (id) => this.#node(id),
+      createEnv: () => this.#programEnv(0, 'harness'),
+      runOn: this.#runOnNode,
+    });
     this.#readiness = new Readiness({
       system: options.system,
       env: this.#programEnv(0, 'harness'),
@@ -122,12 +115,10 @@ class ProgramHost implements Host {
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
       onLine: (id, line, incarnation) => {
-        this.#lineCounts.set(id, (this.#lineCounts.get(id) ?? 0) + 1);
+        this.#statuses.countLine(id);
         this.#marks.matchLine(line, id);
         if (incarnation === undefined || this.#stopController.signal.aborted) return;
-        const status = this.#node(id).program.statusIn?.(line, env, id);
-        if (status !== undefined)
-          this.#printedStatuses.add(id, this.#unambiguous(id, status, true), incarnation);
+        this.#statuses.addPrintedLine(id, line, incarnation, env);
       },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
@@ -146,7 +137,7 @@ class ProgramHost implements Host {
       if (problem) throw new SetupError(`on.enter: ${problem}`);
     }
     this.#isUp = true;
-    this.#printedStatuses.start();
+    this.#statuses.start();
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
@@ -303,57 +294,7 @@ class ProgramHost implements Host {
   async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const { node } = this.#resolveNodeAndProcess(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
-    const { incarnation } = node;
-    if (node.program.status === undefined && node.program.statusIn !== undefined)
-      return this.#printedStatuses.currentStatus(node.id, incarnation);
-    // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
-    if (node.program.status === undefined && node.kind !== undefined)
-      return { role: node.kind, leader: null };
-    let question = this.#pendingStatuses.get(node.id);
-    if (question === undefined) {
-      question = Promise.resolve(
-        node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOnNode),
-      )
-        .then((status) => {
-          if (status === undefined) return undefined;
-          this.#hasReadStatus = true;
-          // Count the lines that the node printed before it responded.
-          void node.recentOutput;
-          return {
-            ...this.#unambiguous(node.id, status, false),
-            ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
-            ...this.#outputPosition(node.id),
-          };
-        })
-        .catch((error: unknown) => {
-          if (this.#isUp && node.state === 'up') this.#statusProblem = errorText(error);
-          return undefined;
-        })
-        .finally(() => this.#pendingStatuses.delete(node.id));
-      this.#pendingStatuses.set(node.id, question);
-    }
-    return withTimeout(timeout, question);
-  }
-
-  #outputPosition(id: NodeId): Pick<HostStatus, 'lines'> {
-    this.#node(id).readOutputBatch();
-    const lines = this.#lineCounts.get(id);
-    return lines === undefined ? {} : { lines };
-  }
-
-  /** Ends the run if the plan's `status` can be read in two ways. */
-  #unambiguous<Status extends PrintedStatus>(
-    id: NodeId,
-    status: Status,
-    isPrinted: boolean,
-  ): Omit<Status, 'leaderNumber'> {
-    const { leaderNumber, ...rest } = status;
-    // Until the cluster is up, each node may lead a cluster of its own.
-    if (leaderNumber === undefined || !this.#isUp) return rest;
-    const replicas = this.nodes.filter((other) => this.#node(other).kind === this.#node(id).kind);
-    const problem = this.#leaderNumbers.problemWith(id, status, replicas, isPrinted);
-    if (problem !== undefined) this.#options.onSetupError?.(new SetupError(problem));
-    return rest;
+    return this.#statuses.request(node, timeout);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
@@ -425,10 +366,9 @@ class ProgramHost implements Host {
 
   async stop(): Promise<void> {
     this.#stopController.abort();
-    if (!this.#hasReadStatus && this.#statusProblem !== undefined)
-      this.#options.onNotice?.(
-        `no status could be read; check system.status: ${this.#redact(this.#statusProblem)}`,
-      );
+    const { problem } = this.#statuses;
+    if (problem !== undefined)
+      this.#options.onNotice?.(`no status could be read; check system.status: ${this.#redact(problem)}`);
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
   }
