@@ -1,16 +1,18 @@
-/** Explains a node that has exited unexpectedly, by the faults before its exit. */
+/** Explains a node's crash: states when the node exited, and lists the faults that it had until then. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { formatRunTime } from '../../../../platform/text/text.ts';
 import type { ViolationExplainer } from './topic.ts';
 
 export function crashExplainer(check: CheckResult): ViolationExplainer {
-  const [first, ...later] =
-    detailsOf([check], 'nodes')?.ended.filter(({ because }) => because === null) ?? [];
+  const { ended = [], logged = [] } = detailsOf([check], 'nodes') ?? {};
+  // An exit that is no violation must not be presented as the cause of another node's crash.
+  const [first, ...later] = ended.filter(
+    (end) => end.because === null && (end.isCrash || logged.some(({ node }) => node === end.node)),
+  );
   return {
     retain: () => undefined,
     explain() {
-      // Earlier releases recorded no index.
       if (first?.index === undefined) return undefined;
       const { node, time, index, isRestarting } = first;
       const again = later.find((end) => end.node === node);

@@ -1,4 +1,4 @@
-/** Explains a system that has stopped answering, by its last success and the faults before its first failure. */
+/** Explains the findings `stuck` and `writes stuck`: cites the last successful operation, the next failure and the faults. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
