@@ -12,7 +12,7 @@ import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
 
-/** A fault may first have to find its target, so operations after its invocation need not have met it. */
+/** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
 const MIN_SHOWN_LAG_NS = 20e6;
 
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {

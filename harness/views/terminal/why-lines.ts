@@ -1,6 +1,7 @@
 /** The result of `why` as text. Each statement comes with the runs that support it. */
 import chalk from 'chalk';
 import {
+  isDecided,
   failingStartOf,
   functionsByTime,
   type FailureTally,
@@ -215,4 +216,10 @@ export function nextStepLines(
     `timeline:      faultline trace ${run}${node} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
     ...(isTraced ? [`to debug:      faultline debug ${run}${node}${moment}`] : []),
   ];
+}
+
+export function shrinkAdviceLines(report: WhyReport, path: string): readonly string[] {
+  return isDecided(report)
+    ? []
+    : [`a smaller run needs fewer experiments: faultline shrink ${shellWord(path)}`];
 }

@@ -16,7 +16,12 @@ import {
   otherBuildLines,
   recordedBuildLines,
 } from '../../../views/terminal/change-lines.ts';
-import { nextStepLines, openingLines, whyLines } from '../../../views/terminal/why-lines.ts';
+import {
+  nextStepLines,
+  openingLines,
+  shrinkAdviceLines,
+  whyLines,
+} from '../../../views/terminal/why-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseBudget } from '../../options/budget-option.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
@@ -78,17 +83,14 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
         return EXIT.unknown;
       }
       const report = { ...analysis, ...(cause && { cause }) };
+      const canShrink = recording.kind !== 'seed' && !existsSync(new RunFolder(recording.folder).shrink);
       if (options.json) stdout.json(report);
       humanOutput(options.json).lines([
         ...(report.broken === undefined ? openingLines(report) : []),
         ...whyLines(report),
         saveAndDescribe(recording.folder, path, report),
         ...nextStepLines(report, path, recording.summary !== undefined),
-        ...(isDecided(report) ||
-        recording.kind === 'seed' ||
-        existsSync(new RunFolder(recording.folder).shrink)
-          ? []
-          : [`a smaller run needs fewer experiments: faultline shrink ${shellWord(path)}`]),
+        ...(canShrink ? shrinkAdviceLines(report, path) : []),
       ]);
       return isDecided(report) ? EXIT.met : EXIT.unknown;
     }),
