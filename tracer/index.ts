@@ -102,7 +102,7 @@ export { MomentWatches, request } from './client/requests.ts';
 export type { CoverageOptions } from './client/settings/coverage.ts';
 export type { HoldOptions } from './client/settings/holds.ts';
 export type { TimelineOptions, ToolOptions } from './client/settings/tools.ts';
-export { CRASH_SITES_FILE, type CrashSite } from './client/stacks/crash-sites.ts';
+export { CRASHES_FILE, type TracedCrash } from './client/stacks/traced-crashes.ts';
 export { STACKS_FILE, dropStackImages, pruneDumps, readDumps, type Dump } from './client/stacks/dump.ts';
 export { coreLines, stackLines } from './client/stacks/stack-text.ts';
 export { unwindDumps } from './client/stacks/unwind.ts';

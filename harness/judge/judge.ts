@@ -26,7 +26,7 @@ import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../../platform/node/built.ts';
-import { readCallErrors, readCrashSites, readRunLogs, readSdkOutputs } from './logs.ts';
+import { readCallErrors, readTracedCrashes, readRunLogs, readSdkOutputs } from './logs.ts';
 import { canSegment, LongHistory, isLikelyLongHistory } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../../platform/node/thread-pool.ts';
@@ -67,8 +67,8 @@ export interface JudgeOptions {
   readonly logs?: () => Iterable<LogLines>;
   /** Returns the errors that a node's system calls failed with, if they were traced. */
   readonly callErrorsOf?: (node: string) => readonly string[] | undefined;
-  /** Returns the functions in which processes crashed, if they were traced. */
-  readonly crashSites?: NodesOptions['crashSites'];
+  /** Returns the stack of each node process that a signal crashed. Only runs on `lockstep` record these. */
+  readonly tracedCrashes?: NodesOptions['tracedCrashes'];
   /** Set if the host refused a system call and a program failed because of that. Its crash report is then no finding. */
   readonly wasCallRefused?: boolean;
   /** Returns the files in which the program reported its own assertions. */
@@ -116,7 +116,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   const optionsWithLogs = {
     logs: () => readRunLogs(file),
     callErrorsOf: (node: string) => readCallErrors(file, node),
-    crashSites: () => readCrashSites(file),
+    tracedCrashes: () => readTracedCrashes(file),
     sdkOutputs: () => readSdkOutputs(file),
     ...judgeOptions,
   };
@@ -259,7 +259,7 @@ function checkersFor(
     logs,
     wasCallRefused,
     callErrorsOf,
-    crashSites,
+    tracedCrashes,
     sdkOutputs,
     timeout,
     limits,
@@ -307,7 +307,7 @@ function checkersFor(
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
       callErrorsOf,
-      crashSites,
+      tracedCrashes,
       reportedPattern: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
     }),
     ...(includesMeasurements && { availability: new AvailabilityChecker(), stats: new StatsChecker() }),

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/crashes/log-lines.ts';
 import { getOwnProperty } from '../../history/json.ts';
-import { CRASH_SITES_FILE, MACHINE_ERRORS_FILE, type CrashSite } from '../../tracer/index.ts';
+import { CRASHES_FILE, MACHINE_ERRORS_FILE, type TracedCrash } from '../../tracer/index.ts';
 import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
@@ -53,12 +53,12 @@ export function readCallErrors(history: string, node: string): readonly string[]
   }
 }
 
-/** Returns where the tracer saw the processes of nodes crash. */
-export function readCrashSites(history: string): readonly CrashSite[] {
+/** Reads the stacks of crashed node processes. Returns an empty list if the run was not traced or the file is damaged. */
+export function readTracedCrashes(history: string): readonly TracedCrash[] {
   const run = dirname(history);
   try {
-    const sites = JSON.parse([...readLogLines(run, join(run, CRASH_SITES_FILE))].join('')) as CrashSite[];
-    return sites.map((site) => ({ ...site, functions: site.functions.map(String) }));
+    const crashes = JSON.parse([...readLogLines(run, join(run, CRASHES_FILE))].join('')) as TracedCrash[];
+    return crashes.map((crash) => ({ ...crash, functions: crash.functions.map(String) }));
   } catch {
     return [];
   }

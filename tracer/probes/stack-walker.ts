@@ -54,12 +54,12 @@ export class StackWalker {
     return frames;
   }
 
-  /** The files of all frames so far. */
+  /** The executables and libraries that appear in the stacks walked so far. */
   get files(): readonly CodeFile[] {
     return [...this.#files.values()].flatMap(({ file }) => file ?? []);
   }
 
-  /** The frames cannot be named afterwards. */
+  /** Closes the executables and libraries. Look up the names of frames before this call. */
   close(): void {
     for (const { fd } of this.#files.values()) if (fd >= 0) closeSync(fd);
     this.#files.clear();

@@ -177,8 +177,8 @@ const tracedAt = (seconds: number, ...functions: string[]) => ({
 
 test('two exits by one signal in different traced functions have different kinds', () => {
   const segfault = exit('it was killed by SIGSEGV');
-  const crashSites = () => [tracedAt(1, 'apply', 'main'), tracedAt(2, 'panic', 'compact', 'main')];
-  expect(check([successfulGet, segfault, segfault], { crashSites }).kinds).toEqual([
+  const tracedCrashes = () => [tracedAt(1, 'apply', 'main'), tracedAt(2, 'panic', 'compact', 'main')];
+  expect(check([successfulGet, segfault, segfault], { tracedCrashes }).kinds).toEqual([
     'crash: killed by SIGSEGV (in apply)',
     'crash: killed by SIGSEGV (in compact)',
   ]);
@@ -191,12 +191,12 @@ test.each([
   ['beside a message', "it was killed by SIGABRT: db: a.c:9: f: Assertion `n' failed.", tracedAt(3, 'f')],
 ])('a traced crash %s does not change the kind of an exit', (_, reason, site) => {
   const lines = [successfulGet, successfulGet, successfulGet, exit(reason)];
-  expect(check(lines, { crashSites: () => [site] }).kinds).toEqual(check(lines).kinds);
+  expect(check(lines, { tracedCrashes: () => [site] }).kinds).toEqual(check(lines).kinds);
 });
 
 test('equal reports of crashed children get one kind for each traced function', () => {
   const report = 'LOG:  server process (PID 7) was terminated by signal 11';
-  const crashSites = () => [tracedAt(0, 'scan'), tracedAt(1, 'vacuum'), tracedAt(2, 'scan')];
-  const { kinds } = check([successfulGet], { ...createOptionsWithLog(report, report), crashSites });
+  const tracedCrashes = () => [tracedAt(0, 'scan'), tracedAt(1, 'vacuum'), tracedAt(2, 'scan')];
+  const { kinds } = check([successfulGet], { ...createOptionsWithLog(report, report), tracedCrashes });
   expect(kinds).toEqual([expect.stringMatching(/ \(in scan\)$/), expect.stringMatching(/ \(in vacuum\)$/)]);
 });

@@ -15,6 +15,7 @@ const SHARED_FRAME =
   /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
 /** The function in which these happen is a matter of chance. */
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
+/** Matches a description that names only a signal or an exit code, and so is the same for unrelated bugs. */
 const BARE_CRASH =
   /\bSIG(SEGV|BUS|ILL|FPE|ABRT)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
 /** How many lines may precede the first frame or separate two frames. */

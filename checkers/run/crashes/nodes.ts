@@ -28,7 +28,7 @@ export type NodeEnd = {
   readonly how: string;
   readonly time: number;
   readonly reason: string;
-  /** The index of the exit in the history. */
+  /** The index of the exit in the history. Absent in the verdicts of earlier releases. */
   readonly index?: number;
   readonly isRestarting?: true;
   readonly failedRestart?: FailedRestart;
@@ -53,12 +53,12 @@ export type NodesDetails = {
 export interface NodesOptions {
   readonly logs?: (() => Iterable<LogLines>) | undefined;
   readonly callErrorsOf?: ((node: string) => CallErrors) | undefined;
-  readonly crashSites?: (() => readonly TracedCrash[]) | undefined;
+  readonly tracedCrashes?: (() => readonly TracedCrash[]) | undefined;
   /** Matches the lines that another check reports. */
   readonly reportedPattern?: RegExp | undefined;
 }
 
-/** A wrapper script or a parent process may exit this long after the crash, in ns. */
+/** A crash explains a node's exit if it is at most this much earlier, in ns. A wrapper script exits after its child. */
 const MAX_EXIT_DELAY = 1e9;
 /** Faults whose effect is never undone. */
 const PERMANENT_FAULTS = ['flip'];
@@ -130,7 +130,7 @@ export class NodeCrashChecker implements Checker {
     const unexcused = ended.filter(({ because }) => because === null);
     const others = unexcused.length + crashes.length - 1;
     const moreSuffix = others > 0 ? `, and ${others} more` : '';
-    const traced = others < 0 ? [] : (this.#options.crashSites?.() ?? []);
+    const traced = this.#options.tracedCrashes?.() ?? [];
     const crashAnomaly = (end: NodeEnd): Anomaly => {
       const { kind, summary } = exitAnomaly(end);
       const recent = traced.filter(

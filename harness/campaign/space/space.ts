@@ -58,7 +58,7 @@ export interface SearchSpace {
   readonly documentedFindings?: Expectation;
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
-  /** The choices that the command line or the host rules out, in the same form. */
+  /** The variants, as `dimension=choice`, that give no valid plan with this command line and host. */
   readonly omittedVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
   readonly configure?: (seed: number) => SearchSpace;

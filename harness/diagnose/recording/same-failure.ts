@@ -36,7 +36,7 @@ export function matchingFinding(
     checkerFindings.find((finding) =>
       matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
     ) ??
-    // Only the tracer knows the function of a crash that prints no stack.
+    // A crash on `lockstep` has its function in the signature, but the same crash in real time may not.
     checkerFindings.find(({ kind }) => kind === kindWithoutFunction(targetFinding.kind)) ??
     (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
   );

@@ -1,19 +1,19 @@
 /** Finds the stack that a thread has left, for a signal handler's or for Go's system stack. */
 import { REGISTERS } from './registers.ts';
 
-/** The segment registers in the frame of a signal handler, and how far before them the interrupted `rsp` is saved. */
-const SIGNAL_FRAME = { segments: Buffer.from('3300000000002b00', 'hex'), toStackPointer: 24 } as const;
-/** Offsets in `ucontext_t`, which follows the return address of a handler. */
+/** Byte offsets of the saved registers in the `ucontext_t` that the kernel pushes before it calls a signal handler. */
 const CONTEXT = { fp: 120, sp: 160, pc: 168, segments: 184 } as const;
+/** The saved segment registers are the same in every 64-bit process, so they identify a `ucontext_t` on a stack. */
+const SEGMENTS = Buffer.from('3300000000002b00', 'hex');
 /** The runtime prints a panic only a few calls after the switch. */
 const MAX_FRAMES = 32;
 
 const readLong = (bytes: Buffer, at = 0): number => Number(bytes.readBigInt64LE(at));
 
 export function interruptedStackPointers(stack: Buffer): number[] {
-  const { segments, toStackPointer } = SIGNAL_FRAME;
+  const toStackPointer = CONTEXT.segments - CONTEXT.sp;
   const pointers: number[] = [];
-  for (let at: number = toStackPointer; (at = stack.indexOf(segments, at)) >= 0; at++)
+  for (let at = toStackPointer; (at = stack.indexOf(SEGMENTS, at)) >= 0; at++)
     pointers.push(readLong(stack, at - toStackPointer));
   return pointers;
 }
@@ -22,9 +22,8 @@ export function interruptedRegisters(
   sp: number,
   read: (address: number, length: number) => Buffer,
 ): Readonly<Record<'pc' | 'sp' | 'fp', number>> | undefined {
-  const { segments } = SIGNAL_FRAME;
-  const context = read(sp, CONTEXT.segments + segments.length);
-  if (!context.subarray(CONTEXT.segments).equals(segments)) return undefined;
+  const context = read(sp, CONTEXT.segments + SEGMENTS.length);
+  if (!context.subarray(CONTEXT.segments).equals(SEGMENTS)) return undefined;
   const at = (offset: number): number => readLong(context, offset);
   return { pc: at(CONTEXT.pc), sp: at(CONTEXT.sp), fp: at(CONTEXT.fp) };
 }

@@ -14,7 +14,7 @@ import type { Process, Thread } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { withJavaStacks } from '../../java/stacks.ts';
 import { copyIfTransient } from './copies.ts';
-import { CrashSites } from './crash-sites.ts';
+import { TracedCrashes } from './traced-crashes.ts';
 import { writeCore, type CoreCause } from './core-file.ts';
 
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
@@ -36,7 +36,7 @@ export class Dumps implements Observer {
   readonly #tracesNodes: boolean;
   readonly #writesCores: boolean;
   readonly #dumps: Dump[] = [];
-  readonly #crashSites = new CrashSites();
+  readonly #tracedCrashes = new TracedCrashes();
   readonly #serverProcesses = new WeakSet<Process>();
   readonly #reportedProcesses = new WeakSet<Process>();
   /** The thread that last handled a crash signal. A handler often sends the signal again, to the whole process. */
@@ -55,7 +55,7 @@ export class Dumps implements Observer {
     if (syscall === LISTEN && this.#tracesNodes) this.#serverProcesses.add(process);
     else if (syscall === EXIT_GROUP && thread.intArg(0) !== 0 && this.#serverProcesses.has(process)) {
       if (this.#isOfNode(process) && this.#crashHandlerThreads.get(process) === thread)
-        this.#crashSites.addExit(thread, this.#world.clock.now);
+        this.#tracedCrashes.addExit(thread, this.#world.clock.now);
       this.#reportedCrash(thread, `exited with code ${thread.intArg(0) & 0xff}`);
     } else if (syscall === WRITE && thread.intArg(0) === STDERR && !thread.isDriver) {
       const text = thread.memory
@@ -76,7 +76,7 @@ export class Dumps implements Observer {
     const handler = this.#crashHandlerThreads.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
     const culprit = isSentAgain ? handler : thread;
-    if (this.#isOfNode(process)) this.#crashSites.addSignal(culprit, this.#world.clock.now);
+    if (this.#isOfNode(process)) this.#tracedCrashes.addSignal(culprit, this.#world.clock.now);
     this.#dumpCrash(culprit, `received ${signalName(signal)}`, { signal });
   }
 
@@ -91,7 +91,7 @@ export class Dumps implements Observer {
     if (kind === 'deadlock') this.#dumpAllProcesses({ cause: 'deadlock', event: 'was deadlocked' });
     else if (kind === 'timeout') this.#dumpAllProcesses({ cause: 'stall', event: 'was still running' });
     if (this.#dumps.length > 0) writeDumps(this.#folder, this.#dumps);
-    this.#crashSites.write(this.#folder);
+    this.#tracedCrashes.write(this.#folder);
   }
 
   /** Call when the nodes no longer answer. */

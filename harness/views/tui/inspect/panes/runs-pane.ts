@@ -147,7 +147,7 @@ export class RunsPane implements Pane {
       ...begin,
       cell(formatLocalTime(new Date(started), widths.startTime), widths.startTime, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
-      // What was found says more than that it was not expected.
+      // A narrow screen has no column for the violation's name, so the name replaces "expected valid".
       cell((!widths.isWide && !met && pattern) || expectation.text, EXPECTATION_WIDTH, expectation.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
       numberCell(String(seed), SEED_WIDTH),

@@ -1,7 +1,7 @@
-/** In the run folder of a plan. Lists a `CrashSite` for each process of a node that a signal has crashed. */
-export const CRASH_SITES_FILE = 'crash-sites.json';
+/** The file in a run folder that lists a `TracedCrash` for each node process that a signal has crashed. */
+export const CRASHES_FILE = 'crashes.json';
 
-export interface CrashSite {
+export interface TracedCrash {
   readonly node: string;
   /** Virtual time, in ns. */
   readonly time: number;

@@ -1,43 +1,44 @@
-/** Notes in which functions the processes of nodes crash. Unlike a dump, this needs no debugger, so it can enter signatures. */
+/** Records the functions on the stack of a node's crashing thread. Signatures use them, so they must not depend on gdb. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CRASH_SITES_FILE, type CrashSite } from '../../client/stacks/crash-sites.ts';
+import { CRASHES_FILE, type TracedCrash } from '../../client/stacks/traced-crashes.ts';
 import { isRuntimeLibrary } from '../../probes/holds/scope.ts';
 import { MAX_FRAMES, StackWalker, type StackFrame } from '../../probes/stack-walker.ts';
 import type { Thread } from '../../world/thread.ts';
 
-const MAX_SITES = 200;
+const MAX_CRASHES = 200;
 const MAX_FUNCTIONS = 8;
 
-export class CrashSites {
+export class TracedCrashes {
   readonly #walker = new StackWalker();
-  readonly #sites: CrashSite[] = [];
+  readonly #crashes: TracedCrash[] = [];
 
-  /** `thread` is about to receive a fatal signal. */
+  /** Call before `thread` receives a fatal signal. */
   addSignal(thread: Thread, time: number): void {
-    this.#add(thread, time, 0);
+    this.#add(thread, time, this.#framesOf(thread));
   }
 
-  /** `thread` is about to end its process, which counts if it does so in the handler of a signal. */
+  /** Call before `thread` ends its process. Only an exit inside a signal handler is a crash. */
   addExit(thread: Thread, time: number): void {
-    this.#add(thread, time, undefined);
+    const frames = this.#framesOf(thread);
+    if (frames.some(({ isInterrupted }) => isInterrupted)) this.#add(thread, time, frames);
   }
 
   write(folder: string): void {
     this.#walker.close();
-    if (this.#sites.length > 0)
-      writeFileSync(join(folder, CRASH_SITES_FILE), `${JSON.stringify(this.#sites)}\n`);
+    if (this.#crashes.length > 0)
+      writeFileSync(join(folder, CRASHES_FILE), `${JSON.stringify(this.#crashes)}\n`);
   }
 
-  /** `firstFrame` applies if the thread is not in a handler. */
-  #add(thread: Thread, time: number, firstFrame: number | undefined): void {
-    if (this.#sites.length === MAX_SITES) return;
-    const frames = this.#framesOf(thread);
-    const interrupted = frames.findLastIndex(({ isInterrupted }) => isInterrupted);
-    const first = interrupted < 0 ? firstFrame : interrupted;
-    if (first === undefined) return;
+  #add(thread: Thread, time: number, frames: readonly StackFrame[]): void {
+    if (this.#crashes.length === MAX_CRASHES) return;
+    // The frames of a signal handler are the same for every crash, so they are skipped.
+    const first = Math.max(
+      0,
+      frames.findLastIndex(({ isInterrupted }) => isInterrupted),
+    );
     const functions = isOverflow(frames) ? [] : ownFunctions(frames.slice(first));
-    this.#sites.push({ node: thread.process.group.name, time, functions });
+    this.#crashes.push({ node: thread.process.group.name, time, functions });
   }
 
   #framesOf(thread: Thread): readonly StackFrame[] {
