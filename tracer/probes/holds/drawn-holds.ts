@@ -2,6 +2,7 @@
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { Random } from '../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { goroutineOf } from '../order/go-runtime.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Group, Thread } from '../../world/thread.ts';
 import { FrequentSites } from './frequent-sites.ts';
@@ -46,7 +47,8 @@ export class RandomHolds implements HoldSource {
   readonly pause: number | undefined;
   readonly #policy: HoldPolicy;
   readonly #scope: Scope;
-  readonly #exemptThreads = new WeakMap<Thread, boolean>();
+  /** By thread or goroutine. */
+  readonly #isSpared = new Map<string, boolean>();
   readonly #random: Random;
   /** The times of the run's branches, in ns. */
   readonly #branchTimes: readonly number[];
@@ -66,11 +68,13 @@ export class RandomHolds implements HoldSource {
 
   exemptsThread(thread: Thread, file: LoadedFile): boolean {
     const { spared } = this.#policy;
-    // Any thread of Go's runtime may create the next one, so only the first counts.
-    const isCreator = file.binary.isGo ? thread.number === 1 : thread.hasCreatedThread;
-    if (spared !== 'half') return spared === 'creators' && isCreator && thread.process.threads.size > 1;
-    if (!this.#exemptThreads.has(thread)) this.#exemptThreads.set(thread, this.#random.int(2) === 0);
-    return this.#exemptThreads.get(thread)!;
+    // One thread may run every goroutine of a test, so sparing it would leave the seed without holds.
+    const { isGo } = file.binary;
+    if (spared !== 'half')
+      return spared === 'creators' && !isGo && thread.hasCreatedThread && thread.process.threads.size > 1;
+    const key = `${thread.process.id} ${isGo ? `goroutine ${goroutineOf(thread)}` : thread.number}`;
+    if (!this.#isSpared.has(key)) this.#isSpared.set(key, this.#random.int(2) === 0);
+    return this.#isSpared.get(key)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {

@@ -4,6 +4,7 @@ import { createRandom } from '../../../nemesis/random.ts';
 import type { Hold } from '../../client/holds/hold.ts';
 import type { Group } from '../../world/thread.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { RandomHolds } from './drawn-holds.ts';
 import { HeldTimeCounter, ObservedTimeouts } from './hold-limits.ts';
 import { armedSiteFraction, drawDuration, drawPolicy, eligibleSites } from './hold-policy.ts';
 import type { ArmedSites } from './hold-source.ts';
@@ -56,6 +57,15 @@ test('a drawn policy keeps its durations within its range, and arms a share of t
       0, 49_999,
     ]);
   }
+});
+
+test('a policy that spares the creators of threads spares none in Go, where one thread may run every goroutine', () => {
+  const policy = { ...drawPolicy(createRandom(1), false, true)!, spared: 'creators' } as const;
+  const holds = new RandomHolds(policy, new Scope(undefined), createRandom(1));
+  const first = { number: 1, hasCreatedThread: true, process: { threads: new Set([1, 2]) } };
+  expect(
+    [false, true].map((isGo) => holds.exemptsThread(first as never, { binary: { isGo } } as LoadedFile)),
+  ).toEqual([true, false]);
 });
 
 const FILE = { binary: { id: 'shop', siteAt: (address: number) => address / 10 } } as unknown as LoadedFile;

@@ -6,11 +6,12 @@ import { MILLISECOND } from '../../world/clock.ts';
  *  - `counted`: some sites each hold one thread, at one of their first passes. Finds what goes wrong in later rounds.
  *  - `dense`: a large share of the sites holds threads. Finds races that need several orderings at once.
  *  - `sparse`: a few sites hold every thread. Finds races that the next thread in the same code would repair.
+ *  - `overtaken`: one thread at a time waits until the others have had time to finish. Finds lost wake-ups and late starts.
  *  - `periodic`: sites are drawn anew again and again, and one thread is held at a time. Reaches all of a long run.
  *  - `frequent`: like `periodic`, with few sites that change quickly. Reaches the code that runs for every request.
  *  - `slow`: one thread at a time is as late as on an overloaded machine. Finds timeouts and sleeps that are too short.
  */
-export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic' | 'frequent' | 'slow';
+export type PolicyName = 'counted' | 'dense' | 'sparse' | 'overtaken' | 'periodic' | 'frequent' | 'slow';
 
 /** The passes at which a site holds a thread. */
 export type FiringPasses = 'first' | 'early' | 'late' | 'half' | 'every';
@@ -55,6 +56,8 @@ const COMMAND_POLICIES = [
   'dense',
   'sparse',
   'sparse',
+  'overtaken',
+  'overtaken',
   'periodic',
   'periodic',
 ] as const;
@@ -121,6 +124,14 @@ export function drawPolicy(
         hasSiteDurations: random.int(2) === 0,
         delaysThreads: random.int(2) === 0,
       };
+    case 'overtaken':
+      return {
+        ...common,
+        kind: pick(['sync', 'sync', 'memory'] as const),
+        firing: pick(['first', 'first', 'early'] as const),
+        ...upTo([20], 1),
+        pause: 0,
+      };
     case 'slow':
       // A little more than 10 and 100 ms, because timeouts are round numbers.
       return {
@@ -180,6 +191,8 @@ export function armedSiteFraction({ name, sparseness }: HoldPolicy, count: numbe
       return Math.min(1, interpolateLogarithmically(4096, 16, sparseness) / count);
     case 'dense':
       return 1 / interpolateLogarithmically(1, Math.max(8, count / 64), sparseness);
+    case 'overtaken':
+      return 1 / interpolateLogarithmically(1, 16, sparseness);
     case 'sparse':
     case 'slow':
       return 1 / interpolateLogarithmically(3, Math.max(12, count / 64), sparseness);

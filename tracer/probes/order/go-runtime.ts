@@ -76,7 +76,7 @@ export function actorOf(thread: Thread, space: AddressSpace): Actor {
 }
 
 /** Returns undefined in the scheduler and in C code. */
-function goroutineOf({ tid, memory }: Thread): number | undefined {
+export function goroutineOf({ tid, memory }: Thread): number | undefined {
   const registers = generalRegisters(tid);
   if (registers === undefined) return undefined;
   const [sp, address] = [readLong(registers, REGISTER.sp * 8), readLong(registers, operands.goroutine * 8)];
