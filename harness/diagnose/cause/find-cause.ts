@@ -4,16 +4,17 @@ import type { Finding } from '../../judge/findings/finding.ts';
 import type { Cause, RaceCause } from '../../store/cause.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { findDecisiveStep, suspectOperations } from './decisive-step.ts';
-import { isBy, isLateEvent } from './operations.ts';
+import { isBy, isLateEvent, uses } from './operations.ts';
 import { explainSwap } from './race.ts';
+import { findReuses, type Reuse } from './reused-descriptors.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
 import { findTiming } from './timing.ts';
 import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './trials.ts';
 
 /** Values of `Pause.quiet`: enough for a thread to wake another, and then for short sleeps. */
 const QUIET_TIMES = [0.4, 12] as const;
-/** How many holds are examined, and how many suspects of each kind. */
-const [MAX_HOLDS, MAX_SUSPECTS] = [4, 8];
+/** How many holds are examined, how many suspects of each kind, and how many reused descriptors. */
+const [MAX_HOLDS, MAX_SUSPECTS, MAX_REUSES] = [4, 8, 20];
 /** Holds that remain at more sites than this only keep the schedule as it was, and do not point to the race. */
 const MAX_TELLING_SITES = 32;
 /** The steps that are listed before a window, and those of the window around a decisive step. */
@@ -63,6 +64,8 @@ async function search(
   const failing = await trials.run({ listsSteps: true });
   const { held, stepTimes, outcome, threadCount } = failing;
   if (outcome !== 'failed' || threadCount < 2 || failing.hasManagedThreads) return {};
+  const reuse = wanted.races ? await findRaceAtReuses(trials, failing) : undefined;
+  if (reuse !== undefined) return { cause: reuse };
   if (held.length > 0 && new Set(held.map(siteOf)).size <= MAX_TELLING_SITES) {
     const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
     // A late event delays data instead of a thread. Unless it outlasts a timer, its own description is the cause.
@@ -84,6 +87,38 @@ async function search(
 
 /** Prepares a search with this `quiet`. Resolves with undefined if it is not worth making. */
 type Lead = (quiet: number) => Promise<SwapSearch | undefined>;
+
+async function findRaceAtReuses(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
+  const { operations } = await trials.run({ listsCalls: true });
+  const leads = findReuses(operations, MAX_REUSES).map(
+    (reuse): Lead =>
+      (quiet) =>
+        searchAtReuse(trials, failing, reuse, quiet),
+  );
+  // If the stale use needs a longer pause, a hold or a sleep has delayed it, and the other searches look there.
+  return firstRace(trials, failing, leads, [QUIET_TIMES[0]]);
+}
+
+/** The early operation is one of the calls that the new owner has made on the descriptor. */
+async function searchAtReuse(
+  trials: Trials,
+  { stepTimes }: TrialResult,
+  { opening, staleUse, object }: Reuse,
+  quiet: number,
+): Promise<SwapSearch | undefined> {
+  const window = {
+    from: stepTimes[opening.step - 1] ?? 0,
+    until: stepTimes[staleUse.step + 1] ?? stepTimes.at(-1)!,
+  };
+  if (await trials.fails({ window, pauses: [{ point: 0, quiet }] })) return undefined;
+  const { operations } = await trials.run({ window, listsFrom: window.from });
+  const points = operations
+    .filter(
+      (one) => one.point >= 0 && one.step <= staleUse.step && isBy(opening.actor)(one) && uses(object)(one),
+    )
+    .map(({ point }) => point);
+  return { window, quiet, object, points: [...new Set(points)] };
+}
 
 function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
   const lastOfEachSite = new Map(failing.held.map((held) => [siteOf(held), held]));
@@ -155,15 +190,16 @@ async function firstRace(
   trials: Trials,
   { stepTimes }: TrialResult,
   leads: readonly Lead[],
+  quietTimes: readonly number[] = QUIET_TIMES,
 ): Promise<RaceCause | undefined> {
-  for (const quiet of QUIET_TIMES) {
+  for (const quiet of quietTimes) {
     for (const lead of leads) {
       const place = await lead(quiet);
       const swap = place && (await findSwap(trials, place));
       if (place === undefined || swap === undefined) continue;
       const listsFrom =
         stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? 0;
-      const cause = await explainSwap(trials, swap, listsFrom);
+      const cause = await explainSwap(trials, swap, listsFrom, place.object);
       if (cause !== undefined) return cause;
     }
   }

@@ -1,7 +1,7 @@
 /** Proves a swap, and describes it as the steps of a race. */
 import type { CodePlace, Operation, SharedObject } from '../../../tracer/index.ts';
 import type { CauseFrame, RaceCause, RaceStep } from '../../store/cause.ts';
-import { actorName, conflictOf, isBy, libraryCallOf, ownStack } from './operations.ts';
+import { actorName, conflictOf, isBy, libraryCallOf, ownStack, uses } from './operations.ts';
 import { relatedOperations } from './related.ts';
 import { proveSwap, type Swap } from './swap.ts';
 import type { Trial, Trials } from './trials.ts';
@@ -24,11 +24,15 @@ const VERBS: Readonly<Partial<Record<Operation['kind'], string>>> = {
 
 type Places = ReadonlyMap<Operation, CodePlace | undefined>;
 
-/** Looks for earlier steps from the time `listsFrom` on. Resolves with undefined unless the proof succeeds. */
+/**
+ * Looks for earlier steps from the time `listsFrom` on. Resolves with undefined unless the proof succeeds, and both
+ * operations use the `suspected` object if there is one.
+ */
 export async function explainSwap(
   trials: Trials,
   swap: Swap,
   listsFrom: number,
+  suspected?: SharedObject,
 ): Promise<RaceCause | undefined> {
   const [failing, passing] = [
     { ...swap.failing, listsFrom },
@@ -44,7 +48,7 @@ export async function explainSwap(
     at(log, pauses[0]!.resumedAt),
     at(lateLog, pauses[1]!.resumedAt ?? failing.pauses![1]!.point),
   );
-  if (pair === undefined) return undefined;
+  if (pair === undefined || (suspected !== undefined && !pair.every(uses(suspected)))) return undefined;
   const [early, late] = pair;
   const shared = conflictOf(early, late);
   // Two unrelated operations then only decide when the timer starts, or how much of it is left.

@@ -5,7 +5,7 @@
  * A pause before the early operation lets the late thread go first, and the failure disappears; a pause after it comes too
  * late. A second pause then stops the late thread, to find how far it must get. See README.md.
  */
-import type { OrderWindow, Pause, ThreadName } from '../../../tracer/index.ts';
+import type { OrderWindow, Pause, SharedObject, ThreadName } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
 import { findBoundary } from '../shrink/boundary.ts';
 import { prove, type Trial, type Trials } from './trials.ts';
@@ -22,6 +22,8 @@ export interface SwapSearch {
   readonly quiet: number;
   /** The thread that is held during these points, and the time at which it continues. */
   readonly held?: { readonly thread: ThreadName; readonly until: number };
+  /** Set if only a race on this object is sought. */
+  readonly object?: SharedObject;
 }
 
 /** Two runs that are the same until the early and the late operation are both next. */

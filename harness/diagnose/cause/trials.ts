@@ -56,7 +56,7 @@ export class Trials {
   async run(trial: Trial): Promise<TrialResult> {
     const key = JSON.stringify(trial.reschedules?.seed === 0 ? { ...trial, reschedules: undefined } : trial);
     const result = this.#results.get(key) ?? (await this.#runOnce(trial));
-    if (trial.listsFrom === undefined) this.#results.set(key, result);
+    if (trial.listsFrom === undefined && trial.listsCalls !== true) this.#results.set(key, result);
     this.#dependsOnTimer ||=
       result.outcome !== 'failed' && trial.lengthens !== undefined && trial.window === undefined;
     return result;

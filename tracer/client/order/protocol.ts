@@ -33,6 +33,8 @@ export interface OrderOptions {
   readonly pauses?: readonly Pause[] | undefined;
   /** Lists the operations from this time on, which may be before the window. */
   readonly listsFrom?: number | undefined;
+  /** Without a window, lists the system calls of the whole run as its operations. */
+  readonly listsCalls?: boolean | undefined;
   /** Lists the timers that are pending at some time in this span. */
   readonly timers?: OrderWindow | undefined;
   /** Makes the timer with this `TimerRecord.number` longer. */

@@ -27,7 +27,7 @@ export class OrderExperiment implements Observer {
 
   /** Call after holds are attached, which must see each breakpoint first. */
   constructor(world: World, folder: string, options: OrderOptions) {
-    const { window, pauses = [], listsFrom, timers, lengthens, locates, listsSteps } = options;
+    const { window, pauses = [], listsFrom, timers, lengthens, locates, listsSteps, listsCalls } = options;
     [this.#world, this.#folder] = [world, folder];
     this.#places = new Places(world);
     this.#pauses = new Pauses(world, pauses);
@@ -36,6 +36,7 @@ export class OrderExperiment implements Observer {
     this.#stepTimes = listsSteps === true ? [] : undefined;
     if (timers !== undefined || lengthens !== undefined)
       world.breakpoints.add((this.#timers = new TimerLog(world, options, this.#places)));
+    this.#operations.isOpen = listsCalls === true;
     if (window === undefined) return;
     const log = listsFrom === undefined ? undefined : this.#operations;
     world.breakpoints.add((this.#points = new Points(world.clock, window, this.#pauses, log, listsFrom)));
