@@ -101,6 +101,24 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
         },
       );
 
+      if (tool === 'go')
+        test('a test that sleeps for 10 ms to await its workers fails only with --slow-threads', async () => {
+          const search = [
+            'exec',
+            '--seeds',
+            '60',
+            '--cpus',
+            '4',
+            '--jobs',
+            '1',
+            '--fail-fast',
+            '--no-shrink',
+          ];
+          const exitCodeWith = async (...options: string[]) =>
+            (await faultlineIn(cwd, ...search, ...options, '--', './program', ...args('Nap'))).exitCode;
+          expect([await exitCodeWith(), await exitCodeWith('--slow-threads')]).toEqual([0, 1]);
+        });
+
       if (tool !== 'cc') return;
 
       test('--allow-timing passes a sleep that is too short, but not a race that follows a sleep', async () => {

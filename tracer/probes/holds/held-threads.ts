@@ -6,7 +6,7 @@ import type { Thread } from '../../world/thread.ts';
 import {
   HeldTimeCounter,
   PROGRAM_LIMITS,
-  ObservedTimeouts,
+  type ObservedTimeouts,
   UNKNOWN_TIMEOUT_HOLD_LIMIT,
 } from './hold-limits.ts';
 
@@ -51,13 +51,13 @@ interface ActiveHold {
 export class HeldThreads {
   readonly #clock: Clock;
   readonly #cpus: number;
-  readonly #ignoresTimeouts: boolean;
   readonly #heldTime = new HeldTimeCounter();
-  readonly #timeouts = new ObservedTimeouts();
+  readonly #timeouts: ObservedTimeouts | undefined;
   #activeHolds: ActiveHold[] = [];
 
-  constructor(clock: Clock, cpus: number, ignoresTimeouts = false) {
-    this.#ignoresTimeouts = ignoresTimeouts;
+  /** Without `timeouts`, holds may outlast any timeout. */
+  constructor(clock: Clock, cpus: number, timeouts: ObservedTimeouts | undefined) {
+    this.#timeouts = timeouts;
     this.#clock = clock;
     this.#cpus = cpus;
   }
@@ -89,7 +89,7 @@ export class HeldThreads {
         : thread.heldSinceClockRead;
     const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
     const end = Math.min(
-      now + Math.min(Math.round(hold.for * MILLISECOND), left, this.#ignoresTimeouts ? Infinity : unseen),
+      now + Math.min(Math.round(hold.for * MILLISECOND), left, this.#timeouts ? unseen : Infinity),
       this.#latestEnd(),
     );
     if (end - now < MIN_HOLD_NS) return undefined;
@@ -101,16 +101,16 @@ export class HeldThreads {
     return record;
   }
 
-  /** Call after each step of a thread of the group. */
-  afterStep(thread: Thread): void {
+  /** Call after each step of a thread of the group. The sleep of a runtime's thread is no timeout. */
+  afterStep(thread: Thread, isRuntimeSleep: boolean): void {
     if (thread.isRuntimeService) return;
     const { now } = this.#clock;
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.deadline;
     // A thread that yields after many readings of the clock is still watching its deadline.
     if (wait !== undefined && !thread.isBusy) thread.heldSinceClockRead = undefined;
-    if (until !== undefined && !this.#ignoresTimeouts)
-      this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
+    if (until !== undefined && !isRuntimeSleep)
+      this.#timeouts?.add(now, until, this.#heldTime.totalBefore(now));
     if (this.#activeHolds.length === 0) return;
     for (const { delay, record } of this.#activeHolds) {
       const other = delay.thread;
@@ -132,7 +132,7 @@ export class HeldThreads {
 
   #latestEnd(): number {
     const { now } = this.#clock;
-    return now + Math.max(0, this.#timeouts.limit(now) - this.#heldTime.totalBefore(now));
+    return now + Math.max(0, (this.#timeouts?.limit(now) ?? Infinity) - this.#heldTime.totalBefore(now));
   }
 
   #shortenHolds(end: number): void {

@@ -14,6 +14,7 @@ import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
+import { isMonitorSleep } from '../../schedule/go-monitor.ts';
 import type { Observer, ObservedStep } from '../../schedule/observer.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import type { RandomStreams } from '../../world/streams.ts';
@@ -25,10 +26,12 @@ import type { LateEvent } from '../../client/settings/holds.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
 import type { LateData } from '../../world/network/outbox.ts';
 import type { Network } from '../../world/network/network.ts';
+import { isGoProcess } from '../order/go-runtime.ts';
 import { Origins } from '../origins/origins.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
+import { ObservedTimeouts, SHORTEST_TIMEOUT } from './hold-limits.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
@@ -244,7 +247,9 @@ export class Holds implements Probe, Observer {
     if (this.#holdSource === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
-    state.threads.afterStep(thread);
+    const isRuntimeSleep =
+      isMonitorSleep(thread) && isGoProcess(thread, this.#world.breakpoints.getAddressSpace(thread.process));
+    state.threads.afterStep(thread, isRuntimeSleep);
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
@@ -390,8 +395,10 @@ export class Holds implements Probe, Observer {
   #groupOf(group: Group): GroupState {
     let state = this.#groups.get(group);
     if (state === undefined) {
+      const shortest = SHORTEST_TIMEOUT[this.#tracesNodes ? 'node' : 'command'];
+      const timeouts = this.#slowsThreads ? undefined : new ObservedTimeouts(shortest);
       state = {
-        threads: new HeldThreads(this.#world.clock, this.#world.processors.count, this.#slowsThreads),
+        threads: new HeldThreads(this.#world.clock, this.#world.processors.count, timeouts),
         armedSites: new Map(),
         events: new Map(),
         pausedUntil: 0,
