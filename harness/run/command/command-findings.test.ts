@@ -120,6 +120,12 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'Failures (1):\n  JUnit Jupiter:QueueTest:add()\n    => java.lang.AssertionError: lost\n[   1 tests successful  ]\n[   1 tests failed  ]\n',
     ['test: QueueTest:add(): java.lang.AssertionError: lost'],
   ],
+  [
+    'JUnit 4 with a Kotlin test',
+    1,
+    '1) adds, then gets(a.T)\njava.lang.AssertionError: lost\n\tat kotlin.test.AssertionsKt.fail(Assertions.kt:1)\n\tat a.T.adds, then gets(T.kt:7)\nTests run: 1,  Failures: 1\n',
+    ['test: adds, then gets(a.T): java.lang.AssertionError: lost (T.kt)'],
+  ],
   ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ['test: c: lost']],
   [
     'a silent exit after a failed test',

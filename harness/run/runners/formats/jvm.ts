@@ -28,7 +28,8 @@ export const MAVEN = runnerFor({
 
 export const JUNIT = runnerFor({
   name: 'JUnit',
-  failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/,
+  // Kotlin's methods may be named with whole sentences.
+  failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\)|\S.*\S\((?:\w+\.)*[A-Z][\w$]*\))$/,
   totals: /^OK \((\d+) tests?\)$|^Tests run: \d+, {2}Failures: /,
   count: ([, passed = 0], report) => void (report.passed += Number(passed)),
 });

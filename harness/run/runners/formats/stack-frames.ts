@@ -3,8 +3,9 @@ import type { Place } from '../test-failure.ts';
 
 const JAVASCRIPT_FRAME = /^\s*(?:at |❯ )?(?:.*?[ (])?(?:file:\/\/)?([^\s():]+):(\d+):\d+\)?(?: \{)?$/;
 const JAVASCRIPT_FRAME_IN_PARENTHESES = /\((?:file:\/\/)?([^():]+):(\d+):\d+\)(?: \{)?$/;
+/** Kotlin's methods may have spaces. */
 const JAVA_FRAME =
-  /^(?:\s+at | {7})(?!java|jdk|sun\.|org\.(?:junit|opentest4j|assertj|hamcrest))\S+\((\w+\.\w+):(\d+)\)/;
+  /^(?:\s+at | {7})(?!java|jdk|sun\.|kotlinx?\.|org\.(?:junit|opentest4j|assertj|hamcrest))\S[^(]*\((\w+\.\w+):(\d+)\)/;
 const PYTHON_FRAME = /^[\s|]+File "(.+)", line (\d+)/;
 
 export function javascriptPlaces(lines: readonly string[]): readonly Place[] {
