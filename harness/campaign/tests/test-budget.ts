@@ -92,7 +92,9 @@ export class TestBudget {
     if (this.#unconfirmed.length > 0 && !this.isIndependent) return 'needs others';
     if (seeds === 0) return this.postponed ? 'slow' : skipped > 0 ? 'skipped' : 'not run';
     if (this.test === undefined) return 'full';
-    return this.meanCost > SLOW_MS ? 'slow' : this.#isActive ? 'full' : 'quiet';
+    // The start of a JVM varies by more than `SLOW_MS`.
+    const isSlow = this.meanCost > Math.max(SLOW_MS, this.#startCost() / 2);
+    return isSlow ? 'slow' : this.#isActive ? 'full' : 'quiet';
   }
 
   /** Every how many rounds the test runs, if it may cost `share` in each. Infinite while it gets no seeds. */
