@@ -48,9 +48,12 @@ const LONGEST_DELAYS = [2, 20, 20];
 /** In a command, events become half as likely after this many, so that they reach the end of a long run. */
 const EVENTS_PER_HALVING = 4;
 
+/** Returns undefined for an event that is on time. `key` is that of `keyOf`. */
+type DurationOf = (at: LateEvent, key: string, pass: number) => number | undefined;
+
 export class LateEvents {
   readonly #kinds: ReadonlySet<Hold['at']>;
-  readonly #durationOf: (event: Omit<Hold, 'for'>) => number | undefined;
+  readonly #durationOf: DurationOf;
   readonly #passes = new Map<string, number>();
 
   static drawn(random: Random, policy: HoldPolicy, isForNodes: boolean): LateEvents {
@@ -63,7 +66,7 @@ export class LateEvents {
     );
     const longest = pick(LONGEST_DELAYS);
     const kinds = [...odds.keys()].filter((at) => odds.get(at) !== 0);
-    return new LateEvents(kinds, ({ at }) => {
+    return new LateEvents(kinds, (at) => {
       if (randomFraction(random) * odds.get(at)! >= 1) return undefined;
       if (!isForNodes) odds.set(at, odds.get(at)! * 2 ** (1 / EVENTS_PER_HALVING));
       // An event loop has no sites, so its threads can be slow only at their file calls.
@@ -77,15 +80,12 @@ export class LateEvents {
 
   static listed(holds: readonly Hold[]): LateEvents {
     const durations = new Map(holds.map((hold) => [`${keyOf(hold)} ${hold.pass}`, hold.for]));
-    return new LateEvents(holds.map(({ at }) => at).filter(isLateEvent), (event) =>
-      durations.get(`${keyOf(event)} ${event.pass}`),
+    return new LateEvents(holds.map(({ at }) => at).filter(isLateEvent), (_at, key, pass) =>
+      durations.get(`${key} ${pass}`),
     );
   }
 
-  private constructor(
-    kinds: readonly Hold['at'][],
-    durationOf: (event: Omit<Hold, 'for'>) => number | undefined,
-  ) {
+  private constructor(kinds: readonly Hold['at'][], durationOf: DurationOf) {
     this.#kinds = new Set(kinds);
     this.#durationOf = durationOf;
   }
@@ -97,11 +97,12 @@ export class LateEvents {
   /** Counts an event. Returns its hold if it is to be late. */
   onEvent(at: LateEvent, name: string, node: string | undefined): Hold | undefined {
     if (!this.includes(at)) return undefined;
-    const place = { ...(node !== undefined && { node }), binary: name, at };
-    const event = { ...place, from: 0, pass: (this.#passes.get(keyOf(place)) ?? 0) + 1 };
-    this.#passes.set(keyOf(place), event.pass);
-    const duration = this.#durationOf(event);
-    return duration === undefined ? undefined : { ...event, for: duration };
+    const key = keyOf({ node, binary: name, at });
+    const pass = (this.#passes.get(key) ?? 0) + 1;
+    this.#passes.set(key, pass);
+    const duration = this.#durationOf(at, key, pass);
+    if (duration === undefined) return undefined;
+    return { ...(node !== undefined && { node }), binary: name, at, from: 0, pass, for: duration };
   }
 }
 
