@@ -8,7 +8,7 @@ import { arch } from '../arch/index.ts';
 import type { Sites } from './sites.ts';
 
 /** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
-const CACHE_VERSION = 5;
+const CACHE_VERSION = 6;
 /** The oldest entries are removed when the cache grows beyond this many bytes. */
 const MAX_CACHE_BYTES = 256 * 1024 * 1024;
 /** An entry is a checksum, followed by its body. For sites, that is the three arrays. */

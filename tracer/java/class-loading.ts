@@ -11,6 +11,7 @@ import {
 } from './class-sources.ts';
 import { ClassFile, unlessMalformed } from './classes/class-file.ts';
 import { classKey } from './classes/library.ts';
+import { SOURCE_MAP_ATTRIBUTE } from './classes/source-map.ts';
 import type { HotSpot } from './hotspot/hotspot.ts';
 import { LoadedLibrary } from './loaded-library.ts';
 import { PROBE_CODE, type ProbeMemory } from './probe-memory.ts';
@@ -62,12 +63,7 @@ export class ClassLoading {
     const { memory } = thread;
     const { functionArgument, functionRegisters } = javaMachine;
     const url = memory.readString(functionArgument(thread, ARGUMENT.source));
-    if (
-      this.#state === 'excluded' ||
-      url.startsWith('jrt:') ||
-      functionArgument(thread, ARGUMENT.loader) === 0
-    )
-      return PROBE_CODE.detour;
+    if (url.startsWith('jrt:') || functionArgument(thread, ARGUMENT.loader) === 0) return PROBE_CODE.detour;
     const bytes = memory.read(
       functionArgument(thread, ARGUMENT.bytes),
       thread.registerLow32(functionRegisters[ARGUMENT.length]!),
@@ -76,7 +72,9 @@ export class ClassLoading {
       memory.readString(functionArgument(thread, ARGUMENT.name)) ||
       unlessMalformed(() => new ClassFile(bytes).name);
     const path = pathOfSource(url);
-    if (name === undefined || !this.#isUnderTest(name, path)) return PROBE_CODE.detour;
+    if (name === undefined) return PROBE_CODE.detour;
+    this.#keepSourceMap(name, bytes);
+    if (this.#state === 'excluded' || !this.#isUnderTest(name, path)) return PROBE_CODE.detour;
     if (this.#state === 'new') return this.#start();
     const replacement = this.#replace(name, path, bytes);
     if (replacement === 'failed') this.#jvm.omissions.classes.add(name.replaceAll('/', '.'));
@@ -85,6 +83,12 @@ export class ClassLoading {
       thread.setRegister(functionRegisters[ARGUMENT.length]!, replacement.length);
     }
     return PROBE_CODE.detour;
+  }
+
+  #keepSourceMap(name: string, bytes: Buffer): void {
+    const map =
+      bytes.includes(SOURCE_MAP_ATTRIBUTE) && unlessMalformed(() => new ClassFile(bytes).readSourceMap());
+    if (map) this.#jvm.hotSpot.sourceMaps.set(name.replaceAll('/', '.'), map);
   }
 
   #isUnderTest(name: string, path: string | undefined): boolean {

@@ -16,15 +16,13 @@ import {
   unpackCodeMap,
   type CommandOptions,
 } from '../index.ts';
+import { firstFailure, fixture, lineWith } from './testing/cases.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('javac');
-const SOURCE = new URL('fixtures/Cases.java', import.meta.url);
 const CLEAN_EXIT = { kind: 'exited', code: 0 };
 const BLOCKS = { coverage: { level: 'blocks', hasMaps: true } } as const;
-const lineOf = (comment: string): number =>
-  readFileSync(SOURCE, 'utf8')
-    .split('\n')
-    .findIndex((line) => line.endsWith(`// ${comment}`)) + 1;
+const RACE_HOLDS = { holds: { only: ['Cases.increment'] } };
+const lineOf = (comment: string): number => lineWith('Cases.java', comment);
 
 describe.runIf(canRun)('Java', { tags: ['deep'] }, () => {
   let cwd: string;
@@ -35,7 +33,7 @@ describe.runIf(canRun)('Java', { tags: ['deep'] }, () => {
   beforeAll(async () => {
     cwd = mkdtempSync(join(tmpdir(), 'faultline-java-'));
     closeTracers = enableTracerReuse();
-    cpSync(SOURCE, join(cwd, 'Cases.java'));
+    cpSync(fixture('Cases.java'), join(cwd, 'Cases.java'));
     const build = `echo 'module cases {}' >module-info.java; javac -g -d classes *.java && jar cfe cases.jar cases.Cases -C classes .`;
     await execa('sh', ['-c', build], { cwd });
   }, 120_000);
@@ -46,21 +44,31 @@ describe.runIf(canRun)('Java', { tags: ['deep'] }, () => {
   });
 
   test('holds expose a lost update at its line, and their list repeats the run, also with coverage', async () => {
-    for (let seed = 1; ; seed++) {
-      expect(seed, 'a seed fails').toBeLessThan(200);
-      const { end, folder, hash } = await run('race', { seed, holds: { only: ['Cases.increment'] } });
-      if (end.kind === 'exited' && end.code === 0) continue;
-      const { held } = readHolds(folder)!;
-      expect(held[0]!.location).toEqual({
-        function: 'cases.Cases.increment',
-        file: 'cases/Cases.java',
-        line: lineOf('race'),
-      });
-      expect(
-        (await run('race', { seed, holds: { list: held.map(({ hold }) => hold) }, ...BLOCKS })).hash,
-      ).toBe(hash);
-      return;
-    }
+    const { folder, hash, seed } = await firstFailure((seed) => run('race', { seed, ...RACE_HOLDS }));
+    const { held } = readHolds(folder)!;
+    expect(held[0]!.location).toEqual({
+      function: 'cases.Cases.increment',
+      file: 'cases/Cases.java',
+      line: lineOf('race'),
+    });
+    expect((await run('race', { seed, holds: { list: held.map(({ hold }) => hold) }, ...BLOCKS })).hash).toBe(
+      hash,
+    );
+  });
+
+  test('a signed and sealed jar gets holds beside an unsigned one, and stays signed, sealed and unchanged', async () => {
+    const build = `mkdir signed && cd signed && echo 'Sealed: true' >manifest &&
+      jar cfm signed.jar manifest -C ../classes cases && javac -cp signed.jar -d . "$0" && jar cf unsigned.jar Unsigned.class &&
+      keytool -genkeypair -keystore keys -storepass secret -alias test -keyalg EC -dname CN=test &&
+      jarsigner -keystore keys -storepass secret signed.jar test`;
+    await execa('sh', ['-c', build, fixture('Unsigned.java')], { cwd });
+    const original = readFileSync(join(cwd, 'signed/signed.jar'));
+    const { end, output, folder } = await firstFailure((seed) =>
+      run('race', { seed, ...RACE_HOLDS }, '-cp signed/signed.jar:signed/unsigned.jar Unsigned'),
+    );
+    expect([end, output.trim()]).toEqual([{ kind: 'exited', code: 1 }, '1 signer, sealed true']);
+    expect(readHolds(folder)!.held[0]!.location).toMatchObject({ line: lineOf('race') });
+    expect(readFileSync(join(cwd, 'signed/signed.jar'))).toEqual(original);
   });
 
   test.each(['-cp classes cases.Cases', '-jar cases.jar', '-p cases.jar -m cases'])(
@@ -92,6 +100,14 @@ describe.runIf(canRun)('Java', { tags: ['deep'] }, () => {
     expect(holds!.withoutSites).toEqual([expect.stringContaining('-XX:DumpLoadedClassList')]);
   });
 
+  test('the library with which a JVM reads jars gets no breakpoints', async () => {
+    for (const seed of [1, 2, 3])
+      expect(
+        (await run('shapes', { seed, holds: {} }, '-Dfaultline.sites=false -jar cases.jar')).holds!
+          .hasBreakpoints,
+      ).toBe(false);
+  });
+
   test('a loop without system calls is preempted at the same points in each run', async () => {
     const { end, hash } = await run('loop');
     expect(end).toEqual(CLEAN_EXIT);
@@ -115,6 +131,15 @@ describe.runIf(canRun)('Java', { tags: ['deep'] }, () => {
       expect(stackLines(readDumps(folder), folder).join('\n')).toMatch(new RegExp(expected.join('\n +')));
     },
   );
+
+  test.each([
+    ['race', true],
+    ['shapes', false],
+    ['shutdown-hook', false],
+  ])('whether the case "%s" counts as starting threads is %s', async (args, expected) => {
+    const { activity } = await run(args, { measuresActivity: true });
+    expect(activity!.javaThreads !== 0).toBe(expected);
+  });
 
   test('a wait that nothing can end is a deadlock', async () => {
     expect((await run('lost-wakeup')).end).toEqual({

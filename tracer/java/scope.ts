@@ -12,8 +12,11 @@ const COMPILER_COMMAND =
   /^jdk\.compiler\/com\.sun\.tools\.javac\.Main|GradleWorkerMain .?Gradle Worker Daemon/;
 const TOOL =
   packages(`${BUILD_TOOLS} worker.org.gradle junit org.junit org.testng org.opentest4j org.apiguardian org.hamcrest
-  org.assertj org.mockito net.bytebuddy org.objenesis org.jacoco org.springframework.boot.loader`);
-const SUPPORT = packages('kotlin scala groovy org.slf4j ch.qos.logback org.apache.log4j org.apache.logging');
+  org.assertj org.mockito net.bytebuddy org.objenesis org.jacoco org.springframework.boot.loader org.fest
+  com.google.common.truth org.easymock org.awaitility kotlin.test io.kotest io.mockk`);
+const LANGUAGES = 'kotlin kotlinx.coroutines scala groovy';
+const LANGUAGE = packages(LANGUAGES);
+const SUPPORT = packages(`${LANGUAGES} org.slf4j ch.qos.logback org.apache.log4j org.apache.logging`);
 const JDK = packages('java jdk sun com.sun.proxy');
 
 /** With these options, the JVM would store rewritten classes, or checksums of them, in the user's files. */
@@ -39,7 +42,9 @@ export function testedClassesOf(firstClass: string, command: string): TestedClas
 /** Gradle's test workers load libraries from its installation. */
 export const isToolJar = (path: string): boolean =>
   /\/gradle(?:-\d[^/]*)?\/lib\/(?:plugins\/)?[^/]+$/.test(path);
+export const isBuildToolClass = (name: string): boolean => BUILD_TOOL.test(name);
 export const isToolClass = (name: string): boolean => TOOL.test(name);
+export const isLanguageClass = (name: string): boolean => LANGUAGE.test(name);
 export const isSupportClass = (name: string): boolean => SUPPORT.test(name);
 export const isJdkClass = (name: string): boolean => JDK.test(name);
 export const isServiceThread = (name: string): boolean => SERVICE_THREAD.test(name);

@@ -1,12 +1,24 @@
 /** Adds Java's frames and monitors to the threads of a dump. */
 import type { Dump, DumpedThread, Frame } from '../client/stacks/dump.ts';
-import type { Process } from '../world/thread.ts';
+import type { Process, Thread } from '../world/thread.ts';
 import type { HotSpot } from './hotspot/hotspot.ts';
 import { readJavaThreads, threadsInCycles } from './hotspot/threads.ts';
-import { isJdkClass, isToolClass } from './scope.ts';
+import { isBuildToolClass, isJdkClass, isLanguageClass, isToolClass } from './scope.ts';
+
+/** Starts the shutdown hooks, such as that of `java.util.logging`, when a runner calls `System.exit`. */
+const SHUTDOWN = 'java.lang.Shutdown.runHooks';
 
 export const isProgramFrame = ({ function: name = '' }: Frame): boolean =>
-  !isJdkClass(name) && !isToolClass(name);
+  !isJdkClass(name) && !isLanguageClass(name) && !isToolClass(name);
+
+/** Returns whether a thread's current call comes from the JVM itself or from a build tool. A test framework may run tests in parallel. */
+export function actsForTools(vm: HotSpot, thread: Thread): boolean {
+  const frames = readJavaThreads(vm, thread.process).get(thread)?.frames() ?? [];
+  const caller = frames
+    .map((frame) => frame.function!)
+    .find((name) => name === SHUTDOWN || !isJdkClass(name));
+  return caller === undefined || caller === SHUTDOWN || isBuildToolClass(caller);
+}
 
 export function withJavaStacks(dump: Dump, vm: HotSpot | undefined, process: Process): Dump {
   if (vm === undefined) return dump;

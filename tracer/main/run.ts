@@ -121,7 +121,7 @@ export class Run {
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
-    const activity = this.#options.measuresActivity === true ? new ActivityCounter() : undefined;
+    const activity = this.#options.measuresActivity === true ? new ActivityCounter(world.jvms) : undefined;
     if (activity !== undefined) world.breakpoints.add(activity);
     observers.push(this.#inputs, ...(activity ? [activity] : []));
     if (calls !== undefined) observers.push(calls);

@@ -5,6 +5,8 @@ import { ElfFile, type FunctionRange } from '../binaries/elf.ts';
 import { SITE_FLAGS } from '../binaries/sites.ts';
 import type { Activity } from '../client/settings/activity.ts';
 import { syscallName } from '../client/syscall-names.ts';
+import type { Jvms } from '../java/jvms.ts';
+import { actsForTools } from '../java/stacks.ts';
 import type { Observer } from '../schedule/observer.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import type { AddressSpace } from './breakpoints/address-space.ts';
@@ -31,11 +33,17 @@ export class ActivityCounter implements Probe, Observer {
   readonly #ignored = new WeakSet<Process>();
   readonly #seen = new WeakSet<Thread>();
   #parallelTests = 0;
-  #javaThreads: Thread[] | undefined;
+  readonly #jvms: Jvms;
+  /** The JVMs that have loaded a class under test. */
+  readonly #testJvms = new WeakSet<Process>();
+  #javaThreads: number | undefined;
+
+  constructor(jvms: Jvms) {
+    this.#jvms = jvms;
+  }
 
   result(cpus: number): Activity {
-    const javaThreads = this.#javaThreads?.filter(({ isRuntimeService }) => !isRuntimeService).length;
-    return { ...this.#counts, javaThreads, cpus };
+    return { ...this.#counts, javaThreads: this.#javaThreads, cpus };
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -55,12 +63,19 @@ export class ActivityCounter implements Probe, Observer {
   }
 
   beforeTurn(thread: Thread, space: AddressSpace): void {
-    if (space.javaLibraries.length > 0) this.#javaThreads ??= [];
+    if (space.javaLibraries.length > 0) {
+      this.#testJvms.add(thread.process);
+      this.#javaThreads ??= 0;
+    }
     if (this.#seen.has(thread)) return;
     this.#seen.add(thread);
-    if (space.javaLibraries.length > 0) this.#javaThreads!.push(thread);
     if (thread.number === 1) this.#counts.processes++;
     else if (!this.#ignored.has(thread.process)) this.#counts.threads++;
+  }
+
+  onClone(parent: Thread): void {
+    const vm = this.#testJvms.has(parent.process) ? this.#jvms.hotSpotOf(parent.process) : undefined;
+    if (vm !== undefined && !actsForTools(vm, parent)) this.#javaThreads!++;
   }
 
   onCall({ process, syscall }: Thread): void {

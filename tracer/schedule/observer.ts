@@ -6,6 +6,8 @@ import type { Thread } from '../world/thread.ts';
 export interface Observer {
   /** Called when any thread, the driver's too, has stopped before a system call. Its arguments can be read. */
   onCall?(thread: Thread): void;
+  /** Called when a thread has started a thread or forked, and is still in that call. */
+  onClone?(parent: Thread): void;
   /** Called after each step of a program. `syscall` is the call that began the step, or -1. */
   onStep?(step: ObservedStep): void;
   /** Called when a thread is stopped before it receives a signal. */

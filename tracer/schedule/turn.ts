@@ -176,6 +176,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       case PTRACE_EVENT.fork:
       case PTRACE_EVENT.clone:
         breakpoints.afterFork(process, threads.addChild(thread).process);
+        for (const observer of context.observers) observer.onClone?.(thread);
         if (!thread.isDriver) return false;
         break;
       case PTRACE_EVENT.stop:

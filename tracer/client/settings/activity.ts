@@ -2,7 +2,7 @@
 export interface Activity {
   /** Threads after the first of each process. A Go program has one if it starts any goroutine or timer. */
   readonly threads: number;
-  /** The threads that JVMs have started since they loaded the program's first class, without their own. Absent without Java. */
+  /** The threads that Java code has started since the program's first class was loaded, without those of the JVM and of build tools. Absent without Java. */
   readonly javaThreads?: number | undefined;
   readonly processes: number;
   /** System calls that sleep or wait for descriptors or signals. */

@@ -1,4 +1,5 @@
 /** Reads a class file, as chapter 4 of the JVM specification defines it. A malformed file causes a `RangeError`. */
+import { SOURCE_MAP_ATTRIBUTE, SourceMap } from './source-map.ts';
 
 export const CLASS_MAGIC = 0xcafebabe;
 export const ACCESS = { final: 0x10, synchronized: 0x20, volatile: 0x40, bridge: 0x40 } as const;
@@ -78,6 +79,7 @@ export class ClassFile {
   /** The index that a further constant would get, and the offset at which it would start. */
   readonly poolCount: number;
   readonly poolEnd: number;
+  readonly #sourceMap: Attribute | undefined;
   readonly #offsets: Uint32Array;
   readonly #texts = new Map<number, string>();
 
@@ -107,8 +109,14 @@ export class ClassFile {
     });
     this.fields = reader.list(member);
     this.methods = reader.list(member);
-    const source = this.#attributes(reader).find(({ name }) => name === 'SourceFile');
+    const attributes = this.#attributes(reader);
+    const source = attributes.find(({ name }) => name === 'SourceFile');
     this.sourceFile = source && this.#text(source.body.readUInt16BE());
+    this.#sourceMap = attributes.find(({ name }) => name === SOURCE_MAP_ATTRIBUTE);
+  }
+
+  readSourceMap(): SourceMap | undefined {
+    return this.#sourceMap && new SourceMap(this.#sourceMap.body.toString());
   }
 
   reference(index: number): MemberReference {

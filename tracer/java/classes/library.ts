@@ -10,6 +10,7 @@ import type { CodeMap } from '../../client/coverage/code-map.ts';
 import { isSupportClass } from '../scope.ts';
 import { ACCESS, ClassFile, unlessMalformed } from './class-file.ts';
 import { findMethodSites, memberKey, type SiteUse } from './method-sites.ts';
+import type { SourceLine } from './source-map.ts';
 
 export const SITE_BYTES = javaMachine.returnInstruction.length;
 
@@ -19,6 +20,8 @@ interface Method extends Range {
   /** Relative to the root of the sources. */
   readonly file: string | undefined;
   readonly blockLines: readonly (readonly number[])[];
+  /** What the class's `SourceMap` says about these lines. */
+  readonly mappedLines: Readonly<Record<number, readonly SourceLine[] | undefined>> | undefined;
 }
 
 interface LibraryIndex {
@@ -74,9 +77,8 @@ export class JavaLibrary extends Binary {
   }
 
   locate(address: number): Location {
-    const { name, file } = this.methods[findRangeIndex(this.methods, address)]!;
-    const line = this.#index.lines[address / SITE_BYTES]!;
-    return file === undefined || line === 0 ? { function: name } : { function: name, file, line };
+    const method = this.methods[findRangeIndex(this.methods, address)]!;
+    return { function: method.name, ...sourceLines(method, this.#index.lines[address / SITE_BYTES]!)[0] };
   }
 
   useAt(site: number): SiteUse | undefined {
@@ -87,20 +89,32 @@ export class JavaLibrary extends Binary {
     const { addresses, flags } = this.sites;
     const files = new Map<string, number>();
     const indexOf = (path: string): number => files.get(path) ?? files.set(path, files.size).size - 1;
-    const functions = this.methods.map(({ name, file, start, end, blockLines }) => ({
-      name,
-      package: name.split('.').slice(0, -2).join('.') || file,
-      isOwn: isOwn(name),
-      blocks: [...addresses.subarray(start / SITE_BYTES, end / SITE_BYTES)].filter(
-        (address) => (flags[address / SITE_BYTES]! & SITE_FLAGS.block) !== 0,
-      ),
-      lines:
-        file === undefined
-          ? undefined
-          : blockLines.map((lines) => lines.flatMap((line) => (line === 0 ? [] : [indexOf(file), line]))),
-    }));
+    // A block's first pair must be in the method itself.
+    const pairsOf = (method: Method, number: number): number[] =>
+      sourceLines(method, number)
+        .toReversed()
+        .flatMap(({ file, line }) => [indexOf(file), line]);
+    const functions = this.methods.map((method) => {
+      const { name, file, start, end, blockLines } = method;
+      return {
+        name,
+        package: name.split('.').slice(0, -2).join('.') || file,
+        isOwn: isOwn(name),
+        blocks: [...addresses.subarray(start / SITE_BYTES, end / SITE_BYTES)].filter(
+          (address) => (flags[address / SITE_BYTES]! & SITE_FLAGS.block) !== 0,
+        ),
+        lines:
+          file === undefined
+            ? undefined
+            : blockLines.map((lines) => lines.flatMap((line) => pairsOf(method, line))),
+      };
+    });
     return { functions, files: [...files.keys()], hasInlinedCode: false };
   }
+}
+
+function sourceLines({ file, mappedLines }: Method, line: number): readonly SourceLine[] {
+  return mappedLines?.[line] ?? (file === undefined || line === 0 ? [] : [{ file, line }]);
 }
 
 function indexClasses(classes: Iterable<Buffer>): LibraryIndex {
@@ -124,6 +138,7 @@ function indexClasses(classes: Iterable<Buffer>): LibraryIndex {
       if ((field.access & ACCESS.volatile) !== 0) synchronizing.add(memberKey(field));
     const file = type.sourceFile && type.name.slice(0, type.name.lastIndexOf('/') + 1) + type.sourceFile;
     const support = isSupportClass(type.name) ? SITE_FLAGS.support : 0;
+    const map = type.readSourceMap();
     for (const { method, sites } of probed) {
       if ((method.access & ACCESS.synchronized) !== 0) synchronizing.add(memberKey(method));
       const name = `${type.name.replaceAll('/', '.')}.${method.name}`;
@@ -134,6 +149,7 @@ function indexClasses(classes: Iterable<Buffer>): LibraryIndex {
         start: flags.length * SITE_BYTES,
         end: (flags.length + sites.length) * SITE_BYTES,
         blockLines,
+        mappedLines: map && Object.fromEntries(blockLines.flat().map((line) => [line, map.linesOf(line)])),
       });
       for (const site of sites) {
         flags.push(site.flags | support);

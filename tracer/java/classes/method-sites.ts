@@ -84,7 +84,8 @@ function sitesOf(
   // The handler that releases a monitor covers itself. HotSpot does not compile a method with a call in such a range.
   const cleanups = code.handlers.filter(({ start, end, target }) => start <= target && target < end);
   const beginsTask = /^(?:run|call|invoke)$|lambda\$/.test(method.name);
-  let line = lines.get(0) ?? 0;
+  // Kotlin checks the arguments before the first line begins.
+  let line = lines.get(0) ?? lines.values().next().value ?? 0;
   let blockLines = [line];
   const sites: MethodSite[] = [
     {

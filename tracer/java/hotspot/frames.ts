@@ -5,7 +5,7 @@ import { unlessMalformed } from '../classes/class-file.ts';
 import { OP } from '../classes/bytecode.ts';
 import { findBlob, positionsInBlob } from './compiled-code.ts';
 import { WORD, type HotSpot } from './hotspot.ts';
-import { bytecodeOf, frameAt, type MethodPosition } from './methods.ts';
+import { bytecodeOf, framesAt, type MethodPosition } from './methods.ts';
 
 const MAX_FRAMES = 96;
 /** The probes, and the adapters that Java's own stack traces leave out too. */
@@ -18,7 +18,7 @@ type Registers = Readonly<Record<'sp' | 'fp' | 'pc', number>>;
 export function readFrames(vm: HotSpot, thread: number): Frame[] {
   const frames: Frame[] = [];
   unlessMalformed(() => {
-    for (const position of walk(vm, thread)) frames.push(frameAt(vm, position));
+    for (const position of walk(vm, thread)) frames.push(...framesAt(vm, position));
   });
   return frames.filter((frame) => !HIDDEN_FRAME.test(frame.function!));
 }

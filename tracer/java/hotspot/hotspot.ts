@@ -5,6 +5,7 @@
 import { ElfFile } from '../../binaries/elf.ts';
 import { readLong, type Memory } from '../../kernel/memory.ts';
 import { unlessMalformed } from '../classes/class-file.ts';
+import type { SourceMap } from '../classes/source-map.ts';
 
 export const WORD = 8;
 /** The last one is new in Java 11. */
@@ -24,6 +25,8 @@ const tablesByBuild = new Map<string, Tables>();
 
 export class HotSpot {
   readonly memory: Memory;
+  /** By the name of the class. HotSpot itself keeps these only for a debugger. */
+  readonly sourceMaps = new Map<string, SourceMap>();
   readonly #symbols: ReadonlyMap<string | undefined, number>;
   readonly #base: number;
   #cachedTables: Tables | undefined;

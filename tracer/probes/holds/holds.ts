@@ -149,8 +149,10 @@ export class Holds implements Probe, Observer {
     if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
+    const isJvm = this.#world.jvms.hotSpotOf(thread.process) !== undefined;
     const isWanted = (path: string): boolean =>
-      source.includesFile(path) && (this.#scope.isLimited || source.isFixed || !servesRuntime(path, space));
+      source.includesFile(path) &&
+      (this.#scope.isLimited || source.isFixed || !servesRuntime(path, space, isJvm));
     const scan = (): readonly LoadedFile[] => (state.files = space.scan(isWanted));
     [state.version, state.validUntil] = [space.version, Infinity];
     if (this.#getHoldBudget(space)?.isSpent(now) === true) return;

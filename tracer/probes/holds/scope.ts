@@ -28,8 +28,8 @@ export const isRuntimeLibrary = (path: string): boolean =>
   RUNTIME_LIBRARIES.test(basename(path)) || JDK_FILE.test(path);
 
 /** Returns whether a library is part of the runtime in this process. Distributions link dynamically what other builds contain. */
-export function servesRuntime(path: string, { executable, javaLibraries }: AddressSpace): boolean {
-  if (javaLibraries.length > 0) return basename(path).startsWith('libz.so');
+export function servesRuntime(path: string, { executable }: AddressSpace, isJvm: boolean): boolean {
+  if (isJvm) return basename(path).startsWith('libz.so');
   return /\/node(?:js)?$/.test(executable) && NODE_DEPENDENCY.test(basename(path));
 }
 
