@@ -26,7 +26,7 @@ const LANGUAGES = [
     build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
     args: (name: string) => ['-test.v', `-test.run=Test${name}`],
     races: ['Lazy', 'Closed', 'Publish', 'Folder'],
-    timeouts: ['Prompt', 'Patient --slow-threads', 'Deadline --slow-threads'],
+    timeouts: ['Prompt', 'Ready', 'Patient --slow-threads', 'Deadline --slow-threads'],
   },
   {
     tool: 'rustc',

@@ -51,8 +51,9 @@ export async function explainSwap(
   if (pair === undefined || (suspected !== undefined && !pair.every(uses(suspected)))) return undefined;
   const [early, late] = pair;
   const shared = conflictOf(early, late);
-  // Two unrelated operations then only decide when the timer starts, or how much of it is left.
-  if (shared === undefined && trials.dependsOnTimer) return undefined;
+  // Operations that are unrelated, or precede the expiry, only decide when the timer starts or how much of it is left.
+  const { timerExpiry } = trials;
+  if (timerExpiry !== undefined && (shared === undefined || pauses[0]!.time < timerExpiry)) return undefined;
   const proof = await proveSwap(trials, swap, shared !== undefined);
   if (proof === undefined) return undefined;
 

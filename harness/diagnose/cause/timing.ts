@@ -16,10 +16,12 @@ import { actorKey, actorName, isBy, isLateEvent, libraryCallOf, ownStack } from 
 import { findBoundary } from '../shrink/boundary.ts';
 import { prove, type Trial, type TrialResult, type Trials } from './trials.ts';
 
-const [MAX_TIMERS, MAX_LATE_ACTORS] = [4, 3];
+const [MAX_TIMERS, MAX_TIMERS_OF_KIND, MAX_LATE_ACTORS] = [8, 4, 3];
 const PROOF_RUNS = 4;
 /** Covers the slack of timers and the steps that follow their expiry, in ms. */
 const MARGIN_MS = 2;
+/** A hold that begins later than this after a timer was set may have stopped another goroutine of that thread. */
+const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;
 
@@ -34,25 +36,16 @@ export async function findTiming(
 ): Promise<TimingCause | undefined> {
   const { timers } = await trials.run({ timers: span });
   const heldTime = failing.held.reduce((sum, { lasted }) => sum + lasted, 0);
-  const ends = [span.until, ...failing.held.map(endOf)];
-  const distance = (timer: TimerRecord): number =>
-    Math.min(...ends.map((end) => Math.abs(deadlineOf(timer) - end)));
-  // A thread that wakes all the time must not crowd out the others.
-  const nearestOfKind = new Map(
-    timers
-      .toSorted((one, other) => distance(other) - distance(one))
-      .map((timer) => [`${actorKey(timer.actor)} ${timer.duration.toPrecision(1)}`, timer]),
-  );
-  for (const timer of [...nearestOfKind.values()]
-    .sort((one, other) => distance(one) - distance(other))
-    .slice(0, MAX_TIMERS)) {
+  for (const timer of suspectTimers(timers, [span.until, ...failing.held.map(endOf)])) {
     const by = Math.ceil(heldTime + 2 * MARGIN_MS);
     const lengthened = { lengthens: { timer: timer.number, by } };
     if (await trials.fails(lengthened)) continue;
+    trials.timerExpiry = Math.min(trials.timerExpiry ?? Infinity, deadlineOf(timer));
     const late =
       failing.held.length > 0 && failing.held.every(isLateEvent)
         ? await findLateEvent(trials, failing, timer, by)
-        : await findLateActor(trials, failing, timer, heldTime);
+        : ((await findLateActor(trials, failing, timer, heldTime)) ??
+          (await findLateOwner(trials, failing, timer, by)));
     if (late === undefined) continue;
     const { place } =
       (await trials.run({ timers: span, locates: { timer: timer.number } })).timers.find(
@@ -74,6 +67,28 @@ export async function findTiming(
     };
   }
   return undefined;
+}
+
+/**
+ * Returns the timers whose deadlines are nearest to the ends of the delays. Kinds of timers take turns, so that a thread
+ * that wakes all the time does not crowd out the others, and a test that sets one timeout repeatedly has several tried.
+ */
+export function suspectTimers(timers: readonly TimerRecord[], ends: readonly number[]): TimerRecord[] {
+  const distance = (timer: TimerRecord): number =>
+    Math.min(...ends.map((end) => Math.abs(deadlineOf(timer) - end)));
+  const countsByKind = new Map<string, number>();
+  return timers
+    .toSorted((one, other) => distance(one) - distance(other))
+    .map((timer) => {
+      const kind = `${actorKey(timer.actor)} ${timer.duration.toPrecision(1)}`;
+      const turn = countsByKind.get(kind) ?? 0;
+      countsByKind.set(kind, turn + 1);
+      return { timer, turn };
+    })
+    .filter(({ turn }) => turn < MAX_TIMERS_OF_KIND)
+    .sort((one, other) => one.turn - other.turn)
+    .slice(0, MAX_TIMERS)
+    .map(({ timer }) => timer);
 }
 
 interface LateActor {
@@ -98,6 +113,26 @@ async function findLateEvent(
   if (late === undefined) return undefined;
   const proof = await proveTiming(trials, {}, Math.max(timer.time, late.time), { timer: timer.number, by });
   return proof && { actor: timer.actor, event: lateEventText(late.hold), stack: [], proof, lengthenedBy: by };
+}
+
+/**
+ * Returns the thread that set `timer`, if it was held until the timer had expired. A `select` then picks at random among
+ * its ready cases, so the failure may need exactly this schedule.
+ */
+async function findLateOwner(
+  trials: Trials,
+  { held }: TrialResult,
+  timer: TimerRecord,
+  by: number,
+): Promise<LateActor | undefined> {
+  const { actor, number, time } = timer;
+  const hold = held.find(
+    (one) => !isLateEvent(one) && one.pid === actor.pid && one.thread === actor.thread && one.time >= time,
+  );
+  if (hold === undefined || hold.time > time + OWNER_DELAY_MS || endOf(hold) < deadlineOf(timer))
+    return undefined;
+  const proof = await proveTiming(trials, {}, endOf(hold), { timer: number, by });
+  return proof && { actor, stack: [], proof, lengthenedBy: by };
 }
 
 /** Replaces the holds during `timer` by one pause, as early as possible, and returns its thread if the failure remains. */

@@ -38,11 +38,12 @@ const NANOSECOND = 1e-6;
 export class Trials {
   readonly signature: string;
   readonly isOnlyFinding: boolean;
+  /** The earliest deadline of a timer such that the failure disappears if only that timer is longer. */
+  timerExpiry: number | undefined;
   readonly #recording: SeedRecording;
   readonly #finding: Finding;
   readonly #holds: readonly Hold[];
   readonly #limits: TrialLimits;
-  #dependsOnTimer = false;
   readonly #results = new Map<string, TrialResult>();
 
   /** The seed must show `finding` with `holds`. */
@@ -57,8 +58,6 @@ export class Trials {
     const key = JSON.stringify(trial.reschedules?.seed === 0 ? { ...trial, reschedules: undefined } : trial);
     const result = this.#results.get(key) ?? (await this.#runOnce(trial));
     if (trial.listsFrom === undefined && trial.listsCalls !== true) this.#results.set(key, result);
-    this.#dependsOnTimer ||=
-      result.outcome !== 'failed' && trial.lengthens !== undefined && trial.window === undefined;
     return result;
   }
 
@@ -77,11 +76,6 @@ export class Trials {
     );
     others.delete(this.signature);
     return { ...run, others: [...others], outcome: run.outcomeOf(this.#finding) };
-  }
-
-  /** Whether the failure has disappeared in a run whose only change was a longer timer. */
-  get dependsOnTimer(): boolean {
-    return this.#dependsOnTimer;
   }
 
   async fails(trial: Trial): Promise<boolean> {
