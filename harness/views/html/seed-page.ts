@@ -98,7 +98,7 @@ function holdsSection({ folder, held, isShrunk }: StoredSeed): Section | undefin
   const isReduced = isShrunk || shrunk !== undefined;
   const summary = isReduced
     ? `${plural(holds.length, 'hold')} remained after shrinking.`
-    : `The run has ${plural(holds.length, 'hold')}, which may not all matter.`;
+    : `The run has ${plural(holds.length, 'hold')}, which may not ${holds.length > 1 ? 'all ' : ''}matter.`;
   return {
     id: 'holds',
     title: 'Holds',

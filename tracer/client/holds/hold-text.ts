@@ -34,7 +34,7 @@ export function holdLines(heldThreads: readonly HeldThread[], isMinimal: boolean
   const counted = plural(heldThreads.length, 'hold');
   const head = isMinimal
     ? `The failure needs ${counted}`
-    : `The run has ${counted}, which may not all matter`;
+    : `The run has ${counted}, which may not ${heldThreads.length > 1 ? 'all ' : ''}matter`;
   return [
     `${head}${shown.length < byLine.size ? `. The last ${shown.length} of ${byLine.size} places` : ''}:`,
     ...shown.map(

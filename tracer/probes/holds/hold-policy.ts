@@ -56,7 +56,7 @@ const COMMAND_POLICIES = [
   'dense',
   'sparse',
   'sparse',
-  'overtaken',
+  'sparse',
   'overtaken',
   'periodic',
   'periodic',
@@ -130,6 +130,8 @@ export function drawPolicy(
         kind: pick(['sync', 'sync', 'memory'] as const),
         firing: pick(['first', 'first', 'early'] as const),
         ...upTo([20], 1),
+        reach: 1,
+        spared: 'none',
         pause: 0,
       };
     case 'slow':
@@ -192,7 +194,7 @@ export function armedSiteFraction({ name, sparseness }: HoldPolicy, count: numbe
     case 'dense':
       return 1 / interpolateLogarithmically(1, Math.max(8, count / 64), sparseness);
     case 'overtaken':
-      return 1 / interpolateLogarithmically(1, 16, sparseness);
+      return 1 / interpolateLogarithmically(1, 8, sparseness);
     case 'sparse':
     case 'slow':
       return 1 / interpolateLogarithmically(3, Math.max(12, count / 64), sparseness);
