@@ -26,7 +26,13 @@ const LANGUAGES = [
     build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
     args: (name: string) => ['-test.v', `-test.run=Test${name}`],
     races: ['Lazy', 'Closed', 'Publish', 'Folder'],
-    timeouts: ['Prompt', 'Ready', 'Patient --slow-threads', 'Deadline --slow-threads'],
+    timeouts: [
+      'Prompt',
+      'Ready',
+      'Workers --slow-threads',
+      'Patient --slow-threads',
+      'Deadline --slow-threads',
+    ],
   },
   {
     tool: 'rustc',

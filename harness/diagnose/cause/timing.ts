@@ -25,6 +25,13 @@ const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;
 
+type Suspect = TimerRecord & { readonly withPeers?: boolean };
+
+const lengthening = ({ number, withPeers }: Suspect, by: number): Trial['lengthens'] => ({
+  timer: number,
+  by,
+  withPeers,
+});
 const deadlineOf = ({ time, duration }: TimerRecord): number => time + duration;
 const endOf = ({ time, lasted }: HeldThread): number => time + lasted;
 
@@ -36,9 +43,10 @@ export async function findTiming(
 ): Promise<TimingCause | undefined> {
   const { timers } = await trials.run({ timers: span });
   const heldTime = failing.held.reduce((sum, { lasted }) => sum + lasted, 0);
-  for (const timer of suspectTimers(timers, [span.until, ...failing.held.map(endOf)])) {
+  const suspects = suspectTimers(timers, [span.until, ...failing.held.map(endOf)]);
+  for (const timer of [...suspects, ...firstOfPeers(suspects)]) {
     const by = Math.ceil(heldTime + 2 * MARGIN_MS);
-    const lengthened = { lengthens: { timer: timer.number, by } };
+    const lengthened = { lengthens: lengthening(timer, by) };
     if (await trials.fails(lengthened)) continue;
     trials.timerExpiry = Math.min(trials.timerExpiry ?? Infinity, deadlineOf(timer));
     const late =
@@ -91,6 +99,20 @@ export function suspectTimers(timers: readonly TimerRecord[], ends: readonly num
     .map(({ timer }) => timer);
 }
 
+/** If several workers set the same timer, any of them may cause the failure, so all must be longer to remove it. */
+function firstOfPeers(timers: readonly TimerRecord[]): Suspect[] {
+  const follows = (one: TimerRecord, first: TimerRecord): boolean =>
+    !isBy(first.actor)(one) &&
+    one.number > first.number &&
+    one.time < deadlineOf(first) &&
+    one.duration.toPrecision(2) === first.duration.toPrecision(2);
+  return timers
+    .filter(
+      (timer) => timers.some((one) => follows(one, timer)) && !timers.some((one) => follows(timer, one)),
+    )
+    .map((timer) => ({ ...timer, withPeers: true }));
+}
+
 interface LateActor {
   readonly actor: Actor;
   /** Set if data or a file call is late instead of a thread. */
@@ -104,14 +126,14 @@ interface LateActor {
 async function findLateEvent(
   trials: Trials,
   { held }: TrialResult,
-  timer: TimerRecord,
+  timer: Suspect,
   by: number,
 ): Promise<LateActor | undefined> {
   const late = held.findLast(
     (one) => one.time <= deadlineOf(timer) && endOf(one) + MARGIN_MS >= deadlineOf(timer),
   );
   if (late === undefined) return undefined;
-  const proof = await proveTiming(trials, {}, Math.max(timer.time, late.time), { timer: timer.number, by });
+  const proof = await proveTiming(trials, {}, Math.max(timer.time, late.time), lengthening(timer, by));
   return proof && { actor: timer.actor, event: lateEventText(late.hold), stack: [], proof, lengthenedBy: by };
 }
 
@@ -122,16 +144,16 @@ async function findLateEvent(
 async function findLateOwner(
   trials: Trials,
   { held }: TrialResult,
-  timer: TimerRecord,
+  timer: Suspect,
   by: number,
 ): Promise<LateActor | undefined> {
-  const { actor, number, time } = timer;
+  const { actor, time } = timer;
   const hold = held.find(
     (one) => !isLateEvent(one) && one.pid === actor.pid && one.thread === actor.thread && one.time >= time,
   );
   if (hold === undefined || hold.time > time + OWNER_DELAY_MS || endOf(hold) < deadlineOf(timer))
     return undefined;
-  const proof = await proveTiming(trials, {}, endOf(hold), { timer: number, by });
+  const proof = await proveTiming(trials, {}, endOf(hold), lengthening(timer, by));
   return proof && { actor, stack: [], proof, lengthenedBy: by };
 }
 
@@ -139,7 +161,7 @@ async function findLateOwner(
 async function findLateActor(
   trials: Trials,
   { held, stepTimes }: TrialResult,
-  timer: TimerRecord,
+  timer: Suspect,
   heldTime: number,
 ): Promise<LateActor | undefined> {
   const during = held.filter((one) => endOf(one) >= timer.time && one.time <= deadlineOf(timer));
@@ -155,7 +177,7 @@ async function findLateActor(
     holds,
     window,
     listsFrom: window.from,
-    ...(during.length === 0 && { lengthens: { timer: timer.number, by: MARGIN_MS } }),
+    ...(during.length === 0 && { lengthens: lengthening(timer, MARGIN_MS) }),
   };
   const { operations } = await trials.run(listing);
   const wasHeld = during.flatMap(({ pid, thread, time }) => {
@@ -194,7 +216,7 @@ async function findLateActor(
       trials,
       delayedAt(earliest),
       Math.max(expired.time, own[earliest]!.time),
-      { timer: expired.number, by: lengthenedBy },
+      lengthening({ ...timer, number: expired.number }, lengthenedBy),
     );
     if (proof === undefined) continue;
     // A new thread starts in library code.

@@ -37,8 +37,10 @@ export interface OrderOptions {
   readonly listsCalls?: boolean | undefined;
   /** Lists the timers that are pending at some time in this span. */
   readonly timers?: OrderWindow | undefined;
-  /** Makes the timer with this `TimerRecord.number` longer. */
-  readonly lengthens?: { readonly timer: number; readonly by: number } | undefined;
+  /** Makes the timer with this `TimerRecord.number` longer. Its *peers* are those of equal duration that others set while it is pending. */
+  readonly lengthens?:
+    | { readonly timer: number; readonly by: number; readonly withPeers?: boolean | undefined }
+    | undefined;
   /** Takes the stacks of the operations with these indices, and of the timer with this number. */
   readonly locates?: { readonly operations?: readonly number[]; readonly timer?: number } | undefined;
   readonly listsSteps?: boolean | undefined;

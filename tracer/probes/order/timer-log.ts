@@ -107,10 +107,11 @@ export class TimerLog implements Probe, Observer {
   /** A loop may set a new timer for its deadline after each wake-up, and all of them must move together. */
   #extensionOf({ actor, time, duration }: Timeout): number {
     const first = this.#lengthened;
-    const isSame =
-      first !== undefined &&
-      isSameActor(first.actor, actor) &&
-      Math.abs(first.time + first.duration - time - duration) <= SAME_DEADLINE_MS;
-    return isSame ? Math.round(this.#options.lengthens!.by * MILLISECOND) : 0;
+    if (first === undefined) return 0;
+    const [{ by, withPeers }, deadline] = [this.#options.lengthens!, first.time + first.duration];
+    const isIncluded = isSameActor(first.actor, actor)
+      ? Math.abs(deadline - time - duration) <= SAME_DEADLINE_MS
+      : withPeers === true && time < deadline && Math.abs(first.duration - duration) <= SAME_DEADLINE_MS;
+    return isIncluded ? Math.round(by * MILLISECOND) : 0;
   }
 }
