@@ -33,6 +33,28 @@ async function runnerOf(name: string, file = 'events.mjs', source?: string) {
 }
 
 describe.runIf((await lockstepAvailability()).available)('late events', { tags: ['deep'] }, () => {
+  test('a command that sends more often than is examined gets its data in order, and its list repeats the run', async () => {
+    const source = `
+import socket
+server = socket.create_server(('127.0.0.1', 0))
+client = socket.create_connection(server.getsockname())
+peer = server.accept()[0]
+client.settimeout(1)
+for number in range(8500):
+    client.send(bytes([number % 256]))
+    peer.send(peer.recv(1))
+    assert client.recv(1)[0] == number % 256
+print('in order')`;
+    const run = await runnerOf('', 'many.py', source);
+    for (let seed = 1; ; seed++) {
+      expect(seed, 'a seed has late data').toBeLessThan(20);
+      const { output, hash, held } = await run(seed, {});
+      expect(output).toBe('in order\n');
+      if (held.length === 0) continue;
+      return expect((await run(seed, { list: held.map(({ hold }) => hold) })).hash).toBe(hash);
+    }
+  });
+
   test.each([
     ['file', /^`(openat|write) state` was [\d.]+ ms late$/],
     ['send', /^the data sent on TCP descriptor \d+ was [\d.]+ ms late$/],

@@ -222,8 +222,13 @@ export class Holds implements Probe, Observer {
     return hold !== undefined && this.#start(thread, hold, undefined);
   }
 
+  /** Whether a write may be late, or may have to queue behind late data. */
   get delaysSends(): boolean {
-    return this.#lateEvents?.includes('send') === true || this.#lateEvents?.includes('split') === true;
+    return (
+      this.#lateEvents?.includes('send') === true ||
+      this.#lateEvents?.includes('split') === true ||
+      !this.#world.network.lateSends.isEmpty
+    );
   }
 
   /** Call before a write to a stream. Returns true if the bytes were taken, to be delivered late. */
@@ -232,6 +237,7 @@ export class Holds implements Probe, Observer {
     const name =
       this.delaysSends && !thread.isDriver ? nameOfSend(network, thread, socket, bytes) : undefined;
     if (name === undefined) return false;
+    this.#lateEvents!.countSend();
     const mayBeLate = this.#tracesNodes || this.#writeBursts.startsBurst(socket, clock.now);
     const whole = mayBeLate ? this.#onEvent(thread, 'send', name) : undefined;
     const split = bytes.length > UNSPLIT_BYTES ? this.#onEvent(thread, 'split', name) : undefined;

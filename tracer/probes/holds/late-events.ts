@@ -48,11 +48,15 @@ const LONGEST_DELAYS = [2, 20, 20];
 /** In a command, events become half as likely after this many, so that they reach the end of a long run. */
 const EVENTS_PER_HALVING = 4;
 
+/** A write that may be late must stop its thread. After this many, hardly any of a command's would still be chosen. */
+const MAX_EXAMINED_SENDS = 16_384;
+
 /** Returns undefined for an event that is on time. `key` is that of `keyOf`. */
 type DurationOf = (at: LateEvent, key: string, pass: number) => number | undefined;
 
 export class LateEvents {
-  readonly #kinds: ReadonlySet<Hold['at']>;
+  readonly #kinds: Set<Hold['at']>;
+  #sendsLeft: number;
   readonly #durationOf: DurationOf;
   readonly #passes = new Map<string, number>();
 
@@ -66,7 +70,7 @@ export class LateEvents {
     );
     const longest = pick(LONGEST_DELAYS);
     const kinds = [...odds.keys()].filter((at) => odds.get(at) !== 0);
-    return new LateEvents(kinds, (at) => {
+    return new LateEvents(kinds, isForNodes ? Infinity : MAX_EXAMINED_SENDS, (at) => {
       if (randomFraction(random) * odds.get(at)! >= 1) return undefined;
       if (!isForNodes) odds.set(at, odds.get(at)! * 2 ** (1 / EVENTS_PER_HALVING));
       // An event loop has no sites, so its threads can be slow only at their file calls.
@@ -80,18 +84,24 @@ export class LateEvents {
 
   static listed(holds: readonly Hold[]): LateEvents {
     const durations = new Map(holds.map((hold) => [`${keyOf(hold)} ${hold.pass}`, hold.for]));
-    return new LateEvents(holds.map(({ at }) => at).filter(isLateEvent), (_at, key, pass) =>
+    return new LateEvents(holds.map(({ at }) => at).filter(isLateEvent), Infinity, (_at, key, pass) =>
       durations.get(`${key} ${pass}`),
     );
   }
 
-  private constructor(kinds: readonly Hold['at'][], durationOf: DurationOf) {
+  private constructor(kinds: readonly Hold['at'][], maxSends: number, durationOf: DurationOf) {
+    this.#sendsLeft = maxSends;
     this.#kinds = new Set(kinds);
     this.#durationOf = durationOf;
   }
 
   includes(at: LateEvent): boolean {
     return this.#kinds.has(at);
+  }
+
+  /** Call for each write to a TCP connection. */
+  countSend(): void {
+    if (--this.#sendsLeft === 0) for (const at of ['send', 'split'] as const) this.#kinds.delete(at);
   }
 
   /** Counts an event. Returns its hold if it is to be late. */
