@@ -55,6 +55,17 @@ print('in order')`;
     }
   });
 
+  test('a late file call can outlast a timer of 10 ms', async () => {
+    const source = `
+import { writeFile } from 'node:fs/promises';
+let isWritten = false;
+writeFile('state', '').then(() => (isWritten = true));
+setTimeout(() => console.log(isWritten), 10);`;
+    const run = await runnerOf('', 'timer.mjs', source);
+    expect((await run(1, { list: [] })).output).toBe('true\n');
+    expect((await run(1, { list: [{ ...late('openat state'), for: 15 }] })).output).toBe('false\n');
+  });
+
   test.each([
     ['file', /^`(openat|write) state` was [\d.]+ ms late$/],
     ['send', /^the data sent on TCP descriptor \d+ was [\d.]+ ms late$/],

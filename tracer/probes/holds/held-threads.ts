@@ -101,16 +101,16 @@ export class HeldThreads {
     return record;
   }
 
-  /** Call after each step of a thread of the group. The sleep of a runtime's thread is no timeout. */
-  afterStep(thread: Thread, isRuntimeSleep: boolean): void {
+  /** Call after each step of a thread of the group. A wait of at least `shortestTimeout` limits the holds. */
+  afterStep(thread: Thread, shortestTimeout: number): void {
     if (thread.isRuntimeService) return;
     const { now } = this.#clock;
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.deadline;
     // A thread that yields after many readings of the clock is still watching its deadline.
     if (wait !== undefined && !thread.isBusy) thread.heldSinceClockRead = undefined;
-    if (until !== undefined && !isRuntimeSleep)
-      this.#timeouts?.add(now, until, this.#heldTime.totalBefore(now));
+    if (until !== undefined)
+      this.#timeouts?.add(now, until, this.#heldTime.totalBefore(now), shortestTimeout);
     if (this.#activeHolds.length === 0) return;
     for (const { delay, record } of this.#activeHolds) {
       const other = delay.thread;

@@ -28,7 +28,7 @@ test('the limit of held time is a quarter of the tightest running timeout of at 
   const step = fc.record({ pause: fc.nat(60), timeout: fc.nat(200), held: fc.nat(5) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
-      const [timeouts, all] = [new ObservedTimeouts(25 * MS), [] as { deadline: number; limit: number }[]];
+      const [timeouts, all] = [new ObservedTimeouts(), [] as { deadline: number; limit: number }[]];
       let [now, heldTime] = [0, 0];
       for (const { pause, timeout, held } of steps) {
         [now, heldTime] = [now + pause * MS, heldTime + held * MS];

@@ -6,11 +6,10 @@ import { MILLISECOND } from '../../world/clock.ts';
 
 /** The limits for each program of a command, together with the processes that it forks. */
 export const PROGRAM_LIMITS = { heldTime: 500 * MILLISECOND, holds: 400 } as const;
-/**
- * A timed wait may be a timeout if it is at least this long. Shorter ones are taken for pauses in a loop. Tests often sleep
- * for 10 ms to let other threads finish, and part of that can pass before the wait begins.
- */
-export const SHORTEST_TIMEOUT = { command: 8 * MILLISECOND, node: 25 * MILLISECOND } as const;
+/** A timed wait may be a timeout if it is at least this long. Shorter ones are taken for pauses in a loop. */
+export const SHORTEST_TIMEOUT = 25 * MILLISECOND;
+/** Go's tests often sleep for 10 ms to let goroutines finish, and part of that can pass before a thread waits. */
+export const SHORTEST_GO_TIMEOUT = 8 * MILLISECOND;
 /** Holds use at most this share of a timeout. */
 const MAX_TIMEOUT_FRACTION = 1 / 4;
 
@@ -18,7 +17,7 @@ const MAX_TIMEOUT_FRACTION = 1 / 4;
  * The limit for a thread that has read the clock and not waited since. It may have started a timeout, whose length
  * becomes known only when it waits.
  */
-export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT.node * MAX_TIMEOUT_FRACTION;
+export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT * MAX_TIMEOUT_FRACTION;
 
 export class HeldTimeCounter {
   /** The end of the last hold. */
@@ -39,17 +38,12 @@ export class HeldTimeCounter {
 
 /** The timeouts that the threads of one group have started. */
 export class ObservedTimeouts {
-  readonly #shortest: number;
   /** Until each deadline, the group's held time may not exceed `limit`. */
   #runningTimeouts: { readonly deadline: number; readonly limit: number }[] = [];
 
-  constructor(shortest: number) {
-    this.#shortest = shortest;
-  }
-
   /** Records a timed wait. It counts until its deadline even if it ends early, because the program may wait again. */
-  add(now: number, deadline: number, heldTime: number): void {
-    if (deadline - now < this.#shortest || deadline === Infinity) return;
+  add(now: number, deadline: number, heldTime: number, shortest = SHORTEST_TIMEOUT): void {
+    if (deadline - now < shortest || deadline === Infinity) return;
     const limit = heldTime + Math.floor((deadline - now) * MAX_TIMEOUT_FRACTION);
     if (this.#runningTimeouts.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
     this.#runningTimeouts = this.#runningTimeouts.filter(

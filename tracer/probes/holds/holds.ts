@@ -31,7 +31,7 @@ import { Origins } from '../origins/origins.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
-import { ObservedTimeouts, SHORTEST_TIMEOUT } from './hold-limits.ts';
+import { ObservedTimeouts, SHORTEST_GO_TIMEOUT, SHORTEST_TIMEOUT } from './hold-limits.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
@@ -255,9 +255,12 @@ export class Holds implements Probe, Observer {
     if (this.#holdSource === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
-    const isRuntimeSleep =
-      isMonitorSleep(thread) && isGoProcess(thread, this.#world.breakpoints.getAddressSpace(thread.process));
-    state.threads.afterStep(thread, isRuntimeSleep);
+    const isGoWait =
+      !this.#tracesNodes &&
+      thread.wait?.deadline !== undefined &&
+      !isMonitorSleep(thread) &&
+      isGoProcess(thread, this.#world.breakpoints.getAddressSpace(thread.process));
+    state.threads.afterStep(thread, isGoWait ? SHORTEST_GO_TIMEOUT : SHORTEST_TIMEOUT);
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
@@ -403,8 +406,7 @@ export class Holds implements Probe, Observer {
   #groupOf(group: Group): GroupState {
     let state = this.#groups.get(group);
     if (state === undefined) {
-      const shortest = SHORTEST_TIMEOUT[this.#tracesNodes ? 'node' : 'command'];
-      const timeouts = this.#slowsThreads ? undefined : new ObservedTimeouts(shortest);
+      const timeouts = this.#slowsThreads ? undefined : new ObservedTimeouts();
       state = {
         threads: new HeldThreads(this.#world.clock, this.#world.processors.count, timeouts),
         armedSites: new Map(),
