@@ -17,7 +17,7 @@ interface NumberState {
   /** Undefined while the number is closed. */
   opening: Operation | undefined;
   wasClosed: boolean;
-  /** For each actor, the opening of the descriptor that it has last used. */
+  /** By thread or goroutine: the call that opened the file behind this number when that thread last used it. */
   readonly lastUsed: Map<string, Operation>;
 }
 

@@ -20,7 +20,7 @@ const [MAX_TIMERS, MAX_TIMERS_OF_KIND, MAX_LATE_ACTORS] = [8, 4, 3];
 const PROOF_RUNS = 4;
 /** Covers the slack of timers and the steps that follow their expiry, in ms. */
 const MARGIN_MS = 2;
-/** A hold that begins later than this after a timer was set may have stopped another goroutine of that thread. */
+/** Holds name threads, and a thread switches goroutines. A hold counts as that of a timer's goroutine only within this many ms of the timer's start. */
 const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;

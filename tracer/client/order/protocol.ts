@@ -37,7 +37,10 @@ export interface OrderOptions {
   readonly listsCalls?: boolean | undefined;
   /** Lists the timers that are pending at some time in this span. */
   readonly timers?: OrderWindow | undefined;
-  /** Makes the timer with this `TimerRecord.number` longer. Its *peers* are those of equal duration that others set while it is pending. */
+  /**
+   * Adds `by` ms to the timer with this `TimerRecord.number`. With `withPeers`, also adds them to each timer of the same
+   * duration that another thread sets before the first one expires.
+   */
   readonly lengthens?:
     | { readonly timer: number; readonly by: number; readonly withPeers?: boolean | undefined }
     | undefined;

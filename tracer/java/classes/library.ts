@@ -17,7 +17,7 @@ export const SITE_BYTES = javaMachine.returnInstruction.length;
 interface Method extends Range {
   /** Such as `org.example.Log$Segment.append`. Overloads share a name. */
   readonly name: string;
-  /** Relative to the root of the sources. */
+  /** The source file's path with its package, such as `bank/Bank.kt`. */
   readonly file: string | undefined;
   readonly blockLines: readonly (readonly number[])[];
   /** What the class's `SourceMap` says about these lines. */

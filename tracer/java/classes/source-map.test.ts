@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SourceMap } from './source-map.ts';
 
-/** As Kotlin 2.3 writes it. */
+/** A class's source map (JSR 45), in the form that Kotlin 2.3 writes. */
 const KOTLIN = `SMAP
 Bank.kt
 Kotlin

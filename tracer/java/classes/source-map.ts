@@ -9,11 +9,11 @@ export const SOURCE_MAP_ATTRIBUTE = 'SourceDebugExtension';
 /** Captures the name and the path, which for Kotlin is that of a class. */
 const FILE_ENTRY = /^(?:\+ *(\d+) (.+)\n(.+)|(\d+) (.+))$/gm;
 const LINE_ENTRY = /^(\d+)(?:#(\d+))?(?:,(\d+))?:(\d+)(?:,(\d+))?$/gm;
-/** Kotlin's name for code that has no source. */
+/** The file name that Kotlin gives to generated code, which no user can open. */
 const NO_SOURCE = 'kotlin/jvm/internal/fake.kt';
 
 export interface SourceLine {
-  /** Relative to the root of the sources. */
+  /** The source file's path with its package, such as `bank/Bank.kt`. */
   readonly file: string;
   readonly line: number;
 }
@@ -51,7 +51,7 @@ export class SourceMap {
     const isHidden = file === NO_SOURCE || (call !== undefined && isLanguageClass(file));
     return [
       ...(isHidden ? [] : [{ file, line: line + Math.floor((number - first) / step) }]),
-      // Older compilers write a range of lines for the one line of a call.
+      // A call is on one line, even where an older Kotlin compiler records a range for it.
       ...(call === undefined ? [] : [{ file: call.file, line: call.line }]),
     ];
   }

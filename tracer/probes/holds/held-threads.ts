@@ -101,7 +101,7 @@ export class HeldThreads {
     return record;
   }
 
-  /** Call after each step of a thread of the group. A wait of at least `shortestTimeout` limits the holds. */
+  /** Call after each step. If the thread now waits for at least `shortestTimeout` ns, holds are cut so that it does not time out. */
   afterStep(thread: Thread, shortestTimeout: number): void {
     if (thread.isRuntimeService) return;
     const { now } = this.#clock;
