@@ -14,9 +14,10 @@ import {
 import type { Proof, TimingCause } from '../../store/cause.ts';
 import { actorKey, actorName, isBy, isLateEvent, libraryCallOf, ownStack } from './operations.ts';
 import { findBoundary } from '../shrink/boundary.ts';
+import { deadlineOf, firstOfPeers, suspectTimers, type Suspect } from './suspect-timers.ts';
 import { prove, type Trial, type TrialResult, type Trials } from './trials.ts';
 
-const [MAX_TIMERS, MAX_TIMERS_OF_KIND, MAX_LATE_ACTORS] = [8, 4, 3];
+const MAX_LATE_ACTORS = 3;
 const PROOF_RUNS = 4;
 /** Covers the slack of timers and the steps that follow their expiry, in ms. */
 const MARGIN_MS = 2;
@@ -25,14 +26,11 @@ const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;
 
-type Suspect = TimerRecord & { readonly withPeers?: boolean };
-
 const lengthening = ({ number, withPeers }: Suspect, by: number): Trial['lengthens'] => ({
   timer: number,
   by,
   withPeers,
 });
-const deadlineOf = ({ time, duration }: TimerRecord): number => time + duration;
 const endOf = ({ time, lasted }: HeldThread): number => time + lasted;
 
 /** Examines the timers that were pending during `span`. `failing` must have its step times. */
@@ -75,42 +73,6 @@ export async function findTiming(
     };
   }
   return undefined;
-}
-
-/**
- * Returns the timers whose deadlines are nearest to the ends of the delays. Kinds of timers take turns, so that a thread
- * that wakes all the time does not crowd out the others, and a test that sets one timeout repeatedly has several tried.
- */
-export function suspectTimers(timers: readonly TimerRecord[], ends: readonly number[]): TimerRecord[] {
-  const distance = (timer: TimerRecord): number =>
-    Math.min(...ends.map((end) => Math.abs(deadlineOf(timer) - end)));
-  const countsByKind = new Map<string, number>();
-  return timers
-    .toSorted((one, other) => distance(one) - distance(other))
-    .map((timer) => {
-      const kind = `${actorKey(timer.actor)} ${timer.duration.toPrecision(1)}`;
-      const turn = countsByKind.get(kind) ?? 0;
-      countsByKind.set(kind, turn + 1);
-      return { timer, turn };
-    })
-    .filter(({ turn }) => turn < MAX_TIMERS_OF_KIND)
-    .sort((one, other) => one.turn - other.turn)
-    .slice(0, MAX_TIMERS)
-    .map(({ timer }) => timer);
-}
-
-/** If several workers set the same timer, any of them may cause the failure, so all must be longer to remove it. */
-function firstOfPeers(timers: readonly TimerRecord[]): Suspect[] {
-  const follows = (one: TimerRecord, first: TimerRecord): boolean =>
-    !isBy(first.actor)(one) &&
-    one.number > first.number &&
-    one.time < deadlineOf(first) &&
-    one.duration.toPrecision(2) === first.duration.toPrecision(2);
-  return timers
-    .filter(
-      (timer) => timers.some((one) => follows(one, timer)) && !timers.some((one) => follows(timer, one)),
-    )
-    .map((timer) => ({ ...timer, withPeers: true }));
 }
 
 interface LateActor {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { suspectTimers } from './timing.ts';
+import { suspectTimers } from './suspect-timers.ts';
 
 const timerOf = (number: number, thread: number, time: number) => ({
   number,
