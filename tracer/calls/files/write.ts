@@ -184,7 +184,8 @@ function writeSocket(
   // The kernel would connect to the real address.
   if (isInternet && (flags & MSG_FASTOPEN) !== 0) return -errno.EOPNOTSUPP;
   if (isStream && bytes.length === 0) return PASS_THROUGH;
-  if ((flags & MSG_OOB) === 0 && world.holds?.sendLate(thread, socket, bytes) === true) return bytes.length;
+  if ((flags & MSG_OOB) === 0 && world.holds?.lateCalls?.sendLate(thread, socket, bytes) === true)
+    return bytes.length;
   // A local socket records who has sent each message, so the tracer sends only for the driver, which is faster.
   const mayStandIn = isInternet || (thread.isDriver && isStream && controlLength === 0);
   return mayStandIn && (flags & MSG_OOB) === 0

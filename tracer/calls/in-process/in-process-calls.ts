@@ -87,12 +87,13 @@ export class InProcessCalls implements RecordListener<Process> {
   /** Returns the result of a write whose data is late, or follows late data. */
   #sendLate(thread: Thread): number | undefined {
     const { holds, network } = this.#world;
-    const socket = holds?.delaysSends === true ? thread.descriptor(0) : undefined;
+    const lateCalls = holds?.lateCalls;
+    const socket = lateCalls?.delaysSends === true ? thread.descriptor(0) : undefined;
     if (socket?.kind !== 'socket') return undefined;
     const bytes = thread.memory.loadReadablePrefix(thread.arg(1), thread.arg(2));
     if (bytes.length === 0) return undefined;
     if (network.lateSends.has(socket)) return network.lateSends.send(socket, bytes);
-    return holds!.sendLate(thread, socket, bytes) ? bytes.length : undefined;
+    return lateCalls!.sendLate(thread, socket, bytes) ? bytes.length : undefined;
   }
 
   onWrite({ descriptors }: Process, fd: number, length: number, hash: number): void {

@@ -49,7 +49,8 @@ export function budgetOfCall(thread: Thread, kind: CallKind, world: World): Budg
   if (
     kind === 'write' &&
     descriptor.kind === 'socket' &&
-    ((world.control === undefined && !world.isolation.network) || world.holds?.delaysSends === true)
+    ((world.control === undefined && !world.isolation.network) ||
+      world.holds?.lateCalls?.delaysSends === true)
   )
     budgets[index] = BUDGET.none;
   // The handler must see the first read of a file, to set its access time and to translate a header.

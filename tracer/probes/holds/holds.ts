@@ -22,8 +22,6 @@ import type { Group, Thread } from '../../world/thread.ts';
 import type { Threads } from '../../world/threads.ts';
 import type { Timers } from '../../world/timers.ts';
 import { hasProgramThreads, type Jvms } from '../../java/jvms.ts';
-import type { LateEvent } from '../../client/settings/holds.ts';
-import type { Descriptor } from '../../world/descriptors.ts';
 import type { LateData } from '../../world/network/outbox.ts';
 import type { Network } from '../../world/network/network.ts';
 import { isGoProcess } from '../order/go-runtime.ts';
@@ -36,10 +34,10 @@ import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import { RandomHoldsWithJava } from './java-holds.ts';
-import { acceptsData, LateEvents, nameOfFileCall, nameOfSend, UNSPLIT_BYTES } from './late-events.ts';
+import { LateCalls, type HoldControl } from './late-calls.ts';
+import { LateEvents } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { isCompiler, Scope, servesRuntime } from './scope.ts';
-import { WriteBursts } from './write-bursts.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
@@ -89,8 +87,6 @@ export class Holds implements Probe, Observer {
   readonly #slowsThreads: boolean;
   readonly #scope: Scope;
   readonly #holdSource: HoldSource | undefined;
-  readonly #lateEvents: LateEvents | undefined;
-  readonly #writeBursts = new WriteBursts();
   readonly #log: HoldLog;
   readonly #groups = new Map<Group, GroupState>();
   readonly #addressSpaces = new WeakMap<AddressSpace, AddressSpaceState>();
@@ -103,6 +99,7 @@ export class Holds implements Probe, Observer {
   readonly #loopOptions: HoldOptions['loops'];
   /** A second probe, which must see each hit after this one. */
   readonly loopPreemption: LoopPreemption | undefined;
+  readonly lateCalls: LateCalls | undefined;
   readonly origins: Origins | undefined;
   #stalledLoop: EndlessLoop | undefined;
   #hasBreakpoints = false;
@@ -138,9 +135,9 @@ export class Holds implements Probe, Observer {
       this.#holdSource = new RandomHoldsWithJava(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#holdSource = new ListedHolds(list, (path) => scope.includes(path));
-    if (list !== undefined) this.#lateEvents = LateEvents.listed(list);
+    if (list !== undefined) this.lateCalls = this.#createLateCalls(LateEvents.listed(list));
     else if (policy !== undefined && !scope.isLimited)
-      this.#lateEvents = LateEvents.drawn(world.streams.events, policy, isForNodes);
+      this.lateCalls = this.#createLateCalls(LateEvents.drawn(world.streams.events, policy, isForNodes));
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -217,37 +214,7 @@ export class Holds implements Probe, Observer {
   /** Call when a thread has reached a system call. Returns whether it was parked. */
   holdBeforeCall(thread: Thread): boolean {
     this.origins?.onCall(thread);
-    const name = this.#lateEvents?.includes('file') === true ? nameOfFileCall(thread) : undefined;
-    const hold = name === undefined ? undefined : this.#onEvent(thread, 'file', name);
-    return hold !== undefined && this.#start(thread, hold, undefined);
-  }
-
-  /** Whether a write may be late, or may have to queue behind late data. */
-  get delaysSends(): boolean {
-    return (
-      this.#lateEvents?.includes('send') === true ||
-      this.#lateEvents?.includes('split') === true ||
-      !this.#world.network.lateSends.isEmpty
-    );
-  }
-
-  /** Call before a write to a stream. Returns true if the bytes were taken, to be delivered late. */
-  sendLate(thread: Thread, socket: Descriptor, bytes: Buffer): boolean {
-    const { network, clock } = this.#world;
-    const name =
-      this.delaysSends && !thread.isDriver ? nameOfSend(network, thread, socket, bytes) : undefined;
-    if (name === undefined) return false;
-    this.#lateEvents!.countSend();
-    const mayBeLate = this.#tracesNodes || this.#writeBursts.startsBurst(socket, clock.now);
-    const whole = mayBeLate ? this.#onEvent(thread, 'send', name) : undefined;
-    const split = bytes.length > UNSPLIT_BYTES ? this.#onEvent(thread, 'split', name) : undefined;
-    const [hold, promptBytes] =
-      split === undefined ? [whole, 0] : [split, Math.max(UNSPLIT_BYTES, bytes.length >> 1)];
-    return (
-      hold !== undefined &&
-      acceptsData(socket) &&
-      this.#start(thread, hold, undefined, (end) => network.sendLate(socket, bytes, promptBytes, end))
-    );
+    return this.lateCalls?.holdBeforeCall(thread) === true;
   }
 
   onStep({ thread }: ObservedStep): void {
@@ -304,11 +271,13 @@ export class Holds implements Probe, Observer {
     };
   }
 
-  #onEvent(thread: Thread, at: LateEvent, name: string): Hold | undefined {
-    const { process } = thread;
-    if (!this.#isIncluded(thread, this.#world.breakpoints.getAddressSpace(process))) return undefined;
-    const hold = this.#lateEvents!.onEvent(at, name, this.#tracesNodes ? process.group.name : undefined);
-    return this.#mayHold(thread) ? hold : undefined;
+  #createLateCalls(events: LateEvents): LateCalls {
+    const control: HoldControl = {
+      includes: (thread) => this.#isIncluded(thread, this.#world.breakpoints.getAddressSpace(thread.process)),
+      mayHold: (thread) => this.#mayHold(thread),
+      start: (thread, hold, holdData) => this.#start(thread, hold, undefined, holdData),
+    };
+    return new LateCalls(this.#world, events, control, this.#tracesNodes);
   }
 
   #mayHold({ wait, process }: Thread): boolean {
