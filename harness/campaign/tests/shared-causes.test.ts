@@ -66,6 +66,6 @@ test('the cause of one failure of a run is shown only with those that its proof 
     ),
   ).toMatchObject([
     { findings: findings.slice(0, 2), explanation: { cause } },
-    { findings: findings.slice(2), explanation: { cause: undefined } },
+    { findings: findings.slice(2), explanation: { cause: undefined, lack: 'other finding' } },
   ]);
 });

@@ -28,6 +28,8 @@ export interface SharedCause<Details extends Run = CommandDetails> {
   readonly explanation: ExplainedSeed;
 }
 
+const OTHER_FINDING: ExplainedSeed = { lack: 'other finding' };
+
 /** The first finding of a run is no consequence of another, and a short run of one test is the quickest to examine. */
 export function examplesOf<Details extends Run & Pick<CommandDetails, 'steps'>>(
   report: CampaignReport,
@@ -62,7 +64,7 @@ export function groupByCause<Details extends Run>(
       (cause !== undefined || explanation.preserved?.includes(signature) !== false);
     const name = cause && nameOf(cause);
     const key = name ?? cause ?? `${isMain} ${run.output}`;
-    const { shrunk, lack } = isMain ? explanation : {};
+    const { shrunk, lack } = isMain ? explanation : OTHER_FINDING;
     const group = groups.get(key) ?? { name, run, findings: [], explanation: { cause, shrunk, lack } };
     groups.set(key, { ...group, findings: [...group.findings, finding] });
   }

@@ -31,7 +31,7 @@ export interface CauseOptions extends TrialLimits {
 export interface CauseResult {
   readonly cause?: Cause | undefined;
   /** Why there is no cause. Undefined if the seed has one thread, or is beyond these experiments. */
-  readonly lack?: 'every schedule' | 'unproved' | 'unfinished' | 'error' | undefined;
+  readonly lack?: 'every schedule' | 'unproved' | 'unfinished' | 'other finding' | 'error' | undefined;
   readonly error?: string;
 }
 

@@ -9,6 +9,8 @@ const LACK_TEXTS: Readonly<Record<NonNullable<CauseResult['lack']>, string>> = {
   'every schedule': 'The failure also occurred in every other schedule that was tried.',
   unproved: 'No two operations were found whose order alone decides the failure.',
   unfinished: 'The search for the cause ended early; "faultline why" searches for longer.',
+  'other finding':
+    'The cause is not known. "faultline why --finding SIGNATURE" searches for that of this finding.',
   error: 'The search for the cause ended with an internal error; please report it: ',
 };
 
