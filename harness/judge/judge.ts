@@ -2,6 +2,7 @@
  * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
  * and the given options.
  */
+import { dirname } from 'node:path';
 import type { Guard } from '../../checkers/leases/guard.ts';
 import type { Delivery } from '../../checkers/streams/stream.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
@@ -116,7 +117,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   const optionsWithLogs = {
     logs: () => readRunLogs(file),
     callErrorsOf: (node: string) => readCallErrors(file, node),
-    tracedCrashes: () => readTracedCrashes(file),
+    tracedCrashes: () => readTracedCrashes(dirname(file)),
     sdkOutputs: () => readSdkOutputs(file),
     ...judgeOptions,
   };

@@ -53,9 +53,8 @@ export function readCallErrors(history: string, node: string): readonly string[]
   }
 }
 
-/** Reads the stacks of crashed node processes. Returns an empty list if the run was not traced or the file is damaged. */
-export function readTracedCrashes(history: string): readonly TracedCrash[] {
-  const run = dirname(history);
+/** Reads the stacks of crashed processes. Returns an empty list if the run was not traced or the file is damaged. */
+export function readTracedCrashes(run: string): readonly TracedCrash[] {
   try {
     const crashes = JSON.parse([...readLogLines(run, join(run, CRASHES_FILE))].join('')) as TracedCrash[];
     return crashes.map((crash) => ({ ...crash, functions: crash.functions.map(String) }));

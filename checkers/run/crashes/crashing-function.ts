@@ -15,9 +15,10 @@ const SHARED_FRAME =
   /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
 /** The function in which these happen is a matter of chance. */
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
-/** Matches a description that names only a signal or an exit code, and so is the same for unrelated bugs. */
+/** Unrelated bugs share these descriptions, which name only a signal or an exit code. */
 const BARE_CRASH =
   /\bSIG(SEGV|BUS|ILL|FPE|ABRT)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
+const GO_TEST_TIMEOUT = /^panic: test timed out after /;
 /** How many lines may precede the first frame or separate two frames. */
 const MAX_GAP_LINES = 8;
 const MAX_NAME_LENGTH = 100;
@@ -26,6 +27,7 @@ const FUNCTION_SUFFIX = / \(in \S+\)$/;
 /** Returns the innermost function of the program in the stack that follows an error. */
 export function crashingFunction(error: string, following: readonly string[]): string | undefined {
   if (EXHAUSTION.test(error)) return undefined;
+  if (GO_TEST_TIMEOUT.test(error)) return runningGoTests(following);
   let gap = 0;
   for (const line of following) {
     const name = FRAME_PATTERNS.map((pattern) => pattern.exec(line.slice(0, 1000))?.[1]).find(Boolean);
@@ -36,6 +38,14 @@ export function crashingFunction(error: string, following: readonly string[]): s
   return undefined;
 }
 
+/** The stack of a timeout is that of its timer. Since Go 1.20, the tests that have not finished are listed before it. */
+function runningGoTests([heading, ...lines]: readonly string[]): string | undefined {
+  if (heading?.trim() !== 'running tests:') return undefined;
+  const listed = lines.slice(0, lines.includes('') ? lines.indexOf('') : undefined);
+  const names = new Set(listed.flatMap((line) => /^\s+([^\s/]+)\S* \(/.exec(line)?.[1] ?? []));
+  return stableName([...names].sort().join(',')) || undefined;
+}
+
 /** Returns the function that raised a Python exception, whose traceback precedes it. */
 export function raisingFunction(error: string, preceding: readonly string[]): string | undefined {
   if (EXHAUSTION.test(error)) return undefined;
@@ -44,7 +54,7 @@ export function raisingFunction(error: string, preceding: readonly string[]): st
   return name && stableName(name);
 }
 
-/** A process of a node that a signal has crashed at `time`, with its own functions, innermost first. */
+/** A process that a signal has crashed at `time`, with its own functions, innermost first. */
 export interface TracedCrash {
   readonly node: string;
   readonly time: number;

@@ -39,7 +39,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     [
       'handled',
       /received SIGSEGV.*\n {2}thread 2\n[^]*<signal handler called>\n {4}store \(failures\.c:13\)\n/,
-      'exit: killed by SIGSEGV',
+      'exit: killed by SIGSEGV (in store)',
     ],
     [
       'deadlock',
@@ -51,7 +51,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     ['stall', /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/, 'stall: timeout'],
     ['spin', /was spinning.*\n {2}thread 1\n {4}count_forever/, undefined],
   ])(
-    'exec prints the thread stacks of a command that crashes or hangs, and keeps them out of the failure signature: %s',
+    'exec prints the thread stacks of a command that crashes or hangs, and puts only the crashing function in the signature: %s',
     async (mode, stacks, signature) => {
       const project = await Project.create(BUILD_FAILURES);
       const { all } = await project.exec('--timeout', '5s', '--limit', '300ms', '--', './failures', mode);

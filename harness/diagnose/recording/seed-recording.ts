@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { HoldOptions, OrderOptions, OrderRecord } from '../../../tracer/index.ts';
 import { commandFolder } from '../../run/command/command-engine.ts';
 import { digestOfSources } from '../../run/command/sources.ts';
+import { isSameFailure } from '../../run/runners/findings/crash-sites.ts';
 import type { StoredSeed, SeedJudgement } from '../../run/stored-seed.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { SHRUNK_FOLDER, type KeptFolder } from '../../store/seed-folders.ts';
@@ -16,7 +17,7 @@ import type {
   Rerun,
   FindingOutcome,
 } from './recording.ts';
-import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import type { Finding } from '../../judge/findings/finding.ts';
 
 export interface SeedCase extends BranchableCase {
   readonly holds: HoldOptions | undefined;
@@ -81,6 +82,6 @@ export function keptRerun({ path, isNew }: KeptFolder): Pick<RecordedRerun, 'fol
 }
 
 export function seedOutcome({ status, findings }: SeedJudgement, finding: Finding): FindingOutcome {
-  if (findings.some((found) => signatureOf(found) === signatureOf(finding))) return 'failed';
+  if (findings.some((found) => isSameFailure(found, finding))) return 'failed';
   return status === 'passed' ? 'passed' : 'undecided';
 }

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { signatureOf } from '../../judge/findings/finding.ts';
-import type { TracerEnd } from '../../../tracer/index.ts';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { CRASHES_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { determineCommandOutcome } from './command-findings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
@@ -32,6 +32,18 @@ const PYTHON_TRACEBACK =
 test.each<[string, TracerEnd | number, string, string[]]>([
   ['a traceback', 1, PYTHON_TRACEBACK, ['exit: exit code 1: AssertionError: # != #']],
   ['a panic', 2, GO_PANIC, ['exit: exit code 2: panic: index out of range [#]']],
+  [
+    'a panic in a function of the program',
+    2,
+    'panic: boom\n\ngoroutine 7 [running]:\nshop.(*Cart).add(0x1)\n\t/src/cart.go:9 +0x1\n',
+    ['exit: exit code 2: panic: boom (in shop.(*Cart).add)'],
+  ],
+  [
+    'a timeout of Go tests',
+    2,
+    'panic: test timed out after 10m0s\n\trunning tests:\n\t\tTestStop (10m0s)\n\t\tTestStop/late (10m0s)\n\t\tTestAdd (10m0s)\n\ngoroutine 9 [running]:\ntesting.(*M).startAlarm.func1()\n',
+    ['exit: exit code 2: panic: test timed out after #m#s (in TestAdd,TestStop)'],
+  ],
   ['no output', 3, '', ['exit: exit code 3']],
   [
     'a signal after unrelated output',
@@ -207,6 +219,21 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   ],
 ])('a command that fails with %s has one finding for each cause', (_, end, output, expected) => {
   expect(signaturesOf(end, output)).toEqual(expected);
+});
+
+test('a known crash covers only its own function, and one without a function covers every function', () => {
+  const crashIn = (...names: string[]) => {
+    const crashes = names.map((name) => ({ node: 'command', time: 1, functions: [name, 'main'] }));
+    writeFileSync(join(folder, CRASHES_FILE), JSON.stringify(crashes));
+    onTestFinished(() => rmSync(join(folder, CRASHES_FILE), { force: true }));
+    return outcomeOf({ kind: 'killed', signal: 'SIGSEGV' }, '').findings[0]!;
+  };
+  const isKnown = (finding: Finding, signature: string) => matchesAnySignature(finding, new Set([signature]));
+  expect(isKnown(crashIn('child', 'store'), 'exit: killed by SIGSEGV (in store)')).toBe(true);
+  expect(isKnown(crashIn('load'), 'exit: killed by SIGSEGV (in store)')).toBe(false);
+  expect(isKnown(crashIn('load'), 'exit: killed by SIGSEGV')).toBe(true);
+  expect(signaturesOf(139, '')).toEqual(['exit: exit code 139 (in load)']);
+  expect(signaturesOf(1, '')).toEqual(['exit: exit code 1']);
 });
 
 test('a command that passes has no finding, whatever it prints, unless printed crashes are set to fail it', () => {

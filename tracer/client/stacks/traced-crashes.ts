@@ -1,4 +1,4 @@
-/** The file in a run folder that lists a `TracedCrash` for each node process that a signal has crashed. */
+/** The file in a run folder that lists a `TracedCrash` for each process that a signal has crashed. */
 export const CRASHES_FILE = 'crashes.json';
 
 export interface TracedCrash {

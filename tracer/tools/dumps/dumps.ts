@@ -54,7 +54,7 @@ export class Dumps implements Observer {
     const { syscall, process } = thread;
     if (syscall === LISTEN && this.#tracesNodes) this.#serverProcesses.add(process);
     else if (syscall === EXIT_GROUP && thread.intArg(0) !== 0 && this.#serverProcesses.has(process)) {
-      if (this.#isOfNode(process) && this.#crashHandlerThreads.get(process) === thread)
+      if (this.#isUnderTest(process) && this.#crashHandlerThreads.get(process) === thread)
         this.#tracedCrashes.addExit(thread, this.#world.clock.now);
       this.#reportedCrash(thread, `exited with code ${thread.intArg(0) & 0xff}`);
     } else if (syscall === WRITE && thread.intArg(0) === STDERR && !thread.isDriver) {
@@ -76,7 +76,7 @@ export class Dumps implements Observer {
     const handler = this.#crashHandlerThreads.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
     const culprit = isSentAgain ? handler : thread;
-    if (this.#isOfNode(process)) this.#tracedCrashes.addSignal(culprit, this.#world.clock.now);
+    if (this.#isUnderTest(process)) this.#tracedCrashes.addSignal(culprit, this.#world.clock.now);
     this.#dumpCrash(culprit, `received ${signalName(signal)}`, { signal });
   }
 
@@ -112,10 +112,6 @@ export class Dumps implements Observer {
 
   #isUnderTest({ group }: Process): boolean {
     return !group.isDriver && group.name !== CLIENTS;
-  }
-
-  #isOfNode(process: Process): boolean {
-    return this.#tracesNodes && this.#isUnderTest(process);
   }
 
   /** Takes the first process of each node, then the second, and so on. */

@@ -1,4 +1,4 @@
-/** Records the functions on the stack of a node's crashing thread. Signatures use them, so they must not depend on gdb. */
+/** Records the functions on the stack of a crashing thread. Signatures use them, so they must not depend on gdb. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CRASHES_FILE, type TracedCrash } from '../../client/stacks/traced-crashes.ts';

@@ -1,14 +1,17 @@
 /** The findings of a command that has failed: one for each failure of a test, and one for each exit that those do not explain. */
 import { findCrashReports, type CrashReport } from '../../../../checkers/run/crashes/crash-reports.ts';
+import type { TracedCrash } from '../../../../checkers/run/crashes/crashing-function.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
 import { anomalyKindFromOutput } from '../../../../checkers/run/crashes/log-template.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
+import { readTracedCrashes } from '../../../judge/logs.ts';
 import type { SeedFinding } from '../../command/engine.ts';
 import { kindOfMessage } from '../../command/message-pattern.ts';
 import { outputLines, type RunOutput, type TestResults } from '../read-reports.ts';
 import type { FailedProgram, Line } from '../runner.ts';
 import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
+import { functionOfCrash, withFunction } from './crash-sites.ts';
 import { findExitCause, withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
 import { findFailedSteps } from './failed-steps.ts';
 import { ReleasedSignatures } from './released-signatures.ts';
@@ -16,11 +19,8 @@ import { findUnexplained, lastLinesOf, type Exit } from './unexplained-exits.ts'
 
 const MAX_DETAIL_LENGTH = 120;
 
-export const crashFinding = ({ text, template }: CrashReport): SeedFinding => ({
-  checker: 'crash',
-  kind: template,
-  summary: text,
-});
+export const crashFinding = (crash: CrashReport): SeedFinding =>
+  withFunction({ checker: 'crash', kind: crash.template, summary: crash.text }, crash.function);
 
 /** Returns the name of the test or subtest that has failed. A crash or a stall has none. */
 export const testOf = ({ checker, kind }: Pick<SeedFinding, 'checker' | 'kind'>): string | undefined =>
@@ -65,31 +65,40 @@ export function failureFindings(
       ],
     };
   });
+  const traced = readTracedCrashes(run.folder);
   const causes: (ExitCause | undefined)[] = [];
   const programFindings = programs.flatMap((program) => {
     const tail = tails.get(program)!;
     const found = findUnexplained(program, tail, lastCrash(crashesIn(tail)), reports);
     if (found === undefined) return [];
     causes.push(found.cause);
-    return [{ ...programFinding(program, found.cause), aliases: released.ofExit(program, found.cause) }];
+    return [programFinding(program, found.cause, traced, released.ofExit(program, found.cause))];
   });
   const found = exit && findUnexplained(command, tails.get(command)!, lastCrash(crashes), reports);
   const exitFindings =
     exit === undefined || found === undefined
       ? []
       : [
-          {
-            checker: 'exit',
-            ...withCause(exit.description, found.cause),
-            aliases: released.ofExit(undefined, found.cause),
-          },
+          withFunction(
+            {
+              checker: 'exit',
+              ...withCause(exit.description, found.cause),
+              aliases: released.ofExit(undefined, found.cause),
+            },
+            // If a signal has killed the command, that was the last crash.
+            functionOfCrash(
+              exit.description,
+              found.cause?.crash,
+              exit.code === undefined ? traced.slice(-1) : traced,
+            ),
+          ),
         ];
   const stepFindings = steps.flatMap((step) => {
     const tail = tails.get(step)!;
     const cause = findExitCause(tail, lastCrash(crashesIn(tail)), String(step.ending).startsWith('SIG'));
     const isReported =
       cause !== undefined && [...causes, found?.cause].some((one) => one?.text === cause.text);
-    return isReported ? [] : [programFinding(step, cause)];
+    return isReported ? [] : [programFinding(step, cause, traced)];
   });
   for (const cause of [...causes, found?.cause])
     if (cause?.crash !== undefined) explained.add(cause.template);
@@ -130,6 +139,8 @@ function testFinding(
 function programFinding(
   { name: rawName, isTest, ending }: FailedProgram,
   cause: ExitCause | undefined,
+  traced: readonly TracedCrash[],
+  aliases?: readonly string[],
 ): SeedFinding {
   const name = formatLogLine(rawName);
   const how =
@@ -138,7 +149,9 @@ function programFinding(
       : ending === 'failed'
         ? ending
         : `ended with ${formatLogLine(ending)}`;
-  return { checker: isTest ? 'test' : 'exit', ...withCause(`${name} ${how}`, cause) };
+  const finding = { checker: isTest ? 'test' : 'exit', ...withCause(`${name} ${how}`, cause), aliases };
+  // The name of a test already tells its crash from those of other tests.
+  return isTest ? finding : withFunction(finding, functionOfCrash(how, cause?.crash, traced));
 }
 
 function crashesIn(tail: readonly Line[]): readonly CrashReport[] {

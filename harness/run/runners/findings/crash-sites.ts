@@ -1,0 +1,43 @@
+/** Adds the function to the signature of a command's crash, so that a known crash does not cover another with the same message. */
+import type { CrashReport } from '../../../../checkers/run/crashes/crash-reports.ts';
+import {
+  kindWithFunction,
+  kindWithoutFunction,
+  tracedFunctions,
+  type TracedCrash,
+} from '../../../../checkers/run/crashes/crashing-function.ts';
+import { signatureOf, type Finding } from '../../../judge/findings/finding.ts';
+
+/** A shell exits with 128 plus the number of the signal that has killed its child. */
+const SIGNAL_ENDING = /\bSIG(?:SEGV|BUS|ILL|FPE|ABRT)\b|^exit code 13[24569]$/;
+
+/** The signature without the function becomes an alias, which matches the crash in any function. */
+export function withFunction<T extends Finding>(finding: T, name: string | undefined): T {
+  if (name === undefined) return finding;
+  return {
+    ...finding,
+    kind: kindWithFunction(finding.kind, name),
+    aliases: [signatureOf(finding), ...(finding.aliases ?? [])],
+  };
+}
+
+/**
+ * Returns the function in which a program crashed. `ending` says how it ended, and `crash` is its report. If the report
+ * has no stack, `traced` decides, unless it names several functions: other processes may have crashed too.
+ */
+export function functionOfCrash(
+  ending: string,
+  crash: CrashReport | undefined,
+  traced: readonly TracedCrash[],
+): string | undefined {
+  if (crash?.function !== undefined || !SIGNAL_ENDING.test(ending)) return crash?.function;
+  const names = tracedFunctions(crash?.template ?? ending, traced);
+  return names.length === 1 ? names[0] : undefined;
+}
+
+/** Whether `found` is the failure `wanted`. An experiment records no stacks, so its crash may lack the function. */
+export function isSameFailure(found: Finding, wanted: Finding): boolean {
+  return (
+    found.checker === wanted.checker && [wanted.kind, kindWithoutFunction(wanted.kind)].includes(found.kind)
+  );
+}
