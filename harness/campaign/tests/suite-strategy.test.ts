@@ -100,6 +100,11 @@ test('slow tests leave the others a good part of a short search, which still has
   expect(counts['busy']).toBeGreaterThan(60);
 });
 
+test('a slow test in a search of two seeds runs to its end before the whole suite with a stress test does', async () => {
+  const { counts } = await search(['stress', 'slow', 'busy', 'busy2', 'busy3'], { seeds: 2 });
+  expect(counts).toMatchObject({ stress: 0, slow: 1, busy: 2 });
+});
+
 test('tests that are all slow get nearly every seed', async () => {
   expect((await search(['slow', 'slow2'])).counts['slow']).toBeGreaterThan(90);
 });

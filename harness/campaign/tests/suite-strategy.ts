@@ -145,6 +145,10 @@ export class SuiteStrategy implements TestStrategy {
       yield this.#divideFiles().flatMap((part) => this.#choose(part, end - 1));
       if (this.#intervals().length === 0) return;
     }
+    // After a few rounds, a test of some seconds would otherwise have to wait for the slowest one in the whole command.
+    yield this.#tests
+      .filter((test) => test.awaitsSecondAttempt)
+      .flatMap((test) => this.#choose(test, rounds));
   }
 
   /** Returns the budgets that still get seeds, and every how many rounds. */

@@ -72,6 +72,10 @@ export class TestBudget {
     return this.postponed === undefined || this.#counts.seeds > 0;
   }
 
+  get awaitsSecondAttempt(): boolean {
+    return !this.isMeasured && this.#cuts === 1;
+  }
+
   /** The limit of the next run, beyond its expected cost. Infinite after the last attempt. */
   get limit(): number {
     return LIMITS[this.isMeasured ? 0 : this.#cuts] ?? Infinity;
@@ -102,7 +106,7 @@ export class TestBudget {
     const { search, chosen } = this;
     // An attempt is paid for in advance, so that it cannot stall the other tests. The second comes sooner, because
     // many tests need only a little more than the first limit.
-    if (!this.isMeasured) return Math.ceil((this.#cuts === 1 ? LIMITS[0] / 2 : this.limit) / share);
+    if (!this.isMeasured) return Math.ceil((this.awaitsSecondAttempt ? LIMITS[0] / 2 : this.limit) / share);
     if (search === 'unfinished' || search === 'needs others') return Infinity;
     if (!this.isIndependent) return chosen < FRUITLESS_SEEDS ? 1 : Infinity;
     if (this.test !== undefined && !this.#isActive && chosen >= QUIET_SEEDS) return Infinity;
