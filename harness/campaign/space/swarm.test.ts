@@ -265,6 +265,26 @@ test('a seed with a finding is not repeated on the fallback host, even if its ow
   expect(discarded).toEqual([]);
 });
 
+test('a seed that the fallback host cannot start stays unknown, with both reasons and its folder', async () => {
+  const undecided = [{ checker: 'netns', kind: 'spin', summary: 'n1 spins' }];
+  const crashed = { kind: 'crashed', error: 'disks need /dev/fuse', isUsers: true } as const;
+  const discarded: unknown[] = [];
+  const runSeed = withFallback(
+    async ({ host }) =>
+      host === 'netns' ? judgedSeed({ verdict: 'unknown', undecided, folder: 'run' }) : crashed,
+    'proxies',
+    (one) => discarded.push(one),
+  );
+  // From the fourth seed on, the fallback host is tried first.
+  for (const plan of drawPlans(swarmSpaceOf(''), 4))
+    expect(await runSeed(plan, new AbortController().signal)).toMatchObject({
+      verdict: 'unknown',
+      folder: 'run',
+      undecided: [{ summary: 'n1 spins; host proxies could not run it either: disks need /dev/fuse' }],
+    });
+  expect(discarded).toEqual([crashed, crashed, crashed, crashed]);
+});
+
 test('if a seed has run on the preferred host, explore keeps trying that host although later seeds need the fallback', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(

@@ -3,7 +3,7 @@ import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { SeedOutcome } from '../outcome.ts';
+import type { JudgedSeed, SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor } from '../space/spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
@@ -23,6 +23,7 @@ export function withFallback(
   const whySpins = createBusyLoopPredictor();
   return async (plan, signal) => {
     const predicted = await whySpins(plan);
+    let unfinished: SeedOutcome | undefined;
     if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {
       const outcome = await run(plan, signal);
       // A finding stands, whatever the program did afterwards.
@@ -31,14 +32,35 @@ export function withFallback(
       hasWorked ||= reason === undefined;
       if (reason === undefined) return outcome;
       failures++;
-      fallbackReason = reason;
-      discard(outcome);
+      [fallbackReason, unfinished] = [reason, outcome];
     }
     const outcome = await run(planOnFallbackHost(plan, host), signal);
+    if (outcome.kind === 'crashed') {
+      // The machine may lack what the seed's faults need in real time, which is no error of the plan.
+      unfinished ??= await run(plan, signal);
+      if (unfinished.kind === 'judged') {
+        discard(outcome);
+        return withFallbackError(
+          unfinished,
+          plan.host,
+          `${host} could not run it either: ${firstLine(outcome.error)}`,
+        );
+      }
+    }
+    if (unfinished !== undefined) discard(unfinished);
     return outcome.kind === 'judged'
       ? { ...outcome, fallback: { host, why: predicted ?? fallbackReason } }
       : outcome;
   };
+}
+
+const firstLine = (text: string): string => text.split('\n', 1)[0]!;
+
+function withFallbackError(seed: JudgedSeed, host: Plan['host'], error: string): JudgedSeed {
+  const undecided = seed.undecided.map((check) =>
+    check.checker === host ? { ...check, summary: `${check.summary}; host ${error}` } : check,
+  );
+  return { ...seed, undecided };
 }
 
 /** Returns the plan as it runs on `host`, which has no tracer. */
@@ -69,7 +91,7 @@ export function planOnFallbackHost(
 
 /** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */
 function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefined {
-  if (outcome.kind === 'crashed') return outcome.error.split('\n', 1)[0];
+  if (outcome.kind === 'crashed') return firstLine(outcome.error);
   if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;
   if (outcome.kind === 'aborted') return undefined;
   return outcome.undecided.find(({ checker }) => checker === host)?.summary;
