@@ -22,6 +22,9 @@ function fault(lane: number, name: string, targets: string[], mayHalt: string[] 
   return { start, stopping: stoppingLine, stopped: stoppedLine, all: [...start, stoppingLine, stoppedLine] };
 }
 
+const action = (run: string): Line[] =>
+  fault(1, 'do', ['n2']).all.map((line, index) => (index === 0 ? { ...line, value: { run } } : line));
+
 const error = 'it exited with code 2: panic: bad checksum';
 const nodeExited: Line = { process: 'host', type: 'info', f: 'node.exited', node: 'n1', error };
 const nodeHalted: Line = { ...nodeExited, f: 'node.halted' };
@@ -64,9 +67,14 @@ test.each<[string, string, readonly Line[]]>([
   ['while it may be cut off', 'a crash', [...fault(1, 'partition', []).start, ...restartOps, nodeExited]],
   ['while a peer is down', 'a crash', [...fault(1, 'crash', ['n2']).start, ...restartOps, nodeExited]],
   [
-    'after an action while it was down',
+    'after an action that may have removed it while it was down',
     'a crash',
-    [...crashFault.start, ...fault(1, 'do', ['n2']).all, crashFault.stopping, nodeExited],
+    [...crashFault.start, ...action('shrink'), crashFault.stopping, nodeExited],
+  ],
+  [
+    'after maintenance while it was down',
+    'a failed restart',
+    [...crashFault.start, ...action('transfer-leader'), crashFault.stopping, nodeExited],
   ],
   [
     'because its port is taken',

@@ -6,6 +6,7 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
+import { mayChangeMembers } from '../membership.ts';
 
 export type FailedRestart = {
   /** The fault that brought the node down. */
@@ -84,7 +85,8 @@ function mayExplainFailure(other: Fault, node: string, restart: Restart): boolea
   if (other.name === 'flip') return isHit;
   if (other === restart.fault) return false;
   // An action may have removed the node from its cluster while it was down.
-  const startTime = other.name === 'do' ? restart.fault.from : restart.time;
+  const mayRemove = other.name === 'do' && mayChangeMembers('do', getOwnProperty(other.parameters, 'run'));
+  const startTime = mayRemove ? restart.fault.from : restart.time;
   const { endTime = Infinity } = other;
   // In virtual time, a second restart can follow the last heal at the same instant.
   const isOver = restart.isSecond ? endTime <= startTime : endTime < startTime;
