@@ -125,6 +125,13 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
           expect([await exitCodeWith(), await exitCodeWith('--slow-threads')]).toEqual([0, 1]);
         });
 
+      if (tool === 'go')
+        test('a test that compares two clock readings gets no race with a bystander', async () => {
+          const { cause, text } = await explain('Elapsed --slow-threads');
+          expect(cause, text).toBeUndefined();
+          expect(text).toMatch(/was held for \S+ ms in \S+TestElapsed /);
+        });
+
       if (tool !== 'cc') return;
 
       test('--allow-timing passes a sleep that is too short, but not a race that follows a sleep', async () => {

@@ -32,6 +32,8 @@ export interface Swap {
   readonly passing: Trial;
   /** A failing run in which the late thread goes on right after the early operation. Undefined if no point follows that. */
   readonly tooLate: Trial | undefined;
+  /** The order of `passing`, but with a hold that lasts its full time. Undefined if no thread is held. */
+  readonly withFullHold: Trial | undefined;
 }
 
 export async function findSwap(
@@ -59,6 +61,7 @@ export async function findSwap(
     failing: stoppedAt(late),
     passing: stoppedAt(late + 1),
     tooLate: early + 1 < points.length ? withPauses(pauseAt(early + 1)) : undefined,
+    withFullHold: held && withPauses({ point: first.point, quiet, until: held.until + quiet }),
   };
 }
 
@@ -68,9 +71,11 @@ export async function findSwap(
  */
 export async function proveSwap(
   trials: Trials,
-  { failing, passing, tooLate }: Swap,
+  { failing, passing, tooLate, withFullHold }: Swap,
   hasObject: boolean,
 ): Promise<Proof | undefined> {
+  // A pause ends the hold early, which also cures a failure that only needs time to pass.
+  if (!hasObject && withFullHold !== undefined && (await trials.fails(withFullHold))) return undefined;
   const tally = async (trial: Trial): ReturnType<Trials['tally']> =>
     trials.tally(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
   const proof = await prove(hasObject ? MIN_DIFFERENCE : PROOF_RUNS, (hasChange) =>
