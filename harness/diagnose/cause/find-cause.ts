@@ -131,7 +131,7 @@ function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCaus
     trials,
     failing,
     [...holds]
-      .filter((held) => !isLateEvent(held))
+      .filter((held) => !isLateEvent(held) || held.hold.at === 'file')
       .slice(0, MAX_HOLDS)
       .map((held) => (quiet) => searchDuring(trials, held, quiet)),
   );
