@@ -11,6 +11,12 @@ import { readCause, type Cause } from '../../store/cause.ts';
 
 const canRun = (await lockstepAvailability()).available;
 
+interface Explanation {
+  readonly cause: Cause | undefined;
+  readonly text: string;
+  readonly seed: number;
+}
+
 const LANGUAGES = [
   {
     tool: 'cc',
@@ -58,7 +64,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
       /** `words` has the name of a case, and options. */
-      async function explain(words: string): Promise<{ cause: Cause | undefined; text: string }> {
+      async function explain(words: string): Promise<Explanation> {
         const [name, ...options] = words.split(' ');
         const search = ['--seeds', '1000', '--fail-fast', '--jobs', '1', '--cpus', '4', '--json', ...options];
         const { stdout, stderr, exitCode } = await faultlineIn(
@@ -75,7 +81,16 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
         const later = stderr.includes('ended early')
           ? await faultlineIn(cwd, 'shrink', folder, '--budget', '1h')
           : undefined;
-        return { cause: readCause(folder), text: later?.stdout ?? stderr };
+        const seed = Number(/seed-(\d+)$/.exec(folder)![1]);
+        return { cause: readCause(folder), text: later?.stdout ?? stderr, seed };
+      }
+
+      /** Some schedules give no proof, and the compiler decides which seed fails first. A wrong cause is never retried. */
+      async function explainWithin(failures: number, words: string, firstSeed = 1): Promise<Explanation> {
+        const found = await explain(`${words} --seed ${firstSeed}`);
+        return found.cause === undefined && failures > 1
+          ? explainWithin(failures - 1, words, found.seed + 1)
+          : found;
       }
 
       function markedLines(words: string, mark = ''): number[] {
@@ -87,7 +102,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       test.each(races)(
         'exec explains the race "%s" with its planted lines, and with no others',
         async (words) => {
-          const { cause, text } = await explain(words);
+          const { cause, text } = await explainWithin(3, words);
           const lines = cause?.kind === 'race' ? cause.steps.map(({ stack }) => stack[0]?.line) : [];
           expect(lines, text).toEqual(expect.arrayContaining(markedLines(words, '!')));
           expect(markedLines(words), text).toEqual(expect.arrayContaining(lines));
@@ -130,6 +145,13 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
           const { cause, text } = await explain('Elapsed --slow-threads');
           expect(cause, text).toBeUndefined();
           expect(text).toMatch(/was held for \S+ ms in \S+TestElapsed /);
+        });
+
+      if (tool === 'go')
+        test('a test whose deadline passes before its timer is set gets no race on its channel', async () => {
+          const { cause, text } = await explain('Expired --slow-threads');
+          expect(cause?.kind, text).not.toBe('race');
+          expect(text).toMatch(/was held for|^Timing: /m);
         });
 
       if (tool !== 'cc') return;

@@ -51,6 +51,7 @@ export async function explainSwap(
   if (pair === undefined || (suspected !== undefined && !pair.every(uses(suspected)))) return undefined;
   const [early, late] = pair;
   const shared = conflictOf(early, late);
+  if (shared === undefined && hasThirdSide(log, early, late)) return undefined;
   // Operations that are unrelated, or precede the expiry, only decide when the timer starts or how much of it is left.
   const { timerExpiry } = trials;
   if (timerExpiry !== undefined && (shared === undefined || pauses[0]!.time < timerExpiry)) return undefined;
@@ -122,6 +123,13 @@ function choosePair(
     late.filter((other) => !isBy(one.actor)(other)).map((other) => [one, other] as const),
   );
   return pairs.findLast(([one, other]) => conflictOf(one, other)) ?? pairs[0];
+}
+
+/** Whether another thread or goroutine uses the object of `late` in between. `early` has then only let that one run. */
+function hasThirdSide(log: readonly Operation[], early: Operation, late: Operation): boolean {
+  return log
+    .slice(log.indexOf(early), Math.max(0, log.indexOf(late)))
+    .some((other) => !isBy(early.actor)(other) && !isBy(late.actor)(other) && conflictOf(other, late));
 }
 
 function nextOperation(log: readonly Operation[], operation: Operation): Operation | undefined {

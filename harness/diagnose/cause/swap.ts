@@ -32,8 +32,8 @@ export interface Swap {
   readonly passing: Trial;
   /** A failing run in which the late thread goes on right after the early operation. Undefined if no point follows that. */
   readonly tooLate: Trial | undefined;
-  /** The order of `passing`, but with a hold that lasts its full time. Undefined if no thread is held. */
-  readonly withFullHold: Trial | undefined;
+  /** If a thread is held: the order of `passing` with the whole hold, and that of `failing` with a hold that ends early. */
+  readonly crossed: { readonly long: Trial; readonly short: Trial } | undefined;
 }
 
 export async function findSwap(
@@ -61,7 +61,10 @@ export async function findSwap(
     failing: stoppedAt(late),
     passing: stoppedAt(late + 1),
     tooLate: early + 1 < points.length ? withPauses(pauseAt(early + 1)) : undefined,
-    withFullHold: held && withPauses({ point: first.point, quiet, until: held.until + quiet }),
+    crossed: held && {
+      long: withPauses({ point: first.point, quiet, until: held.until + quiet }),
+      short: withPauses(first, { point: late, quiet }),
+    },
   };
 }
 
@@ -71,11 +74,13 @@ export async function findSwap(
  */
 export async function proveSwap(
   trials: Trials,
-  { failing, passing, tooLate, withFullHold }: Swap,
+  { failing, passing, tooLate, crossed }: Swap,
   hasObject: boolean,
 ): Promise<Proof | undefined> {
   // A pause ends the hold early, which also cures a failure that only needs time to pass.
-  if (!hasObject && withFullHold !== undefined && (await trials.fails(withFullHold))) return undefined;
+  // On a shared object, a third thread may take the place of the paused one, so the order must also fail to matter.
+  if (crossed && (await trials.fails(crossed.long)) && !(hasObject && (await trials.fails(crossed.short))))
+    return undefined;
   const tally = async (trial: Trial): ReturnType<Trials['tally']> =>
     trials.tally(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
   const proof = await prove(hasObject ? MIN_DIFFERENCE : PROOF_RUNS, (hasChange) =>
