@@ -78,7 +78,7 @@ export async function proveSwap(
   hasObject: boolean,
 ): Promise<Proof | undefined> {
   // A pause ends the hold early, which also cures a failure that only needs time to pass.
-  // On a shared object, a third thread may take the place of the paused one, so the order must also fail to matter.
+  // On a shared object, a third thread may replace the paused one, so a failure with a short hold still shows a race.
   if (crossed && (await trials.fails(crossed.long)) && !(hasObject && (await trials.fails(crossed.short))))
     return undefined;
   const tally = async (trial: Trial): ReturnType<Trials['tally']> =>
