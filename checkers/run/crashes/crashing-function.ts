@@ -15,7 +15,7 @@ const SHARED_FRAME =
   /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
 /** The function in which these happen is a matter of chance. */
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
-/** Unrelated bugs share these descriptions, which name only a signal or an exit code. */
+/** Matches a crash message that has only a signal or an exit code. Its signature needs the function to tell bugs apart. */
 const BARE_CRASH =
   /\bSIG(SEGV|BUS|ILL|FPE|ABRT)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
 const GO_TEST_TIMEOUT = /^panic: test timed out after /;

@@ -125,7 +125,7 @@ function choosePair(
   return pairs.findLast(([one, other]) => conflictOf(one, other)) ?? pairs[0];
 }
 
-/** Whether another thread or goroutine uses the object of `late` in between. `early` has then only let that one run. */
+/** Whether a third thread or goroutine uses the late operation's object between the two operations. If so, it is the real other side. */
 function hasThirdSide(log: readonly Operation[], early: Operation, late: Operation): boolean {
   return log
     .slice(log.indexOf(early), Math.max(0, log.indexOf(late)))

@@ -21,7 +21,7 @@ const MAX_LATE_ACTORS = 3;
 const PROOF_RUNS = 4;
 /** Covers the slack of timers and the steps that follow their expiry, in ms. */
 const MARGIN_MS = 2;
-/** Holds name threads, and a thread switches goroutines. A hold counts as that of a timer's goroutine only within this many ms of the timer's start. */
+/** A hold is attributed to the goroutine that set a timer only if it begins within this many ms. Later, the thread may run another goroutine. */
 const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;

@@ -11,7 +11,7 @@ import { signatureOf, type Finding } from '../../../judge/findings/finding.ts';
 /** A shell exits with 128 plus the number of the signal that has killed its child. */
 const SIGNAL_ENDING = /\bSIG(?:SEGV|BUS|ILL|FPE|ABRT)\b|^exit code 13[24569]$/;
 
-/** The signature without the function becomes an alias, which matches the crash in any function. */
+/** Appends the crashing function to a finding's signature. The shorter signature stays as an alias, so that older known findings still match. */
 export function withFunction<T extends Finding>(finding: T, name: string | undefined): T {
   if (name === undefined) return finding;
   return {
@@ -35,7 +35,7 @@ export function functionOfCrash(
   return names.length === 1 ? names[0] : undefined;
 }
 
-/** Whether `found` is the failure `wanted`. An experiment records no stacks, so its crash may lack the function. */
+/** Whether a rerun's finding matches the original one. Reruns record no stacks, so their signatures may lack the crashing function. */
 export function isSameFailure(found: Finding, wanted: Finding): boolean {
   return (
     found.checker === wanted.checker && [wanted.kind, kindWithoutFunction(wanted.kind)].includes(found.kind)
