@@ -28,10 +28,6 @@ function showScene(
   return terminal;
 }
 
-/** Masks the running clock and progress bar, so that the screen can be compared with a snapshot. */
-const maskProgress = (screen: string): string =>
-  screen.replace(/[█░]+ +\d+\.\d s(, \d+ s left)?/, '<progress>').replace(/ {2,}ok /, '  ok ');
-
 /** Types keys and waits for the resulting frame. Keys typed before Ink has loaded are buffered. */
 async function pressKeys(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
   terminal.type(keys);
@@ -54,7 +50,7 @@ describe('screens', () => {
     const terminal = showScene(scene, columns, rows);
     const screen = await terminal.frame(shows);
     expect(terminal.lines()).toHaveLength(rows);
-    await expect(maskProgress(screen)).toMatchFileSnapshot(`__screens__/${scene}-${columns}x${rows}.txt`);
+    await expect(screen).toMatchFileSnapshot(`__screens__/${scene}-${columns}x${rows}.txt`);
     await interruptAndWait(terminal);
   });
 
@@ -62,14 +58,14 @@ describe('screens', () => {
     const terminal = showScene('calm');
     await terminal.frame('first operation answered');
     const screen = await pressKeys(terminal, '?', 'Signs');
-    await expect(maskProgress(screen)).toMatchFileSnapshot('__screens__/help-80x24.txt');
+    await expect(screen).toMatchFileSnapshot('__screens__/help-80x24.txt');
     await pressKeys(terminal, ' ', 'first operation answered');
     await interruptAndWait(terminal);
   });
 
   test('the dashboard adapts when the terminal is resized', async () => {
     const terminal = showScene('partition');
-    const small = maskProgress(await terminal.frame('▼ pause by hand n2'));
+    const small = await terminal.frame('▼ pause by hand n2');
     for (const [columns, rows, shows] of [
       [120, 40, '^C abort'],
       [60, 16, 'a taller terminal shows them'],
@@ -78,10 +74,10 @@ describe('screens', () => {
       // Wait for a frame of the full width, because the old frame stays in the upper left of a larger screen.
       const isFull = (text: string): boolean => text.slice(0, text.indexOf('\n')).length === columns;
       const screen = await terminal.frame((text) => text.includes(shows) && isFull(text));
-      await expect(maskProgress(screen)).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
+      await expect(screen).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
     }
     terminal.resize(80, 24);
-    expect(maskProgress(await terminal.frame((screen) => maskProgress(screen) === small))).toBe(small);
+    expect(await terminal.frame((screen) => screen === small)).toBe(small);
     await interruptAndWait(terminal);
   });
 });
@@ -110,10 +106,10 @@ describe('what reaches the terminal', () => {
 
   test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
     const coloured = showScene('violation');
-    const colours = maskProgress(await coloured.frame('stale read'));
+    const colours = await coloured.frame('stale read');
     const colourlessTerminal = showScene('violation', 80, 24, { NO_COLOR: '1' });
     expect(
-      maskProgress(await colourlessTerminal.waitForScreen((screen) => maskProgress(screen) === colours)),
+      await colourlessTerminal.waitForScreen((screen) => screen === colours),
     ).toBe(colours);
     expect(coloured.rawOutput()).toMatch(/\x1b\[[\d;]*m/);
     expect(colourlessTerminal.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);

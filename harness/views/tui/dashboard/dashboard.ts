@@ -32,6 +32,8 @@ export interface DashboardOptions {
   readonly runCount: number;
   /** Called on Ctrl-C. */
   readonly onInterrupt: () => void;
+  /** Advances the run's time between events. The default is `performance.now`. */
+  readonly clock?: (() => number) | undefined;
 }
 
 export class Dashboard implements View {
@@ -42,8 +44,9 @@ export class Dashboard implements View {
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
   #logTail: LogTail | undefined;
   #runHandle: RunHandle | undefined;
-  /** The value of `performance.now()` at the start of the run. */
-  #startTime = performance.now();
+  readonly #clock: () => number;
+  /** The value of the clock at the start of the run. */
+  #startTime: number;
   /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
   #pendingPrompt: { readonly deadline: number; readonly resolve: (ends: boolean) => void } | undefined;
   #version = 0;
@@ -59,6 +62,8 @@ export class Dashboard implements View {
 
   constructor(options: DashboardOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? (() => performance.now());
+    this.#startTime = this.#clock();
     this.#tickTimer = setInterval(() => this.#tick(), FRAME_MS);
     this.#tickTimer.unref();
   }
@@ -73,7 +78,7 @@ export class Dashboard implements View {
     this.#state = nextDashboardState(before, event);
     this.#ui = focusFirstViolation(this.#ui, before, this.#state);
     if (event.kind === 'started') this.#onStarted(event);
-    if ('ms' in event) this.#startTime = performance.now() - event.ms;
+    if ('ms' in event) this.#startTime = this.#clock() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
     this.#redraw();
@@ -133,7 +138,7 @@ export class Dashboard implements View {
   readonly version = (): number => this.#version;
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
-    this.#startTime = performance.now();
+    this.#startTime = this.#clock();
     this.#logTail = new LogTail(folder);
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
     void loadPlanSystem(plan.system).then(
@@ -199,7 +204,7 @@ export class Dashboard implements View {
   }
 
   #elapsedMs(): number {
-    return performance.now() - this.#startTime;
+    return this.#clock() - this.#startTime;
   }
 
   #redraw(): void {
