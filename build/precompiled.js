@@ -1,4 +1,4 @@
-/** Lists the chunks that `faultline check` runs from a code cache; see `platform/node/precompiled.ts`. */
+/** Lists the chunks that `faultline check` and `exec` run from a code cache; see `platform/node/precompiled.ts`. */
 import { createHash } from 'node:crypto';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
@@ -17,35 +17,51 @@ export const CHECK_MODULES = [
   'judge/check/serve',
 ].map((name) => join(DIST, 'harness', `${name}.js`));
 
+/** Ink needs top-level `await`, and `exec` does not load it. */
+const INK = /node_modules[\\/]ink[\\/]/;
+const ZOD = /node_modules[\\/]zod[\\/]/;
+
+const contains = (chunk, pattern) => chunk.moduleIds?.some((id) => pattern.test(id));
+
 /** Returns the content of `precompiled.json`. Throws if a chunk would behave differently as a script. */
 export function precompiledManifest(output) {
-  const scripts = new Map();
-  const add = (chunk, importers) => {
-    const { fileName, code, imports } = chunk;
-    if (importers.includes(chunk)) throw new Error(`${fileName} is part of an import cycle`);
-    if (scripts.has(fileName)) return;
-    if (chunk.moduleIds?.some((id) => /node_modules[\\/]zod[\\/]/.test(id)))
-      throw new Error(
-        `faultline check must not import zod, which is slow to load; see ${importers.at(-1).fileName}`,
-      );
-    try {
-      scripts.set(fileName, verifiedScript(code));
-    } catch (cause) {
-      throw new Error(`faultline check loads ${fileName}, which cannot run as a script`, { cause });
-    }
-    for (const other of output) if (imports.includes(other.fileName)) add(other, [...importers, chunk]);
-  };
-  for (const id of CHECK_MODULES) {
+  const byName = new Map(output.map((chunk) => [chunk.fileName, chunk]));
+  const chunksOf = (id) => {
     const chunks = output.filter((chunk) => chunk.facadeModuleId === id || chunk.moduleIds?.includes(id));
     if (chunks.length === 0) throw new Error(`${id} is not in the bundle; update CHECK_MODULES`);
-    for (const chunk of chunks) add(chunk, []);
-  }
+    return chunks;
+  };
+
+  const check = new Set();
+  for (const chunk of CHECK_MODULES.flatMap(chunksOf)) addWithImports(chunk, check, byName);
+  if ([...check].some((chunk) => contains(chunk, ZOD)))
+    throw new Error('faultline check must not import zod, which is slow to load');
+
+  // A chunk that Node.js imports gets its own copy of each chunk below it, so `exec` runs all that it can reach as scripts.
+  const exec = new Set(check);
+  for (const { code } of exec)
+    for (const [, name] of code.matchAll(/\bimport\("\.\/([^"]+)"\)/g))
+      if (!contains(byName.get(name), INK)) addWithImports(byName.get(name), exec, byName);
+
   // The loader defines the format of the cache.
-  const loader = output.find(({ fileName }) => fileName === 'precompiled.js').code;
-  const digest = createHash('sha256')
-    .update(JSON.stringify([loader, ...scripts]))
-    .digest('hex');
-  return { digest, chunks: [...scripts.keys()] };
+  const digest = createHash('sha256').update(byName.get('precompiled.js').code);
+  for (const { fileName, code } of exec) {
+    try {
+      digest.update(fileName).update(verifiedScript(code));
+    } catch (cause) {
+      throw new Error(`${fileName} cannot run as a script from the code cache`, { cause });
+    }
+  }
+  const names = (chunks) => [...chunks].map(({ fileName }) => fileName);
+  return { digest: digest.digest('hex'), chunks: { check: names(check), exec: names(exec) } };
+}
+
+function addWithImports(chunk, chunks, byName, importers = []) {
+  if (importers.includes(chunk)) throw new Error(`${chunk.fileName} is part of an import cycle`);
+  if (chunks.has(chunk)) return;
+  chunks.add(chunk);
+  for (const imported of chunk.imports.flatMap((name) => byName.get(name) ?? []))
+    addWithImports(imported, chunks, byName, [...importers, chunk]);
 }
 
 /** Converts a chunk, and compares the changes with its syntax tree. */

@@ -24,3 +24,10 @@ test('a chunk that is converted to a script keeps its imports, exports and non-A
 test('a chunk that is converted to a script keeps its line numbers', () => {
   expect(chunkAsScript(CHUNK).split('\n')[3]).toContain('const url');
 });
+
+test.each([
+  ['import os, { EOL as end } from "node:os";\nexport { os, end };', { os: { EOL: '\n' }, end: '\n' }],
+  ['export { EOL as end } from "./text.js";', { end: '\n' }],
+])('the chunk %j has the same exports as a script', (chunk, exports) => {
+  expect(runInThisContext(chunkAsScript(chunk))({ require: () => ({ EOL: '\n' }) })).toEqual(exports);
+});

@@ -16,18 +16,29 @@ export interface ChunkContext {
 export type ChunkFunction = (context: ChunkContext) => ChunkExports | undefined;
 
 const MODULE_SYNTAX =
-  /^import (?:(.+) from )?("[^"]+");$|^export (\{.*\});$|\bimport(?:\(|\.meta\.(?=url\b))/gm;
+  /^(import|export) (?:(.+) from )?("[^"]+");$|^export (\{.*\});$|\bimport(?:\(|\.meta\.(?=url\b))/gm;
+const RENAMING = /([\w$]+) as ([\w$]+)/g;
+
+const exportsAsScript = (list: string): string => `return ${list.replaceAll(RENAMING, '$2: $1')};`;
+
+function importsAsScript(list: string, specifier: string): string {
+  // The default export of a built-in module is the module itself.
+  const bindings = list.replaceAll(RENAMING, '$1: $2').split(/(?<=^[\w$]+), /);
+  return bindings.map((binding) => `const ${binding} = __chunk.require(${specifier});`).join(' ');
+}
 
 /** Keeps the line numbers, so that stack traces refer to the chunk's file. `onReplace` gets the offset of each change. */
 export function chunkAsScript(code: string, onReplace?: (offset: number) => void): string {
   const body = code.replaceAll(
     MODULE_SYNTAX,
-    (match, imported?: string, specifier?: string, exported?: string, offset?: number) => {
+    (match, keyword?: string, list?: string, specifier?: string, exported?: string, offset?: number) => {
       onReplace?.(offset!);
-      if (exported !== undefined) return `return ${exported.replaceAll(/([\w$]+) as ([\w$]+)/g, '$2: $1')};`;
+      if (exported !== undefined) return exportsAsScript(exported);
       if (specifier === undefined) return match === 'import(' ? '__chunk.import(' : '__chunk.';
-      const call = `__chunk.require(${specifier});`;
-      return imported === undefined ? call : `const ${imported.replaceAll(' as ', ': ')} = ${call}`;
+      if (list === undefined) return `__chunk.require(${specifier});`;
+      return keyword === 'import'
+        ? importsAsScript(list, specifier)
+        : importsAsScript(list.replaceAll(RENAMING, '$1'), specifier) + exportsAsScript(list);
     },
   );
   // One other character would double the size of the string, in memory and in the cache.

@@ -10,18 +10,21 @@ const v8 = process.getBuiltinModule('node:v8');
 const vm = process.getBuiltinModule('node:vm');
 const { basename, dirname, join, sep } = process.getBuiltinModule('node:path');
 
+/** Each has a cache of its own, so that neither reads the other's code. */
+type Command = 'check' | 'exec';
+
 /** The file `precompiled.json`, which `build/precompiled.js` writes. */
 interface Manifest {
   /** A hash of the chunks' code, which invalidates the cache of another build. */
   readonly digest: string;
   /** The chunks that run as scripts. Node.js imports all others. */
-  readonly chunks: readonly string[];
+  readonly chunks: Readonly<Record<Command, readonly string[]>>;
 }
 
 /** The scripts by the file name of their chunk. */
 type Cache = Map<string, { readonly source: string; readonly cachedData?: Buffer }>;
 
-/** The number of caches that are kept, for as many installations and versions of Node.js. */
+/** The number of caches that are kept, for all commands, installations and versions of Node.js. */
 const MAX_CACHES = 16;
 
 /**
@@ -30,6 +33,7 @@ const MAX_CACHES = 16;
  */
 export async function runPrecompiled(
   entry: URL,
+  command: Command,
   shouldStore?: (exitCode: number) => boolean,
 ): Promise<unknown> {
   const entryFile = process.getBuiltinModule('node:url').fileURLToPath(entry);
@@ -38,7 +42,7 @@ export async function runPrecompiled(
   if (!fs.existsSync(manifestFile)) return import(entry.href);
   const { digest, chunks } = JSON.parse(fs.readFileSync(manifestFile, 'utf8')) as Manifest;
   const header = Buffer.from(`${digest} ${folder}\n`);
-  const file = cacheFile(folder);
+  const file = cacheFile(folder, command);
   const cache = file === undefined ? undefined : readCache(file, header);
   const folderUrl = new URL('.', entry).href;
   const loaded = new Map<string, { source: string; script: Script; exports: ChunkExports }>();
@@ -65,7 +69,7 @@ export async function runPrecompiled(
     // As with `import()`, the importing chunk finishes first.
     await Promise.resolve();
     const name = specifier.slice(2);
-    return chunks.includes(name) ? load(name) : import(folderUrl + name);
+    return chunks[command].includes(name) ? load(name) : import(folderUrl + name);
   }
 
   if (file !== undefined && shouldStore !== undefined)
@@ -93,13 +97,18 @@ function readChunk(file: string): string {
   throw Object.assign(new Error(`Cannot find module '${file}'`), { code: 'ERR_MODULE_NOT_FOUND' });
 }
 
-function cacheFile(bundleFolder: string): string | undefined {
+function cacheFile(bundleFolder: string, command: Command): string | undefined {
   const { XDG_CACHE_HOME, LOCALAPPDATA, HOME } = process.env;
   const base = XDG_CACHE_HOME || LOCALAPPDATA || (HOME && join(HOME, '.cache'));
   if (!base) return undefined;
   // `node:crypto` is slow to load. The header tells paths with the same hash apart.
   const hash = [...bundleFolder].reduce((sum, char) => (Math.imul(sum, 31) + char.charCodeAt(0)) >>> 0, 0);
-  return join(base, 'faultline', 'code', `${hash.toString(16)}-${process.arch}-${process.versions.v8}`);
+  return join(
+    base,
+    'faultline',
+    'code',
+    `${command}-${hash.toString(16)}-${process.arch}-${process.versions.v8}`,
+  );
 }
 
 function readCache(file: string, header: Buffer): Cache | undefined {

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { lockstepAvailability } from '../../harness/hosts/programs/lockstep/support.ts';
 import type * as Built from '../../platform/node/built.ts';
 import { installPackage, repositoryRoot } from './testing/install.ts';
+
+const canTrace = (await lockstepAvailability()).available;
 
 describe('the installed package', { tags: ['deep'] }, () => {
   let project: string;
@@ -93,22 +96,28 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(missing.map(({ match }) => match[0])).toEqual([]);
   });
 
-  test('`check` creates its code cache on first use, and replaces a damaged one', async () => {
-    const ops = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f: 'write', value: 1 }));
-    writeFileSync(join(project, 'history.jsonl'), ops.join('\n'));
-    const check = async (): Promise<string> => {
-      const main = join(installed, 'dist/harness/cli/main.js');
-      const { exitCode, all } = await run([main, 'check', 'history.jsonl'], { XDG_CACHE_HOME: project });
-      expect(exitCode, all).toBe(0);
-      const folder = join(project, 'faultline', 'code');
-      return join(folder, readdirSync(folder)[0]!);
-    };
-    const cache = await check();
-    const { ino, size } = statSync(cache);
-    expect(statSync(await check()).ino).toBe(ino);
-    writeFileSync(cache, readFileSync(cache).subarray(0, size / 2));
-    expect(statSync(await check()).size).toBeGreaterThan(0.9 * size);
-  });
+  test.each([['check', 'history.jsonl'], ...(canTrace ? [['exec', '--seeds=2', 'true']] : [])])(
+    '`%s` creates its code cache on first use, and replaces a damaged one',
+    async (...args) => {
+      const ops = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f: 'write', value: 1 }));
+      writeFileSync(join(project, 'history.jsonl'), ops.join('\n'));
+      const cacheAfterRun = async (): Promise<string> => {
+        const main = join(installed, 'dist/harness/cli/main.js');
+        const { exitCode, all } = await run([main, ...args], { XDG_CACHE_HOME: project });
+        expect(exitCode, all).toBe(0);
+        const folder = join(project, 'faultline', 'code');
+        return join(
+          folder,
+          readdirSync(folder).find((name) => name.startsWith(args[0]!))!,
+        );
+      };
+      const cache = await cacheAfterRun();
+      const { ino, size } = statSync(cache);
+      expect(statSync(await cacheAfterRun()).ino).toBe(ino);
+      writeFileSync(cache, readFileSync(cache).subarray(0, size / 2));
+      expect(statSync(await cacheAfterRun()).size).toBeGreaterThan(0.9 * size);
+    },
+  );
 
   async function typeErrors(include: string, overrides = {}): Promise<string> {
     const compilerOptions = {

@@ -9,5 +9,6 @@ const precompiledModuleLoader = (await import(
 )) as typeof Precompiled;
 const { serve } = (await precompiledModuleLoader.runPrecompiled(
   builtModule(import.meta.url, 'serve'),
+  'check',
 )) as typeof Serve;
 serve();

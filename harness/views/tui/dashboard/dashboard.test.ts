@@ -108,9 +108,7 @@ describe('what reaches the terminal', () => {
     const coloured = showScene('violation');
     const colours = await coloured.frame('stale read');
     const colourlessTerminal = showScene('violation', 80, 24, { NO_COLOR: '1' });
-    expect(
-      await colourlessTerminal.waitForScreen((screen) => screen === colours),
-    ).toBe(colours);
+    expect(await colourlessTerminal.waitForScreen((screen) => screen === colours)).toBe(colours);
     expect(coloured.rawOutput()).toMatch(/\x1b\[[\d;]*m/);
     expect(colourlessTerminal.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);
     await Promise.all([interruptAndWait(coloured), interruptAndWait(colourlessTerminal)]);
