@@ -14,7 +14,6 @@ const canRun = (await lockstepAvailability()).available;
 interface Explanation {
   readonly cause: Cause | undefined;
   readonly text: string;
-  readonly seed: number;
 }
 
 const LANGUAGES = [
@@ -81,16 +80,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
         const later = stderr.includes('ended early')
           ? await faultlineIn(cwd, 'shrink', folder, '--budget', '1h')
           : undefined;
-        const seed = Number(/seed-(\d+)$/.exec(folder)![1]);
-        return { cause: readCause(folder), text: later?.stdout ?? stderr, seed };
-      }
-
-      /** Some schedules give no proof, and the compiler decides which seed fails first. A wrong cause is never retried. */
-      async function explainWithin(failures: number, words: string, firstSeed = 1): Promise<Explanation> {
-        const found = await explain(`${words} --seed ${firstSeed}`);
-        return found.cause === undefined && failures > 1
-          ? explainWithin(failures - 1, words, found.seed + 1)
-          : found;
+        return { cause: readCause(folder), text: later?.stdout ?? stderr };
       }
 
       function markedLines(words: string, mark = ''): number[] {
@@ -102,7 +92,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       test.each(races)(
         'exec explains the race "%s" with its planted lines, and with no others',
         async (words) => {
-          const { cause, text } = await explainWithin(3, words);
+          const { cause, text } = await explain(words);
           const lines = cause?.kind === 'race' ? cause.steps.map(({ stack }) => stack[0]?.line) : [];
           expect(lines, text).toEqual(expect.arrayContaining(markedLines(words, '!')));
           expect(markedLines(words), text).toEqual(expect.arrayContaining(lines));

@@ -8,11 +8,13 @@
 import type { OrderWindow, Pause, SharedObject, ThreadName } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
 import { findBoundary } from '../shrink/boundary.ts';
+import { conflictOf } from './operations.ts';
 import { prove, type Trial, type Trials } from './trials.ts';
 
 const PROOF_RUNS = 5;
 /** How many more schedules must fail in one order than in the other. */
 const MIN_DIFFERENCE = 3;
+const MAX_CONFLICTS = 3;
 
 export interface SwapSearch {
   readonly window: OrderWindow;
@@ -50,13 +52,20 @@ export async function findSwap(
   const stoppedAt = (point: number): Trial =>
     point === end ? withPauses(first) : withPauses(first, { point, quiet, until: held?.until });
   if (first.point + 1 >= end) return undefined;
-  const late = await findBoundary(
-    first.point + 1,
-    end,
-    async (point) => !(await trials.fails(stoppedAt(point))),
-    true,
-  );
-  if (!(await trials.fails(stoppedAt(late)))) return undefined;
+  const lastFailingFrom = async (start: number): Promise<number | undefined> => {
+    const last = await findBoundary(
+      start,
+      end,
+      async (point) => !(await trials.fails(stoppedAt(point))),
+      true,
+    );
+    return (await trials.fails(stoppedAt(last))) ? last : undefined;
+  };
+  let late = await lastFailingFrom(first.point + 1);
+  // If both threads check and then act, the run also passes when the late one has not begun. It must be in between.
+  for (const point of late === undefined ? await conflictingPoints(trials, window, first) : [])
+    if (late === undefined && (await trials.fails(stoppedAt(point)))) late = await lastFailingFrom(point);
+  if (late === undefined) return undefined;
   return {
     failing: stoppedAt(late),
     passing: stoppedAt(late + 1),
@@ -66,6 +75,23 @@ export async function findSwap(
       short: withPauses(first, { point: late, quiet }),
     },
   };
+}
+
+/** Returns the last points during a pause at which other threads use an object of the paused operation, latest first. */
+async function conflictingPoints(
+  trials: Trials,
+  window: OrderWindow,
+  pause: Pause,
+): Promise<readonly number[]> {
+  const { operations, pauses } = await trials.run({ window, pauses: [pause], listsFrom: window.from });
+  const end = pauses[0]?.resumedAt;
+  if (end === undefined) return [];
+  const paused = operations.filter(({ point }) => point === end);
+  const points = operations
+    .filter(({ point }) => point > pause.point && point < end)
+    .filter((operation) => paused.some((one) => conflictOf(one, operation) !== undefined))
+    .map(({ point }) => point);
+  return [...new Set(points)].reverse().slice(0, MAX_CONFLICTS);
 }
 
 /**
