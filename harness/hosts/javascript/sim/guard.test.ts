@@ -1,6 +1,6 @@
 /** Tests that every nondeterministic API that node code could use ends the simulation. */
 import { setFlagsFromString } from 'node:v8';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Env, Node, System } from '../../../../systems/contract.ts';
 import { runAsNode, NondeterminismError } from './guard.ts';
 import { SimHost } from './index.ts';
@@ -68,6 +68,16 @@ test("the simulator's determinism guard leaves globals working normally outside 
   let within: number | undefined;
   runAsNode('n1', (ms: number) => (within = new Date(ms).getTime()), 5);
   expect(within).toBe(5);
+});
+
+test('fake timers after a simulation leave the real clock running when they are removed', () => {
+  runAsNode('n1', () => undefined, undefined);
+  vi.useFakeTimers({ now: 5 });
+  const faked = Date.now();
+  vi.useRealTimers();
+  expect(faked).toBe(5);
+  expect(Date.now()).toBeGreaterThan(1e12);
+  expect(() => runAsNode('n1', () => Date.now(), undefined)).toThrow(NondeterminismError);
 });
 
 /** Returns a system whose node calls `escape` in its first handler. */

@@ -166,8 +166,10 @@ function guardProperty<K extends PropertyKey>(
     configurable: true,
     enumerable: Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? true,
     get: () => (runningNode === undefined ? current : inNode(current)),
-    set: (value: unknown) => {
-      current = value;
+    set(this: object, value: unknown) {
+      if (this === owner) current = value;
+      // An heir, such as the `Date` of fake timers, gets a property of its own, as it would without the accessor.
+      else Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
     },
   });
   // A getter puts the object into V8's dictionary mode, making `Math.max` ten times slower. Using the object as a
