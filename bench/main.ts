@@ -1,5 +1,5 @@
 /** `npm run bench -- NAME [ARGUMENTS]`: runs one benchmark in a process of its own. Each file's first comment has its options. */
-import { spawnSync } from 'node:child_process';
+import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 
 interface Benchmark {
@@ -40,7 +40,12 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 const [name = '', ...args] = process.argv.slice(2);
 if (Object.hasOwn(BENCHMARKS, name)) {
   const { node = [built(`${name}.js`)] } = BENCHMARKS[name]!;
-  process.exitCode = spawnSync(process.execPath, [...node, ...args], { stdio: 'inherit' }).status ?? 1;
+  // Execa ends the benchmark if a signal ends this process.
+  const { exitCode = 1 } = await execa(process.execPath, [...node, ...args], {
+    stdio: 'inherit',
+    reject: false,
+  });
+  process.exitCode = exitCode;
 } else {
   const isHelp = ['', '--help', '-h'].includes(name);
   const rows = Object.entries(BENCHMARKS).map(([other, { measures }]) => `  ${other.padEnd(19)}${measures}`);
