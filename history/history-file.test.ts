@@ -29,25 +29,29 @@ test('a short history is not compressed', () => {
   expect(readdirSync(folder)).toEqual(['history.jsonl']);
 });
 
-test('the run folder and a live reader have every history line before, during and after compression', () => {
-  const file = new HistoryFile(path, 1e6);
-  const follower = new AppendedLines(path);
-  const listings = new Set<string>();
-  for (let batch = 0; batch < 20; batch++) {
-    expect(follower.read(file.append(batchOf(batch)))).toEqual(linesOf(batch));
-    expect([...readHistory(resolveHistoryPath(folder))]).toHaveLength((batch + 1) * LINE_COUNT);
-    listings.add(readdirSync(folder).join(' '));
-  }
-  file.close();
-  expect([...listings]).toEqual([
-    'history.jsonl',
-    'history.jsonl history.jsonl.gz.draft',
-    'history.jsonl.gz',
-  ]);
-  const all = Buffer.concat(Array.from({ length: 20 }, (_, batch) => batchOf(batch)));
-  expect(gunzipSync(readFileSync(`${path}.gz`)).equals(all)).toBe(true);
-  expect(canParseLinesSeparately(`${path}.gz`)).toBe(true);
-});
+test(
+  'the run folder and a live reader have every history line before, during and after compression',
+  { tags: ['deep'] },
+  () => {
+    const file = new HistoryFile(path, 1e6);
+    const follower = new AppendedLines(path);
+    const listings = new Set<string>();
+    for (let batch = 0; batch < 20; batch++) {
+      expect(follower.read(file.append(batchOf(batch)))).toEqual(linesOf(batch));
+      expect([...readHistory(resolveHistoryPath(folder))]).toHaveLength((batch + 1) * LINE_COUNT);
+      listings.add(readdirSync(folder).join(' '));
+    }
+    file.close();
+    expect([...listings]).toEqual([
+      'history.jsonl',
+      'history.jsonl history.jsonl.gz.draft',
+      'history.jsonl.gz',
+    ]);
+    const all = Buffer.concat(Array.from({ length: 20 }, (_, batch) => batchOf(batch)));
+    expect(gunzipSync(readFileSync(`${path}.gz`)).equals(all)).toBe(true);
+    expect(canParseLinesSeparately(`${path}.gz`)).toBe(true);
+  },
+);
 
 test('closing a history file completes a compression that is in progress', () => {
   const file = new HistoryFile(path, 1e6);

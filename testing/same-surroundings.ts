@@ -8,6 +8,3 @@ delete process.env['GITHUB_STEP_SUMMARY'];
 // No test may reach the machine's container engine.
 process.env['DOCKER_HOST'] = process.env['CONTAINER_HOST'] = `unix://${import.meta.dirname}/no-engine.sock`;
 delete process.env['FAULTLINE_SANDBOX'];
-
-// With this variable, every Node.js process parses all root certificates when it starts. Quick tests download nothing.
-if (process.env['FAULTLINE_TESTS'] === 'quick') delete process.env['NODE_EXTRA_CA_CERTS'];

@@ -157,17 +157,21 @@ describe('a plan in a test', () => {
     },
   );
 
-  test('runPlan rejects on an unexpected verdict, with the explanation and a command that reproduces it', async () => {
-    const file = join(root, 'plans/bugs/raft-kv/stale-read.yaml');
-    const options = { out: join(folder, 'results'), host: 'sim', seed: 1, set: ['expect=valid'] };
-    await expect(runPlan(file, options)).rejects.toMatchObject({
-      name: 'Failed',
-      verdict: 'invalid',
-      message: expect.stringMatching(
-        /^bug-stale-read, seed 1: INVALID, expected valid[^]*stale read\n[^]*are enough to show it[^]*faultline replay /,
-      ) as unknown,
-    });
-  });
+  test(
+    'runPlan rejects on an unexpected verdict, with the explanation and a command that reproduces it',
+    { tags: ['deep'] },
+    async () => {
+      const file = join(root, 'plans/bugs/raft-kv/stale-read.yaml');
+      const options = { out: join(folder, 'results'), host: 'sim', seed: 1, set: ['expect=valid'] };
+      await expect(runPlan(file, options)).rejects.toMatchObject({
+        name: 'Failed',
+        verdict: 'invalid',
+        message: expect.stringMatching(
+          /^bug-stale-read, seed 1: INVALID, expected valid[^]*stale read\n[^]*are enough to show it[^]*faultline replay /,
+        ) as unknown,
+      });
+    },
+  );
 
   test('runPlan reports all errors of an invalid plan and starts nothing', async () => {
     const resultsFolder = join(folder, 'results');

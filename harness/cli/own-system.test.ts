@@ -40,14 +40,18 @@ test.each([
   ['client', "createClient() { throw new Error('my mistake'); }"],
   ['prepare', "async prepare() { throw new Error('my mistake'); }"],
   ['invariant', "invariants: [() => { throw new Error('my mistake'); }]"],
-])("an error in a custom system's %s is attributed to the user's code", async (name, members) => {
-  const plan = writeProject(name, members);
-  for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
-    const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
-    expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
-    expect([command[0], exitCode]).toEqual([command[0], 254]);
-  }
-});
+])(
+  "an error in a custom system's %s is attributed to the user's code",
+  { tags: ['deep'] },
+  async (name, members) => {
+    const plan = writeProject(name, members);
+    for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
+      const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
+      expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
+      expect([command[0], exitCode]).toEqual([command[0], 254]);
+    }
+  },
+);
 
 test(
   'shrink keeps the options that `prepare` needs, that the plan fixes, or without which nodes crash',

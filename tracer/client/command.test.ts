@@ -44,12 +44,16 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
   });
 
-  test("new files in /tmp get the same inode numbers, whatever the machine's /tmp holds", async () => {
-    // The folder of the first run is one more entry for the second.
-    const numberOfNewFile = async (): Promise<string> =>
-      (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
-    expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['4026531840\n', '4026531840\n']);
-  });
+  test(
+    "new files in /tmp get the same inode numbers, whatever the machine's /tmp holds",
+    { tags: ['deep'] },
+    async () => {
+      // The folder of the first run is one more entry for the second.
+      const numberOfNewFile = async (): Promise<string> =>
+        (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
+      expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['4026531840\n', '4026531840\n']);
+    },
+  );
 
   test('a traced command opens relative paths from its working directory', async () => {
     const script =

@@ -36,17 +36,21 @@ test.each([
   expect(reopen().size).toBe(3);
 });
 
-test('a journal with long lines out of order and a gap returns the recorded outcome of each case', async () => {
-  // Each line spans two chunk boundaries, so at least one splits a three-byte character.
-  const long = (index: number): Outcome => ({ kind: 'crashed', error: `${index}${'…'.repeat(800_000)}` });
-  const first = Journal.begin(folder, head);
-  for (const index of [2, 0, 1, 6, 3, 5]) await request(first, index, long);
-  const reopened = reopen();
-  const indexes = [0, 1, 2, 3, 4, 5, 6];
-  const outcomes = await Promise.all(indexes.map((index) => request(reopened, index)));
-  expect(indexes.filter((index) => !isDeepStrictEqual(outcomes[index], long(index)))).toEqual([4]);
-  expect([reopened.caseCount, reopen().size]).toEqual([7, 7]);
-});
+test(
+  'a journal with long lines out of order and a gap returns the recorded outcome of each case',
+  { tags: ['deep'] },
+  async () => {
+    // Each line spans two chunk boundaries, so at least one splits a three-byte character.
+    const long = (index: number): Outcome => ({ kind: 'crashed', error: `${index}${'…'.repeat(800_000)}` });
+    const first = Journal.begin(folder, head);
+    for (const index of [2, 0, 1, 6, 3, 5]) await request(first, index, long);
+    const reopened = reopen();
+    const indexes = [0, 1, 2, 3, 4, 5, 6];
+    const outcomes = await Promise.all(indexes.map((index) => request(reopened, index)));
+    expect(indexes.filter((index) => !isDeepStrictEqual(outcomes[index], long(index)))).toEqual([4]);
+    expect([reopened.caseCount, reopen().size]).toEqual([7, 7]);
+  },
+);
 
 test('the outcome of a run that was cut short is not recorded', async () => {
   await request(Journal.begin(folder, head), 0, hung, AbortSignal.abort());

@@ -241,11 +241,15 @@ describe('at-file-operation', () => {
     expect(searchedPlans('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
   });
 
-  test('explore runs each configuration variant once before it aims faults at file operations', () => {
-    const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
-    const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
-    expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
-  });
+  test(
+    'explore runs each configuration variant once before it aims faults at file operations',
+    { tags: ['deep'] },
+    () => {
+      const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
+      const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
+      expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
+    },
+  );
 });
 
 describe('with a rare mark', DEEP_TEST_OPTIONS, () => {

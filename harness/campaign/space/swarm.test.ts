@@ -81,15 +81,19 @@ function runExploration(
 }
 
 describe('defaults', () => {
-  test('explore gives a plan without faults the default faults that a durable server must survive, at a low rate', () => {
-    const plans = drawPlans(swarmSpaceOf(''));
-    expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
-    expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
-    expect(distinctValues(plans.map(({ system }) => system.nodes))).toEqual(['3']);
-    expect(plans.flatMap(({ nemesis }) => nemesis)).toContainEqual(
-      expect.objectContaining({ fault: 'crash', target: 'all' }),
-    );
-  });
+  test(
+    'explore gives a plan without faults the default faults that a durable server must survive, at a low rate',
+    { tags: ['deep'] },
+    () => {
+      const plans = drawPlans(swarmSpaceOf(''));
+      expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
+      expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
+      expect(distinctValues(plans.map(({ system }) => system.nodes))).toEqual(['3']);
+      expect(plans.flatMap(({ nemesis }) => nemesis)).toContainEqual(
+        expect.objectContaining({ fault: 'crash', target: 'all' }),
+      );
+    },
+  );
 
   test(
     'some seeds restart the peers of a node while it is cut off, but only with faults that the plan allows',

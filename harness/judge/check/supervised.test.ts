@@ -41,7 +41,7 @@ test('`check` reports a malformed history as a usage error, also with a resource
   expect(stderr).toContain('/dev/stdin:7:');
 });
 
-test('--timeout ends a check whose input never ends', async () => {
+test('--timeout ends a check whose input never ends', { tags: ['deep'] }, async () => {
   const input = new PassThrough();
   input.write(STALE_READ_HISTORY);
   const { exitCode, stdout } = await runCheck(['-', '--timeout', '50ms', '--json'], input);

@@ -126,7 +126,7 @@ test.runIf(canHold)(
   },
 );
 
-test('`why` rejects a run without a finding', async () => {
+test('`why` rejects a run without a finding', { tags: ['deep'] }, async () => {
   const folder = createProject();
   await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1', '--set', 'system.bugs=[]');
   expect(await faultlineIn(folder, 'why')).toMatchObject({

@@ -135,7 +135,7 @@ describe.runIf(available)('faultline exec', () => {
     },
   );
 
-  test('a command that cannot be started is not reported as a failing test', async () => {
+  test('a command that cannot be started is not reported as a failing test', { tags: ['deep'] }, async () => {
     const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'syscall 139, 3');
     expect(unsupported.stdout).toContain('UNKNOWN 5 of 5 seeds');
     const missing = await exec('--', './missing');

@@ -62,23 +62,29 @@ const pidOf = (node: string): number =>
   pidsWithArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
 
 describe('a healthy system', () => {
-  test('a healthy node answers clients, sends messages, runs timers and generates random numbers', async () => {
-    await startHost();
-    expect(clients.nodes).toEqual(['n1', 'n2', 'n3']);
-    expect(await sendRequest('n1', ['echo', { text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }])).toEqual(
-      createReply({ text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }),
-    );
-    expect(await sendRequest('n1', ['relay', 'n2', 'there and back'])).toEqual(createReply('there and back'));
-    expect(await sendRequest('n3', ['increment'])).toEqual(createReply(1));
-    const waited = await sendRequest('n1', ['timer', 20.5]);
-    expect(waited.kind === 'reply' && Number(waited.body)).toBeGreaterThanOrEqual(20.5);
-    const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => (at * at) >> 3);
-    expect(await sendRequest('n1', { to: 'n2', bytes })).toEqual(
-      createReply({ by: 'n2', bytes: bytes.slice().reverse() }),
-    );
-    expect(await host.status('n3', REQUEST_TIMEOUT_MS)).toMatchObject({ role: 'counter', logEnd: 1 });
-    expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
-  });
+  test(
+    'a healthy node answers clients, sends messages, runs timers and generates random numbers',
+    { tags: ['deep'] },
+    async () => {
+      await startHost();
+      expect(clients.nodes).toEqual(['n1', 'n2', 'n3']);
+      expect(
+        await sendRequest('n1', ['echo', { text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }]),
+      ).toEqual(createReply({ text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }));
+      expect(await sendRequest('n1', ['relay', 'n2', 'there and back'])).toEqual(
+        createReply('there and back'),
+      );
+      expect(await sendRequest('n3', ['increment'])).toEqual(createReply(1));
+      const waited = await sendRequest('n1', ['timer', 20.5]);
+      expect(waited.kind === 'reply' && Number(waited.body)).toBeGreaterThanOrEqual(20.5);
+      const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => (at * at) >> 3);
+      expect(await sendRequest('n1', { to: 'n2', bytes })).toEqual(
+        createReply({ by: 'n2', bytes: bytes.slice().reverse() }),
+      );
+      expect(await host.status('n3', REQUEST_TIMEOUT_MS)).toMatchObject({ role: 'counter', logEnd: 1 });
+      expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
+    },
+  );
 
   test('concurrent requests to a node each get their own response', { tags: ['deep'] }, async () => {
     await startHost();

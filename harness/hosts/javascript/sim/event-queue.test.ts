@@ -60,7 +60,7 @@ test('simulator events run in order of time, then of scheduling; cancelled event
       expect(happened).toEqual(expected);
     }),
     // Do not minimize a failure: with this many steps, that takes minutes.
-    { numRuns: caseCount(200), endOnFailure: true },
+    { numRuns: caseCount(200, 20), endOnFailure: true },
   );
   expect(tookBack).toBeGreaterThan(1000);
   expect(peakCount).toBeGreaterThan(200);

@@ -343,7 +343,7 @@ test.for([
   { tags: ['drawn'] },
   async ([name, kinds]) => {
     const patterns = new Set<string>();
-    for (let seed = 1; seed <= caseCount(4000); seed++) {
+    for (let seed = 1; seed <= caseCount(4000, 400); seed++) {
       const ops = randomHistory(name, seed);
       const options = {
         model: undefined,

@@ -86,23 +86,27 @@ describe('screens', () => {
 const ALLOWED_ESCAPES = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
-  test('each frame overwrites the last in one write without erasing, and the terminal is restored at the end', async () => {
-    const terminal = showScene('calm');
-    await terminal.frame('first operation answered');
-    const screen = await pressKeys(terminal, '2', 'nothing logged yet');
-    expect(screen).toContain('[2: log n1]');
-    await interruptAndWait(terminal);
-    const raw = terminal.rawOutput();
-    expect(raw.split('\x1b[2J')).toHaveLength(2);
-    expect(raw).not.toMatch(/\x1b\[\d*K/);
-    const frames = raw.split('\x1b[?2026h').slice(1);
-    for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
-    // The terminal is restored at the end.
-    expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
-    expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
-    expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));
-    expect(terminal.text()).not.toContain('faultline · staged');
-  });
+  test(
+    'each frame overwrites the last in one write without erasing, and the terminal is restored at the end',
+    { tags: ['deep'] },
+    async () => {
+      const terminal = showScene('calm');
+      await terminal.frame('first operation answered');
+      const screen = await pressKeys(terminal, '2', 'nothing logged yet');
+      expect(screen).toContain('[2: log n1]');
+      await interruptAndWait(terminal);
+      const raw = terminal.rawOutput();
+      expect(raw.split('\x1b[2J')).toHaveLength(2);
+      expect(raw).not.toMatch(/\x1b\[\d*K/);
+      const frames = raw.split('\x1b[?2026h').slice(1);
+      for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
+      // The terminal is restored at the end.
+      expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
+      expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
+      expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));
+      expect(terminal.text()).not.toContain('faultline · staged');
+    },
+  );
 
   test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
     const coloured = showScene('violation');
@@ -145,7 +149,7 @@ test('a dashboard error restores the terminal before it is printed', { tags: ['d
   expect(terminal.rawOutput()).toContain('\x1b[?1049l');
 });
 
-test('any exception restores the terminal before it is printed', async () => {
+test('any exception restores the terminal before it is printed', { tags: ['deep'] }, async () => {
   const terminal = showScene('doomed');
   await terminal.frame('first operation answered');
   terminal.type('x');
