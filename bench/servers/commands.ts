@@ -21,11 +21,14 @@ const faultline = (checkout: string): string[] => [
   join(checkout, 'dist/harness/cli/main.js'),
 ];
 
-/** Compares the CPU time of a warm seed with that of a native run. `command` is a line for the shell. */
+/**
+ * Compares the CPU time of a warm seed with that of a native run. `command` is a line for the shell. Rejects if a seed fails,
+ * because that seed runs again.
+ */
 export function measureTestCommand(checkout: string, command: string): Promise<Pair> {
   return inScratchFolder(async (out) => {
     const argv = ['sh', '-c', command];
-    const options = ['--seed', '1', '--jobs', '1', '--discard-changes', '--out', out];
+    const options = [...'--seed 1 --jobs 1 --fail-fast --no-shrink --discard-changes'.split(' '), '--out', out];
     const campaign = async (seeds: number): Promise<number> =>
       (await time([...faultline(checkout), 'exec', '--seeds', String(seeds), ...options, '--', ...argv])).cpu;
     const measured = ((await campaign(1 + TEST_SEEDS)) - (await campaign(1))) / TEST_SEEDS;
