@@ -51,6 +51,10 @@ test('table columns align text left and numbers right, each in its own width', (
   expect(lines.map(plainTextOf)).toEqual(['a  right', 'bb      ']);
 });
 
+test('indented text keeps its indentation when it wraps', () => {
+  expect(wrapText('  1. reads the flag', 12).map(plainTextOf)).toEqual(['  1. reads', '  the flag']);
+});
+
 test('text wraps at spaces, and words longer than a line are split', () => {
   expect(wrapText('the key could only have been "abcdefghijkl"', 10).map(plainTextOf)).toEqual([
     'the key',

@@ -90,26 +90,33 @@ export function sideBySide(
   );
 }
 
-/** Word-wraps `text` to `width` cells, splitting words that are longer than a line. */
+/** Word-wraps `text` to `width` cells, splitting words that are longer than a line. Each line keeps the text's indentation. */
 export function wrapText(text: string, width: number, style?: Style): Line[] {
-  const lines: Line[] = [];
+  const indentation = /^ */.exec(text)![0].slice(0, Math.max(0, width >> 1));
+  return wrapWords(new Span(text).text.split(' '), width - indentation.length).map((part) =>
+    line(indentation + part, style),
+  );
+}
+
+function wrapWords(words: readonly string[], width: number): string[] {
+  const lines: string[] = [];
   let now = '';
-  for (let word of new Span(text).text.split(' ')) {
+  for (let word of words) {
     while (stringWidth(word) > width) {
-      if (now !== '') lines.push(line(now, style));
+      if (now !== '') lines.push(now);
       now = '';
       const head = fittingPrefix(word, width) || fittingPrefix(word, Infinity, 1);
-      lines.push(line(head, style));
+      lines.push(head);
       word = word.slice(head.length);
     }
     const longer = now === '' ? word : `${now} ${word}`;
     if (stringWidth(longer) <= width) now = longer;
     else {
-      lines.push(line(now, style));
+      lines.push(now);
       now = word;
     }
   }
-  return [...lines, line(now, style)];
+  return [...lines, now];
 }
 
 function fitText(text: string, width: number): string {

@@ -143,16 +143,27 @@ export class RunsPane implements Pane {
     }
     const { plan, seed, host, started, verdict, pattern, ops, met, interrupted } = state.headline;
     const expectation = expectationSpan(state.headline);
+    const isSeed = isSeedFolder(runLocation.path);
+    const planStyle = isChosen ? 'bold' : 'plain';
     return [
       ...begin,
       cell(formatLocalTime(new Date(started), widths.startTime), widths.startTime, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
-      // A narrow screen has no column for the violation's name, so the name replaces "expected valid".
-      cell((!widths.isWide && !met && pattern) || expectation.text, EXPECTATION_WIDTH, expectation.style),
-      cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
+      // A seed has no expectation, and its title needs the room.
+      ...(isSeed
+        ? [cell(plan, EXPECTATION_WIDTH + widths.plan, planStyle)]
+        : [
+            // A narrow screen has no column for the violation's name, so the name replaces "expected valid".
+            cell(
+              (!widths.isWide && !met && pattern) || expectation.text,
+              EXPECTATION_WIDTH,
+              expectation.style,
+            ),
+            cell(plan, widths.plan, planStyle),
+          ]),
       numberCell(String(seed), SEED_WIDTH),
       cell(`  ${host}`, HOST_WIDTH),
-      numberCell(isSeedFolder(runLocation.path) ? '' : formatWithCommas(ops), OPS_WIDTH),
+      numberCell(isSeed ? '' : formatWithCommas(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
