@@ -28,7 +28,11 @@ const faultline = (checkout: string): string[] => [
 export function measureTestCommand(checkout: string, command: string): Promise<Pair> {
   return inScratchFolder(async (out) => {
     const argv = ['sh', '-c', command];
-    const options = [...'--seed 1 --jobs 1 --fail-fast --no-shrink --discard-changes'.split(' '), '--out', out];
+    const options = [
+      ...'--seed 1 --jobs 1 --fail-fast --no-shrink --discard-changes'.split(' '),
+      '--out',
+      out,
+    ];
     const campaign = async (seeds: number): Promise<number> =>
       (await time([...faultline(checkout), 'exec', '--seeds', String(seeds), ...options, '--', ...argv])).cpu;
     const measured = ((await campaign(1 + TEST_SEEDS)) - (await campaign(1))) / TEST_SEEDS;

@@ -65,7 +65,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
     link(files, 'Browse'),
   ]);
   const columns = [
-    narrowColumn(kind),
+    kind,
     narrowColumn('Result'),
     'Findings',
     narrowColumn('Host'),

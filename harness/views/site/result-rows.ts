@@ -1,6 +1,7 @@
 /** Summarizes each run and campaign for the list of results. */
 import { parseStartTime } from '../../campaign/folder/find-campaigns.ts';
 import { campaignStatus } from '../html/campaign/campaign-status.ts';
+import { testFindingTitle } from '../html/campaign/test-finding-section.ts';
 import { isFinished, readCampaign } from '../html/campaign/stored-campaign.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { Links } from '../html/links.ts';
@@ -13,6 +14,8 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { isSeedFolder } from '../../store/seed-folders.ts';
 import { readRunState, type RunLocation } from '../tui/inspect/runs.ts';
 
+const SEED_RESULTS = { valid: 'passed', invalid: 'failed', unknown: 'unknown' } as const;
+
 export function runRow(location: RunLocation, links: Links): ResultRow {
   const { path, name, startedAt } = location;
   const row = { name, startedAt, files: links.folder(path) };
@@ -23,7 +26,7 @@ export function runRow(location: RunLocation, links: Links): ResultRow {
     return {
       ...row,
       page: links.run(path),
-      status: { text: verdict, tone: verdict },
+      status: { text: SEED_RESULTS[verdict], tone: verdict },
       host,
       findings: pattern === null ? [] : [pattern],
     };
@@ -46,7 +49,11 @@ export function campaignRow(path: string, name: string, page: string, links: Lin
       status: campaignStatus(report),
       host: report.host,
       size: report.tally.seeds,
-      findings: [...new Set([...report.failures, ...(report.known ?? [])].map(signatureOf))],
+      findings: [
+        ...new Set(
+          [...report.failures, ...(report.known ?? [])].map(report.tests ? testFindingTitle : signatureOf),
+        ),
+      ],
     };
   } catch (error) {
     if (!(error instanceof NoRunError)) throw error;

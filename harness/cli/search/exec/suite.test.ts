@@ -68,6 +68,23 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
     },
   );
 
+  test.runIf(isInstalled('go'))(
+    'reports a race that breaks two tests once, and its page starts with their failures and that cause',
+    async () => {
+      const cwd = copyShop();
+      const search = ['--seeds', '100', '--cpus', '4', ...GO_TEST, '-run', 'Pair|Crowd'];
+      const { stdout } = await faultlineIn(cwd, 'exec', ...search);
+      const cause = /2 failures have one cause, (the race in .*shop\.go:\d+\))/.exec(stdout)?.[1];
+      expect(cause, stdout).toBeDefined();
+      const page = await faultlineIn(cwd, 'report', /report (\S+) --open/.exec(stdout)![1]!);
+      const [overview] = /<section id="findings">.*?<\/section>/s.exec(
+        readFileSync(join(cwd, page.stdout), 'utf8'),
+      )!;
+      for (const text of ['>Runs<', 'TestPair failed: both got the item', 'TestCrowd failed', cause])
+        expect(overview).toContain(text);
+    },
+  );
+
   test('tells the tests of Node.js that wait from those that do not', async () => {
     const cwd = copyShop();
     const source = `import { describe, it } from 'node:test';

@@ -4,14 +4,17 @@ import type { CampaignReport } from '../../../campaign/report/report.ts';
 import type { Status } from '../document.ts';
 
 export function campaignStatus(report: CampaignReport): Status {
-  const { expect, tally, interrupted, missingShards = [] } = report;
+  const { expect, tally, interrupted, missingShards = [], tests } = report;
   const { status } = campaignResult(report);
   if (status.startsWith('failed')) return { text: 'error', tone: 'invalid' };
-  if (status === 'violated' && tally.invalid > 0) return { text: 'invalid', tone: 'invalid' };
+  if (status === 'violated' && tally.invalid > 0)
+    return { text: tests ? 'failed' : 'invalid', tone: 'invalid' };
   if (interrupted) return { text: 'interrupted', tone: 'unknown' };
   if (missingShards.length > 0) return { text: 'incomplete', tone: 'unknown' };
   if (status === 'unknown') return { text: 'unknown', tone: 'unknown' };
   if (status === 'violated') return { text: 'valid, expected invalid', tone: 'invalid' };
   if (expect === 'invalid') return { text: 'expected violation', tone: 'expected' };
-  return tally.known ? { text: 'known violation', tone: 'expected' } : { text: 'valid', tone: 'valid' };
+  return tally.known
+    ? { text: 'known violation', tone: 'expected' }
+    : { text: tests ? 'passed' : 'valid', tone: 'valid' };
 }

@@ -1,10 +1,11 @@
 /** The sections of a campaign's page that relate its findings to each other. */
-import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
 import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
 import { comparisonHtml, isComparable } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding, type CauseGroup } from './findings.ts';
+import { testFindingTitle } from './test-finding-section.ts';
 
 const MAX_ROWS = 20;
 
@@ -16,25 +17,34 @@ const EARLIER_STATUSES = {
 
 /** `others` are the findings without a section of their own. */
 export function overviewSection(
-  { tally, traits }: CampaignReport,
+  report: CampaignReport,
   groups: readonly CauseGroup[],
   others: readonly CampaignFinding[],
 ): Section {
+  const { tally, traits, tests } = report;
   const findings = [...groups.flatMap((group) => group.findings), ...others];
   const heading = { id: 'findings', title: 'Findings' };
   if (findings.length === 0) return { ...heading, body: markup`<p>No seed showed a violation.</p>` };
-  const hasCauses = findings.some(({ whyReport }) => whyReport !== undefined);
+  const hasCauses = findings.some(({ whyReport, group }) => (whyReport ?? group.cause) !== undefined);
   const rows = findings.map((finding) => [
     badge(finding.status),
-    link(others.includes(finding) ? undefined : `#${finding.id}`, finding.signature),
+    link(
+      others.includes(finding) ? undefined : `#${finding.id}`,
+      tests ? testFindingTitle(finding.group) : finding.signature,
+    ),
     ratioBar(finding.group.count, tally.seeds, finding.status.tone),
     finding.group.failures[0]?.seed,
-    causesOf(finding),
+    finding.group.cause ?? (tests ? undefined : causesOf(finding)),
   ]);
-  const columns = [narrowColumn('Status'), 'Finding', narrowColumn('Seeds'), numberColumn('First seed')];
+  const columns = [
+    narrowColumn('Status'),
+    'Finding',
+    narrowColumn(unitOf(report) === 'run' ? 'Runs' : 'Seeds'),
+    numberColumn('First seed'),
+  ];
   const fresh = findings.filter(({ status }) => status.text !== 'known');
   const body = [
-    longTable(hasCauses ? [...columns, 'Needs'] : columns, rows, MAX_ROWS),
+    longTable(hasCauses ? [...columns, tests ? 'Cause' : 'Needs'] : columns, rows, MAX_ROWS),
     findings.length > 1 &&
       findings.some(({ whyReport, example }) => whyReport === undefined && example !== undefined) &&
       note([

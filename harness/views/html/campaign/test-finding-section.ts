@@ -13,7 +13,7 @@ import { truncateText } from '../../report/counterexample.ts';
 import { seedCommands } from '../../report/seed-commands.ts';
 import { causeLines } from '../../terminal/cause-lines.ts';
 import { seedDetailLines } from '../../terminal/seed-lines.ts';
-import { callout, codeBlock, collapsible, copyableCommand, copyableText, link } from '../components.ts';
+import { codeBlock, collapsible, copyableCommand, copyableText, link } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import type { Links } from '../links.ts';
 import { markup } from '../markup.ts';
@@ -39,12 +39,11 @@ export function testFindingSection(
   const share = `${formatWithCommas(group.count)} of ${plural(report.tally.seeds, unitOf(report))}`;
   const body = [
     markup`<p>${badge(status)} ${share} · first seed ${failures[0]?.seed}${page && [' · ', link(page, `Open the run of seed ${stored.seed}`)]}</p>`,
-    callout(status.tone, undefined, [truncateText(findingText(group))]),
     cause?.signature === signature && [markup`<h3>Cause</h3>`, codeBlock(causeLines({ cause }))],
     others.length > 0 && [
       markup`<h3>Other failures from ${group.cause}</h3>`,
       others.map((other) => [
-        markup`<p id="${other.id}">${truncateText(findingText(other.group))}</p>`,
+        markup`<p id="${other.id}">${testFindingTitle(other.group)}</p>`,
         copyableText(quotedSignature(other.group), 'For --known'),
       ]),
     ],
@@ -56,10 +55,16 @@ export function testFindingSection(
     markup`<h3>Commands</h3>`,
     repeat !== undefined && copyableCommand(printableLine(repeat), 'Run the seed'),
     stored && seedCommands(stored).map(({ line, purpose }) => copyableCommand(line, purpose)),
-    status.text === 'new' && copyableText(quotedSignature(group), 'For --known'),
+    copyableText(quotedSignature(group), 'For --known'),
     failures.length > 1 && collapsible('Its seeds', seedList(failures, group.count, campaign, links)),
   ];
-  return { id, title: signature, label: false, body };
+  return { id, title: testFindingTitle(group), label: false, body };
+}
+
+/** A crash or a timeout names no test, so the test that ran alone is added. */
+export function testFindingTitle(group: FailureGroup): string {
+  const only = group.checker === 'test' ? undefined : group.failures[0]?.selection?.only;
+  return truncateText(`${only === undefined ? '' : `${only}: `}${findingText(group)}`);
 }
 
 /** Returns undefined if the recording of the group's first seed is missing or damaged. */
