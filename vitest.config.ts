@@ -4,11 +4,17 @@ import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
 const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**'];
-/** These tests inspect their own process's children, or depend on its environment, so each file needs a new one. */
-const ISOLATED_TESTS = `harness/hosts/{programs/{attached,netns,fuse},probe,javascript/process}/${TEST_FILES}`;
 
 /** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
 const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
+
+/**
+ * These tests inspect their own process's children, or depend on its environment, so each file gets a new process. Beside
+ * a slow test that costs little, so the deep run isolates all tests of the code that starts processes.
+ */
+const ISOLATED_TESTS = isDeepTestRun
+  ? `{tracer,platform/{os,sandbox,disk},harness/hosts/{programs,probe,tcp-proxy,javascript/process}}/${TEST_FILES}`
+  : `harness/hosts/{programs/{attached,netns,fuse},probe,javascript/process}/${TEST_FILES}`;
 
 // With this variable, every Node.js process parses all root certificates when it starts. Quick tests download nothing.
 if (!isDeepTestRun) delete process.env['NODE_EXTRA_CA_CERTS'];
