@@ -9,7 +9,7 @@ const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**'];
 const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
 
 /**
- * These tests inspect their own process's children, or depend on its environment, so each file gets a new process. Beside
+ * These tests inspect their own process's children, or depend on its environment, so each file gets a new process. Next to
  * a slow test that costs little, so the deep run isolates all tests of the code that starts processes.
  */
 const ISOLATED_TESTS = isDeepTestRun

@@ -168,7 +168,7 @@ function guardProperty<K extends PropertyKey>(
     get: () => (runningNode === undefined ? current : inNode(current)),
     set(this: object, value: unknown) {
       if (this === owner) current = value;
-      // An heir, such as the `Date` of fake timers, gets a property of its own, as it would without the accessor.
+      // A subclass, such as the `Date` of fake timers, gets its own property, as it would without the accessor.
       else Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
     },
   });
