@@ -15,7 +15,7 @@ import { createSeedThreadPool, THREAD_MEMORY_BYTES } from '../../harness/campaig
 import { shippedPlans } from '../../harness/plan/catalogue/bug-plans.ts';
 import { loadCatalogue } from '../../harness/plan/index.ts';
 import { describeEnvironment } from '../../harness/run/plan/environment.ts';
-import { makeFolder } from '../../harness/store/make-folder.ts';
+import { makeFolder } from '../../platform/os/make-folder.ts';
 import { listMatrixTargets, BadPlan, type MatrixTargets } from './agenda.ts';
 import { parseMatrixArguments, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
 import { exploreCorrectSystem } from './correct.ts';

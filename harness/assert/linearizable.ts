@@ -28,7 +28,7 @@ import { HistoryProfiler } from '../judge/interpret/history-profile.ts';
 import { Translator } from '../judge/interpret/operations/translator.ts';
 import { AmbiguousHistoryError } from '../judge/interpret/operations/ambiguous-history-error.ts';
 import { formatCheckResults, warningLines } from '../views/terminal/verdict.ts';
-import { makeFolder } from '../store/make-folder.ts';
+import { makeFolder } from '../../platform/os/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
-import { makeFolder } from './make-folder.ts';
+import { makeFolder } from '../../platform/os/make-folder.ts';
 import { replaceFileAtomically, unsafeFileReason } from './run-files.ts';
 
 /** The name of the message log, which is next to the history. */

@@ -130,7 +130,7 @@ function writeCache(file: string, header: Buffer, createCache: () => Cache): voi
   const folder = dirname(file);
   const partial = `${file}.${process.pid}`;
   try {
-    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeFolder(folder);
     fs.accessSync(folder, fs.constants.W_OK);
     fs.writeFileSync(partial, Buffer.concat([header, v8.serialize(createCache())]), { flush: true });
     fs.renameSync(partial, file);
@@ -142,4 +142,11 @@ function writeCache(file: string, header: Buffer, createCache: () => Cache): voi
   } catch {
     // The cache only saves time, and a home folder may be read-only or full.
   }
+}
+
+/** Like `platform/os/make-folder.ts`, which the loader cannot import without becoming two files of the bundle. */
+function makeFolder(folder: string): void {
+  if (fs.existsSync(folder)) return;
+  makeFolder(dirname(folder));
+  fs.mkdirSync(folder, { mode: 0o700 });
 }

@@ -119,6 +119,19 @@ describe('the installed package', { tags: ['deep'] }, () => {
     },
   );
 
+  test.runIf(canTrace)('a failing seed is reported if the cache folder cannot be created', async () => {
+    const main = join(installed, 'dist/harness/cli/main.js');
+    writeFileSync(join(project, 'input.txt'), 'text');
+    const { exitCode, stdout } = await execa(process.execPath, [main, 'exec', 'grep', 'other', 'input.txt'], {
+      cwd: project,
+      env: { XDG_CACHE_HOME: '/proc/cache' },
+      reject: false,
+      timeout: 120_000,
+      killSignal: 'SIGKILL',
+    });
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('FAILED seed')]);
+  });
+
   async function typeErrors(include: string, overrides = {}): Promise<string> {
     const compilerOptions = {
       strict: true,

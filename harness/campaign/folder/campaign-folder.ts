@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
 import type { CampaignReport } from '../report/report.ts';
 import { saveCorpus } from './corpus-file.ts';

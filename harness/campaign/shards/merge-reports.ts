@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { OUTPUT_FILE } from '../../../tracer/index.ts';
 import { saveMergedCodeCoverage } from '../../store/coverage/code-files.ts';
 import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder, updateLatestLink } from '../../store/run-folder.ts';
 import { folderSeries } from '../../store/seed-folders.ts';

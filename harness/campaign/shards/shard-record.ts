@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { campaignReportSchema } from '../report/report-schema.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { replaceFile, unsafeFileReason } from '../../store/run-files.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
 

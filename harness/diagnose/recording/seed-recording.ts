@@ -6,7 +6,7 @@ import { commandFolder } from '../../run/command/command-engine.ts';
 import { digestOfSources } from '../../run/command/sources.ts';
 import { isSameFailure } from '../../run/runners/findings/crash-sites.ts';
 import type { StoredSeed, SeedJudgement } from '../../run/stored-seed.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { SHRUNK_FOLDER, type KeptFolder } from '../../store/seed-folders.ts';
 import type {
   BranchableCase,

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isPlanName, loadCatalogue, planJsonSchema } from '../index.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { templateFolder } from '../../../platform/node/templates.ts';
 

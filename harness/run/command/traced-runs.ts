@@ -11,7 +11,7 @@ import {
 } from '../../../tracer/index.ts';
 import type { ReplaySettings } from '../plan/executor.ts';
 import { recordCommandSurroundings, type CommandSurroundings } from '../plan/sandbox/surroundings.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import { testContextWriter } from '../runners/read-reports.ts';
 import type { Selection } from '../runners/suite/suite.ts';

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { z } from 'zod';
 import type { TestCase } from '../command/engine.ts';
 import { messagePattern } from '../command/message-pattern.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import type { TestRun } from './engine.ts';
 
 const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule: z.string().optional() });

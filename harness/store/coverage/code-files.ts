@@ -1,7 +1,7 @@
 /** The files about code coverage in the folder of a campaign. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeFolder } from '../make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { isSafeFile, replaceFile } from '../run-files.ts';
 import { codeSummary, neverEnteredText, type CodeReport } from './code-report.ts';
 import { coveredBinary } from './covered-functions.ts';

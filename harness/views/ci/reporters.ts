@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { annotationCommands, stepSummary } from './github.ts';
 import { junitXml } from './junit.ts';
 import type { TestCase } from './test-case.ts';
-import { makeFolder } from '../../store/make-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };

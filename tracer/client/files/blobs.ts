@@ -4,7 +4,6 @@ import {
   constants,
   copyFileSync,
   existsSync,
-  mkdirSync,
   readdirSync,
   renameSync,
   rmSync,
@@ -14,6 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { userCacheFolder } from '../../../platform/os/cache-folder.ts';
+import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { hashOfFile } from '../inputs.ts';
 
 /** Files are removed when no recording has needed them for this long, and the oldest ones above the size. */
@@ -44,7 +44,7 @@ export function saveBlob(file: string, sha256: string, folder = blobFolder()): s
   let partial: string | undefined;
   try {
     const path = join(folder, sha256);
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeFolder(folder, 0o700);
     prune(folder);
     copyFileSync(file, (partial = `${path}.${process.pid}`), constants.COPYFILE_FICLONE);
     chmodSync(partial, 0o600);

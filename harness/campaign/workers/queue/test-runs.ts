@@ -5,7 +5,7 @@ import { OUTPUT_FILE, hashOfFile } from '../../../../tracer/index.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import type { JudgedTest, TestSpec, TestSubject } from '../../../run/command/test-subject.ts';
 import { pathsChangedSince, type InputDigests } from '../../../store/inputs.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { replaceFolderInPaths } from '../../../store/project.ts';
 import { isInside } from '../../../store/run-files.ts';
 import { COMMAND_FILE, keepFolder } from '../../../store/seed-folders.ts';

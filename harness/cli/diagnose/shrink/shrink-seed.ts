@@ -9,7 +9,7 @@ import type { SeedRecording } from '../../../diagnose/recording/seed-recording.t
 import { shrinkSeed, type ShrunkSeed } from '../../../diagnose/shrink/seed-holds.ts';
 import { saveCause } from '../../../store/cause.ts';
 import { formatPathArgument, replayCommandFor } from '../../../store/follow-up-commands.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { updateLatestLink } from '../../../store/run-folder.ts';
 import {
   changedInputLines,

@@ -6,7 +6,7 @@ import { defaultFilesFor, findMainFile } from '../../system/compose/files.ts';
 import { readProject, readUnvalidatedProject, type Project } from '../../system/compose/project.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { isPlanName } from '../../index.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { moduleText } from './clients/module.ts';
 import { designTestSetup, type Design } from './design.ts';

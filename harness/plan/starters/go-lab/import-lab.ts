@@ -5,7 +5,7 @@ import { devNull } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import { z } from 'zod';
 import { templateFolder } from '../../../../platform/node/templates.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { createProject } from '../create-project.ts';
 import { LabError, MANIFEST_FILE, readLayout, type Layout } from './layout.ts';
 import { projectFiles } from './project-files.ts';

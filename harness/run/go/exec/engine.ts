@@ -1,7 +1,7 @@
 /** Runs tests that start processes, natively under the lockstep tracer, as `faultline exec` does. Linux only. */
 import { createHash } from 'node:crypto';
 import { dirname } from 'node:path';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import type { TestCase } from '../../command/engine.ts';
 import { shouldHoldThreads } from '../../command/hold-settings.ts';
 import { keepSeed } from '../../command/saved-command.ts';

@@ -12,7 +12,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { describeProject } from '../../../store/project.ts';
 import type { KeptFolder } from '../../../store/seed-folders.ts';
 import { writeSurroundings } from '../../../store/surroundings.ts';

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { makeFolder } from '../../../store/make-folder.ts';
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { hasEnded, THIS_PROCESS } from './process-mark.ts';
 
 export const SCRIPT_FILE = 'run.sh';
