@@ -40,7 +40,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
 const [name = '', ...args] = process.argv.slice(2);
 if (Object.hasOwn(BENCHMARKS, name)) {
   const { node = [built(`${name}.js`)] } = BENCHMARKS[name]!;
-  // Execa ends the benchmark if a signal ends this process.
+  // Unlike `spawnSync`, execa terminates its child when this process gets a signal, so no benchmark is orphaned.
   const { exitCode = 1 } = await execa(process.execPath, [...node, ...args], {
     stdio: 'inherit',
     reject: false,

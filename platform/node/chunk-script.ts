@@ -22,7 +22,7 @@ const RENAMING = /([\w$]+) as ([\w$]+)/g;
 const exportsAsScript = (list: string): string => `return ${list.replaceAll(RENAMING, '$2: $1')};`;
 
 function importsAsScript(list: string, specifier: string): string {
-  // The default export of a built-in module is the module itself.
+  // `import a, { b }` becomes two declarations. Only built-in modules are imported so, and their default export is the module.
   const bindings = list.replaceAll(RENAMING, '$1: $2').split(/(?<=^[\w$]+), /);
   return bindings.map((binding) => `const ${binding} = __chunk.require(${specifier});`).join(' ');
 }

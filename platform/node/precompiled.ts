@@ -24,7 +24,7 @@ interface Manifest {
 /** The scripts by the file name of their chunk. */
 type Cache = Map<string, { readonly source: string; readonly cachedData?: Buffer }>;
 
-/** The number of caches that are kept, for all commands, installations and versions of Node.js. */
+/** Each command, installation and version of Node.js has a cache file. Only this many of the newest are kept. */
 const MAX_CACHES = 16;
 
 /**

@@ -62,7 +62,8 @@ export async function findSwap(
     return (await trials.fails(stoppedAt(last))) ? last : undefined;
   };
   let late = await lastFailingFrom(first.point + 1);
-  // If both threads check and then act, the run also passes when the late one has not begun. It must be in between.
+  // If both threads check and then act, the run fails only while the late thread is between its check and its action.
+  // The bisection above misses such an interval, so it starts again from inside.
   for (const point of late === undefined ? await conflictingPoints(trials, window, first) : [])
     if (late === undefined && (await trials.fails(stoppedAt(point)))) late = await lastFailingFrom(point);
   if (late === undefined) return undefined;
@@ -77,7 +78,10 @@ export async function findSwap(
   };
 }
 
-/** Returns the last points during a pause at which other threads use an object of the paused operation, latest first. */
+/**
+ * While one thread is paused before an operation, other threads may use the same memory, descriptor or path. Returns the
+ * points of the last such uses, latest first.
+ */
 async function conflictingPoints(
   trials: Trials,
   window: OrderWindow,

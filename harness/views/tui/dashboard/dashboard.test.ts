@@ -100,7 +100,7 @@ describe('what reaches the terminal', () => {
       expect(raw).not.toMatch(/\x1b\[\d*K/);
       const frames = raw.split('\x1b[?2026h').slice(1);
       for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
-      // The terminal is restored at the end.
+      // The main screen, the cursor and line wrapping are each restored last.
       expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
       expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
       expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));

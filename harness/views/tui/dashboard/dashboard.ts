@@ -32,7 +32,7 @@ export interface DashboardOptions {
   readonly runCount: number;
   /** Called on Ctrl-C. */
   readonly onInterrupt: () => void;
-  /** Advances the run's time between events. The default is `performance.now`. */
+  /** The clock, in ms, that advances the displayed time between events. Defaults to `performance.now`; tests stop it. */
   readonly clock?: (() => number) | undefined;
 }
 

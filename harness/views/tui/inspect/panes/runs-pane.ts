@@ -149,7 +149,7 @@ export class RunsPane implements Pane {
       ...begin,
       cell(formatLocalTime(new Date(started), widths.startTime), widths.startTime, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
-      // A seed has no expectation, and its title needs the room.
+      // A seed of a test command has no expected verdict, so its long title also takes that column.
       ...(isSeed
         ? [cell(plan, EXPECTATION_WIDTH + widths.plan, planStyle)]
         : [
