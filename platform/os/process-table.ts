@@ -15,6 +15,14 @@ export function readProcessState(pid: number): string | undefined {
   return statFields(`/proc/${pid}/stat`)?.[0];
 }
 
+/** Returns `loading` while `exec` maps a program, and `none` for a kernel thread or a process that has ended. */
+export function readProgramState(pid: number): 'none' | 'loading' | 'loaded' {
+  const fields = statFields(`/proc/${pid}/stat`);
+  const [memorySize = '0', codeStart] = [fields?.[20], fields?.[23]];
+  if (memorySize === '0') return 'none';
+  return codeStart === '0' ? 'loading' : 'loaded';
+}
+
 /** Returns the state letters of a process's threads, or only of the process itself if there is no `/proc`. */
 export async function threadStates(pid: number): Promise<readonly string[]> {
   if (process.platform !== 'linux') return await readStatesWithPs(pid);

@@ -2,11 +2,14 @@
  * Tests clock faults on unmodified programs, by comparing each reading of their clock with the true time before and
  * after it.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, test } from 'vitest';
-import { isAlive } from '../../../../../platform/os/testing/proc.ts';
+import { childrenOf, isAlive } from '../../../../../platform/os/testing/proc.ts';
+import { buildFixtures, isInstalled } from '../../../../../tracer/client/holds/testing/compile.ts';
 import { ProgramClock } from './clock.ts';
+import { ProcessClock } from './vdso.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';
 
@@ -119,6 +122,44 @@ describe.runIf(isSupported)('a program’s clock', () => {
     await expect.poll(async () => (await executes.error())[1]).toBeLessThan(-3_500_000);
     expect(await clock.error()).toBe(-3_600_000);
   });
+
+  test('a process that is in the middle of `exec` is patched when its new program is loaded', async () => {
+    const script = 'exec sh -c "$0" "$0"';
+    const { pid } = startProgram('sh', '-c', script, script);
+    for (let attempt = 0; attempt < 100; attempt++) {
+      const clock = await ProcessClock.attach(pid);
+      expect(clock).toBeDefined();
+      await expect.poll(() => clock!.isInstalled(), { interval: 1 }).toBe(false);
+      clock!.close();
+    }
+  });
+
+  test.runIf(isInstalled('cc'))(
+    'a clock fault applies to a program whose process shared its parent’s memory when the fault began',
+    async () => {
+      const program = join(await buildFixtures(), 'vfork');
+      const input = `#include <unistd.h>
+        int main(int count, char **words) {
+          if (vfork() == 0 && read(0, &count, 1) && write(1, "0\\n", 2)) execvp(words[1], words + 1);
+          pause();
+        }`;
+      execFileSync('cc', ['-x', 'c', '-o', program, '-'], { input });
+      const { pid, error } = startProgram(
+        program,
+        'bash',
+        '--norc',
+        '-c',
+        'while read; do echo $EPOCHREALTIME; done',
+      );
+      await expect.poll(() => childrenOf(pid)).toHaveLength(1);
+      const clock = createProgramClock(() => childrenOf(pid));
+      await clock.set({ offset: -100_000, rate: 1 });
+      await error();
+      await error();
+      await clock.set({ offset: -200_000, rate: 1 });
+      expectInRange(await error(), -200_000);
+    },
+  );
 
   test('the clock can be changed while a program reads it continuously', async () => {
     const busy = Array.from(

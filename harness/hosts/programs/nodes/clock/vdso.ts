@@ -6,6 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { arch } from '../../../../../tracer/index.ts';
+import { readProgramState } from '../../../../../platform/os/process-table.ts';
 import { readOwnVdso, readVdso, vdsoSymbols } from '../../../../../platform/os/vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `startTime` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
@@ -18,7 +19,8 @@ export interface ClockSkew {
 const { code: CLOCK_CODE, entryOffsets: ENTRY_OFFSETS } = arch.skewedClock;
 const JUMP_SIZE = arch.skewedClock.jump(0, 0).length;
 const SKEW_SIZE = 24;
-const STOP_TIMEOUT_MS = 5000;
+/** How long to wait for a process to stop, or to finish `exec`. */
+const TIMEOUT_MS = 5000;
 /** States of threads that are not running user code: stopped, waiting in the kernel, or dead. */
 const NOT_RUNNING_STATES = new Set(['T', 't', 'D', 'Z', 'X']);
 
@@ -33,26 +35,55 @@ export class ProcessClock {
     this.#baseAddress = base;
   }
 
-  /** Patches a process's clock. Returns undefined if the process has ended or has no vDSO, like a kernel thread. */
+  /**
+   * Patches a process's clock. If the process is in the middle of `exec`, waits for its new program. Returns undefined
+   * if the process has ended or has no vDSO, like a kernel thread.
+   */
   static async attach(pid: number): Promise<ProcessClock | undefined> {
+    const deadline = performance.now() + TIMEOUT_MS;
+    while (readProgramState(pid) !== 'none' && performance.now() < deadline) {
+      const clock = await ProcessClock.#attachToCurrentProgram(pid);
+      if (clock !== 'retry') return clock;
+      await sleep(1);
+    }
+    return undefined;
+  }
+
+  static async #attachToCurrentProgram(pid: number): Promise<ProcessClock | undefined | 'retry'> {
     let memory: number | undefined;
     try {
-      const place = readVdso(pid);
-      if (place === undefined) return undefined;
+      // The descriptor is bound to one address space. While that exists, everything read since describes it.
       memory = openSync(`/proc/${pid}/mem`, 'r+');
+      if (readProgramState(pid) !== 'loaded') return 'retry';
+      const place = readVdso(pid);
+      if (place === undefined) return hasAddressSpace(memory) ? undefined : 'retry';
+      const entries = readEntries(memory, place.start);
+      if (entries === undefined) return 'retry';
       const clock = new ProcessClock(pid, memory, place.start);
-      if (!clock.isInstalled()) await clock.#installCode(place.size);
+      if (!arePatched(entries)) await clock.#installCode(place.size, entries);
+      memory = undefined; // the clock owns it now
       return clock;
     } catch (error) {
-      if (memory !== undefined) closeSync(memory);
       if (hasEnded(pid)) return undefined;
       throw error;
+    } finally {
+      if (memory !== undefined) closeSync(memory);
     }
   }
 
   /** Returns whether the patch is present. False after the process has ended or called `exec`. */
   isInstalled(): boolean {
-    return vdsoImage().functions.every(({ at, jump }) => this.#read(at, JUMP_SIZE)?.equals(jump));
+    if (!arePatched(readEntries(this.#memoryFd, this.#baseAddress))) return false;
+    // After `vfork` and `exec`, the clock's descriptor refers to the parent's memory, which is still patched.
+    let memory: number;
+    try {
+      memory = openSync(`/proc/${this.#pid}/mem`, 'r');
+    } catch {
+      return true; // a process that has changed its user is reachable only through the old descriptor
+    }
+    const entries = readEntries(memory, this.#baseAddress);
+    closeSync(memory);
+    return arePatched(entries);
   }
 
   /** Switches the skew atomically: every thread sees either the old or the new one. */
@@ -77,11 +108,11 @@ export class ProcessClock {
     closeSync(this.#memoryFd);
   }
 
-  async #installCode(size: number): Promise<void> {
+  async #installCode(size: number, entries: readonly Buffer[]): Promise<void> {
     const { bytes, code, functions } = vdsoImage();
     if (
       size !== bytes.length ||
-      !functions.every(({ at }) => this.#read(at, JUMP_SIZE)?.equals(bytes.subarray(at, at + JUMP_SIZE)))
+      !functions.every(({ at }, index) => entries[index]!.equals(bytes.subarray(at, at + JUMP_SIZE)))
     ) {
       throw new Error(`cannot set the clock of process ${this.#pid}: it is not a 64-bit program`);
     }
@@ -96,7 +127,7 @@ export class ProcessClock {
    */
   async #whileStopped(work: () => void): Promise<void> {
     const wasStopped = this.#threadStates().every(({ state }) => state === 'T');
-    const deadline = performance.now() + STOP_TIMEOUT_MS;
+    const deadline = performance.now() + TIMEOUT_MS;
     for (;;) {
       if (!wasStopped) process.kill(this.#pid, 'SIGSTOP');
       try {
@@ -136,14 +167,7 @@ export class ProcessClock {
   }
 
   #read(at: number, length: number): Buffer | undefined {
-    const bytes = Buffer.alloc(length);
-    try {
-      return readSync(this.#memoryFd, bytes, 0, length, this.#baseAddress + at) === length
-        ? bytes
-        : undefined;
-    } catch {
-      return undefined; // the process has called exec
-    }
+    return readMemory(this.#memoryFd, this.#baseAddress + at, length);
   }
 
   #write(at: number, bytes: Buffer): void {
@@ -191,6 +215,34 @@ function endOfSegments(elf: Buffer): number {
     return isLoaded ? Number(elf.readBigUInt64LE(at + 0x08) + elf.readBigUInt64LE(at + 0x20)) : 0;
   });
   return Math.max(...ends);
+}
+
+/** Returns the first bytes of each clock function, or undefined if the vDSO is not at `base`. */
+function readEntries(memory: number, base: number): readonly Buffer[] | undefined {
+  const entries = vdsoImage().functions.map(({ at }) => readMemory(memory, base + at, JUMP_SIZE));
+  return entries.every((entry) => entry !== undefined) ? entries : undefined;
+}
+
+function arePatched(entries: readonly Buffer[] | undefined): boolean {
+  return vdsoImage().functions.every(({ jump }, index) => entries?.[index]?.equals(jump));
+}
+
+function readMemory(memory: number, address: number, length: number): Buffer | undefined {
+  const bytes = Buffer.alloc(length);
+  try {
+    return readSync(memory, bytes, 0, length, address) === length ? bytes : undefined;
+  } catch {
+    return undefined; // nothing is mapped there
+  }
+}
+
+/** Returns whether an address space still exists. If so, reading address 0 fails; if not, it returns no bytes. */
+function hasAddressSpace(memory: number): boolean {
+  try {
+    return readSync(memory, Buffer.alloc(1), 0, 1, 0) > 0;
+  } catch {
+    return true;
+  }
 }
 
 function hasEnded(pid: number): boolean {
