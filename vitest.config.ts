@@ -3,7 +3,7 @@ import { resolveFromBuildPlugin } from './testing/from-build.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
-const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**'];
+const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**', 'results/**'];
 
 /** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
 const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
@@ -14,7 +14,7 @@ const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
  */
 const ISOLATED_TESTS = isDeepTestRun
   ? `{tracer,platform/{os,sandbox,disk},harness/hosts/{programs,probe,tcp-proxy,javascript/process}}/${TEST_FILES}`
-  : `harness/hosts/{programs/{attached,netns,fuse},probe,javascript/process}/${TEST_FILES}`;
+  : `{tracer,harness/hosts/{programs/{attached,netns,fuse},probe,javascript/process}}/${TEST_FILES}`;
 
 // With this variable, every Node.js process parses all root certificates when it starts. Quick tests download nothing.
 if (!isDeepTestRun) delete process.env['NODE_EXTRA_CA_CERTS'];
@@ -46,9 +46,8 @@ export default defineConfig({
         plugins: [resolveFromBuildPlugin],
         test: {
           name: 'shared',
-          include: [
-            `{bench,checkers,harness,history,nemesis,plans,platform,systems,testing,workloads}/${TEST_FILES}`,
-          ],
+          // Every file that is not isolated, so that none can be left out of both projects.
+          include: [TEST_FILES],
           exclude: [...EXCLUDED_PATHS, ISOLATED_TESTS],
           isolate: false,
         },
