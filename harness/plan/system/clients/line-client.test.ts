@@ -1,7 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { pidsWithArgument } from '../../../../platform/os/testing/proc.ts';
 import type { Client, Json } from '../../../../systems/contract.ts';
 import { createAdapterClient } from '../../../../systems/programs/kit/client.ts';
 import { envWithPorts, invokeAndWait, mockServer } from '../../../../systems/programs/testing/mock.ts';
+import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
@@ -109,6 +111,22 @@ test.each([
 );
 
 const ANSWER_INIT_SCRIPT = `read l; echo '{"id":1,"type":"ok"}';`;
+
+test.runIf(process.platform === 'linux')(
+  'a client program that answers `init` while the harness is stalled is not reported',
+  async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const script = `${ANSWER_INIT_SCRIPT} read l; echo '{"id":2,"type":"ok"}'; read l`;
+    const { newClient, aborted, clock } = setUpClientRun(['sh', '-c', script], true);
+    const client = newClient();
+    // The event loop must not turn, or it would read the answer.
+    while (!pidsWithArgument(script).some(isBlockedOnStdin));
+    clock.ahead += 10_000;
+    vi.advanceTimersToNextTimer();
+    expect(await Promise.race([aborted, put(client, 1)])).toMatchObject({ type: 'ok' });
+  },
+);
 
 test.runIf(process.platform === 'linux').each([
   [

@@ -123,12 +123,13 @@ export class LinePool {
 
   /** Ends the run without waiting for the start timeout if the program is evidently not going to answer `init`. */
   #watchStart(env: ProgramEnv, program: LineProgram): void {
-    let startTime = env.now();
+    // Counted from the first evidence: if the harness itself has stalled, the answer may be in the pipe, unread.
+    let stalledSince: number | undefined;
     const timer = setInterval(() => {
       if (this.#hasStarted || program.hasEnded) return clearInterval(timer);
       const stall = program.stallEvidence('`init`');
-      if (stall === undefined) startTime = env.now();
-      if (env.now() - startTime < STALL_LIMIT) return;
+      stalledSince = stall === undefined ? undefined : (stalledSince ?? env.now());
+      if (env.now() - (stalledSince ?? Infinity) < STALL_LIMIT) return;
       clearInterval(timer);
       this.#abort(env, `${stall}; ${FLUSH_HINT}`);
     }, STALL_INTERVAL_MS).unref();
