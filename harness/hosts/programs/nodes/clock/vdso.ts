@@ -52,11 +52,12 @@ export class ProcessClock {
   static async #attachToCurrentProgram(pid: number): Promise<ProcessClock | undefined | 'retry'> {
     let memory: number | undefined;
     try {
-      // The descriptor is bound to one address space. While that exists, everything read since describes it.
+      // The descriptor is bound to one address space, which `exec` frees before the new program is loaded.
       memory = openSync(`/proc/${pid}/mem`, 'r+');
       if (readProgramState(pid) !== 'loaded') return 'retry';
       const place = readVdso(pid);
-      if (place === undefined) return hasAddressSpace(memory) ? undefined : 'retry';
+      if (place === undefined)
+        return readProgramState(pid) === 'loaded' && hasAddressSpace(memory) ? undefined : 'retry';
       const entries = readEntries(memory, place.start);
       if (entries === undefined) return 'retry';
       const clock = new ProcessClock(pid, memory, place.start);
