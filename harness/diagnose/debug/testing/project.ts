@@ -11,7 +11,7 @@ import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.t
 const CLI = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 
 /** CI installs every tool, so there a missing one fails the tests instead of skipping them. */
-const IS_CI = process.env['CI'] === 'true';
+const IS_CI = process.env['FAULTLINE_TESTS_IN_CI'] === 'true';
 
 export const canRun = (program: string): boolean => IS_CI || isInstalled(program);
 export const canDebug =
