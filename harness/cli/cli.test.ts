@@ -128,7 +128,7 @@ describe('run', () => {
   });
 
   test('node statuses are sampled during the run and once more at the end', { tags: ['deep'] }, async () => {
-    const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`));
+    const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`), '--time', '8s');
     expect(run.stdout, run.stderr).toMatch(/✓ invariants +.*: held in \d+ status samples from 3 nodes/);
     expect(run.exitCode).toBe(0);
     const text = readFileSync(join(folder, 'results', 'latest', 'history.jsonl'), 'utf8');
@@ -253,7 +253,9 @@ describe('run', () => {
 
   test('Ctrl-C cleans up, checks the partial history and exits with 130', { tags: ['deep'] }, async () => {
     const child = startCli('run', plan(), '--time', '10m');
-    for await (const line of child) if (line.includes('▼ partition')) child.kill('SIGINT');
+    // A second signal would end the command at once.
+    let isSent = false;
+    for await (const line of child) if (line.includes('▼ partition')) isSent ||= child.kill('SIGINT');
     const run = await child;
     expect(run.exitCode).toBe(130);
     expect(run.stdout).toMatch(/UNKNOWN, expected valid .* interrupted/);

@@ -36,7 +36,7 @@ async function reportsAfterRestart(host: string): Promise<readonly { files: obje
       { fault: 'crash', target: 'n1', on: 'first', ...timing },
       { fault: 'power-loss', target: 'n2', on: 'second', ...timing },
     ],
-    time: '3s',
+    time: host === 'lockstep' ? '3s' : '10s',
   };
   writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
   const { stdout, stderr } = await faultlineIn(folder, 'run', 'plan.yaml', '--host', host, '--seed', '1');

@@ -86,17 +86,20 @@ describe('a campaign that is killed at three random moments and resumed', { tags
         const journal = fileBelow(killed, 'campaign.jsonl');
         return journal === undefined ? -1 : readFileSync(journal, 'utf8').split('\n').length - 2;
       };
-      for (const [nth, moment] of moments.entries()) {
+      for (let nth = 0; nth < moments.length;) {
         const child = start(argumentsFor(killed, '--jobs', '2', ...(nth > 0 ? ['--resume'] : [])));
-        const target = Math.max(moment, journalLength() + 1);
+        const target = Math.max(moments[nth]!, journalLength() + 1);
         await vi.waitUntil(() => journalLength() >= target || child.exitCode !== null, {
           timeout: 120_000,
           interval: 5,
         });
         child.kill('SIGKILL');
-        // On a busy machine, the campaign may finish before the kill.
-        if ((await child).signal !== 'SIGKILL') expect(nth).toBeGreaterThan(0);
-        if (journalLength() < 0) break;
+        // On a busy machine, the campaign may finish before the kill. The first kill is repeated until it hits.
+        if ((await child).signal !== 'SIGKILL' && nth === 0) {
+          expect(child.exitCode).toBe(1);
+          rmSync(join(folder, killed), { recursive: true });
+        } else if (journalLength() < 0) break;
+        else nth++;
       }
       if (journalLength() >= 0) {
         const resumed = await start(argumentsFor(killed, '--jobs', '1', '--resume'));

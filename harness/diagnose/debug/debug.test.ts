@@ -193,7 +193,12 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     await project.run('forget');
     const session = project.debug(
       [RUN_FOLDER, '--at', 'start'],
-      ['break put', 'continue', 'shell touch stopped', 'python import signal; signal.pause()'],
+      [
+        'break put',
+        'continue',
+        "python open('stopped', 'w').close()",
+        'python import signal; signal.pause()',
+      ],
     );
     await expect.poll(() => existsSync(join(project.folder, 'stopped'))).toBe(true);
     const names = findProcessesByEnvValue(project.tempFolder).map((pid) =>

@@ -29,7 +29,7 @@ async function projectWithNode(script: string, host = 'lockstep') {
   const plan = {
     system: { nodes: 1, command: ['sh', 'node.sh', folder], ready: { port: 8080 }, client },
     host,
-    workload: { name: 'register', clients: 1, keys: 1, rate: '50/s', ops: { write: 1 } },
+    workload: { name: 'register', clients: 1, keys: 1, rate: '50/s', ops: { write: 1 }, opTimeout: '30s' },
     time: '300ms',
     settle: '100ms',
   };
@@ -94,7 +94,10 @@ describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: [
       const client = { http: 8080, get: { do: 'GET /', ok: { 404: null } } };
       const plan =
         host === 'stdio'
-          ? { system: { nodes: 1, command, protocol: 'maelstrom' }, workload: { name: 'echo' } }
+          ? {
+              system: { nodes: 1, command, protocol: 'maelstrom' },
+              workload: { name: 'echo', opTimeout: '30s' },
+            }
           : {
               system: {
                 nodes: 1,
@@ -103,7 +106,7 @@ describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: [
                 ready: { port: 8080 },
                 client,
               },
-              workload: { name: 'register', ops: { read: 1 } },
+              workload: { name: 'register', ops: { read: 1 }, opTimeout: '30s' },
             };
       writeFileSync(
         join(project.folder, 'plan.yaml'),

@@ -32,7 +32,7 @@ seed: 1
 expect: invalid
 `;
 
-/** A plan in which a crash always loses an acknowledged but unsynced write, regardless of timing. */
+/** A plan in which a crash always loses an acknowledged but unsynced write. */
 const SCRIPTED_PLAN = `
 name: listed
 system: { name: raft-kv, nodes: 3, bugs: [log-not-fsynced] }
@@ -47,6 +47,11 @@ time: 2500ms
 seed: 1
 expect: invalid
 `;
+
+/** The same plan for real processes, where the election and the write can take seconds on a busy machine. */
+const REAL_TIME_PLAN = SCRIPTED_PLAN.replace('name: kv', 'name: kv\n  opTimeout: 5s')
+  .replace('at: 2s', 'at: 6s')
+  .replace('time: 2500ms', 'time: 6500ms');
 
 describe('shrink', () => {
   test(
@@ -134,7 +139,7 @@ describe('replay', () => {
     'a simulated failure can be replayed on real processes, with the rate at which it recurs',
     { tags: ['deep'] },
     async () => {
-      await faultline('run', plan(SCRIPTED_PLAN));
+      await faultline('run', plan(REAL_TIME_PLAN));
       const run = join('results', readlinkSync(join(folder, 'results', 'latest')));
       const shown = await faultline('replay', run, '--host', 'process', '-n', '2');
       expect(shown.stdout, shown.stderr).toContain(
@@ -146,7 +151,7 @@ describe('replay', () => {
   );
 
   test('replay exits with 1 if the failure is never reproduced', { tags: ['deep'] }, async () => {
-    await faultline('run', plan(SCRIPTED_PLAN));
+    await faultline('run', plan(REAL_TIME_PLAN));
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
     // Replay the same operations and faults on the system without the bug.
     const text = readFileSync(join(run, 'plan.yaml'), 'utf8');

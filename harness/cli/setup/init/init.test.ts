@@ -39,7 +39,7 @@ describe('init', () => {
       await initDemoProject();
       const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
       expect(valid.exitCode, valid.stderr).toBe(0);
-      const real = await faultline('demo', 'run', 'plan.yaml', '--time', '4s', '--set', 'require.okOps=50');
+      const real = await faultline('demo', 'run', 'plan.yaml', '--set', 'require.okOps=50');
       expect(real.stdout, real.stderr).toContain('VALID, as expected');
       const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
       expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
@@ -190,7 +190,7 @@ describe('invariants of a custom system', () => {
       const list = await faultline('demo', 'list', 'invariants', '--system', './system');
       expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
       for (const host of ['process', 'sim']) {
-        const short = ['--time', '3s', '--set', 'require.okOps=50', '--host', host];
+        const short = ['--time', '8s', '--set', 'require.okOps=50', '--host', host];
         const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
         expect(run.stdout, run.stderr).toMatch(
           /✓ invariants +same-log: held in \d+ status samples from 3 nodes/,

@@ -5,7 +5,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { useRaftTrio } from './testing/raft-trio.ts';
 
 const cluster = useRaftTrio();
@@ -20,18 +20,22 @@ async function findFollower(): Promise<string> {
 /** The precision in ms of a measured clock error, which is read between two readings of the true time. */
 const CLOCK_TOLERANCE_MS = 0.1;
 
+/** Asks again if the node takes longer to answer than the host waits. */
+const clockError = (node: string): Promise<number> =>
+  vi.waitFor(async () => (await cluster.host.clockError!(node)) ?? expect.fail('no report'), 120_000);
+
 describe('clocks', () => {
   test('a clock bump has the requested offset, survives a restart and ends at once when healed', async () => {
-    expect(Math.abs((await cluster.host.clockError!('n1'))!)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs(await clockError('n1'))).toBeLessThan(CLOCK_TOLERANCE_MS);
     await cluster.host.skew!('n1', { offset: -750, rate: 1 });
-    expect(Math.abs((await cluster.host.clockError!('n1'))! + 750)).toBeLessThan(CLOCK_TOLERANCE_MS);
-    expect(Math.abs((await cluster.host.clockError!('n2'))!)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs((await clockError('n1')) + 750)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs(await clockError('n2'))).toBeLessThan(CLOCK_TOLERANCE_MS);
     await cluster.host.crash('n1');
     expect(await cluster.host.clockError!('n1')).toBeUndefined();
     await cluster.host.restart('n1');
-    expect(Math.abs((await cluster.host.clockError!('n1'))! + 750)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs((await clockError('n1')) + 750)).toBeLessThan(CLOCK_TOLERANCE_MS);
     await cluster.host.skew!('n1', null);
-    expect(Math.abs((await cluster.host.clockError!('n1'))!)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs(await clockError('n1'))).toBeLessThan(CLOCK_TOLERANCE_MS);
   });
 
   test('a clock drift grows with elapsed time, also across a restart', async () => {
@@ -41,7 +45,7 @@ describe('clocks', () => {
     await cluster.host.crash('n1');
     await cluster.host.restart('n1');
     const before = performance.now();
-    const error = (await cluster.host.clockError!('n1'))!;
+    const error = await clockError('n1');
     const after = performance.now();
     expect(error).toBeGreaterThanOrEqual((before - begin) * 0.5 - CLOCK_TOLERANCE_MS);
     expect(error).toBeLessThanOrEqual((after - startTime) * 0.5 + CLOCK_TOLERANCE_MS);
@@ -51,7 +55,7 @@ describe('clocks', () => {
     await cluster.host.pause('n1');
     await cluster.host.skew!('n1', { offset: 100, rate: 1 });
     await cluster.host.resume('n1');
-    expect(Math.abs((await cluster.host.clockError!('n1'))! - 100)).toBeLessThan(CLOCK_TOLERANCE_MS);
+    expect(Math.abs((await clockError('n1')) - 100)).toBeLessThan(CLOCK_TOLERANCE_MS);
   });
 });
 
@@ -125,7 +129,7 @@ test('a request to a starting node is answered once it has started', async () =>
   await cluster.host.crash('n1');
   const restarted = cluster.host.restart('n1');
   while (cluster.host.state('n1') !== 'up') await new Promise(setImmediate);
-  expect(await cluster.host.clockError!('n1')).toBeDefined();
+  expect(await cluster.host.status('n1', 120_000)).toBeDefined();
   await restarted;
 });
 

@@ -120,7 +120,7 @@ test('a fault on running servers counts only if its effect is observed', { tags:
 
   const idle = await site.run(
     { ...system, faults: { crash: { start: 'true', stop: 'touch undone' } } },
-    { nemesis: [singleFault('crash')] },
+    { nemesis: [singleFault('crash')], time: '3s' },
   );
   expect(idle.exitCode, idle.all).toBe(2);
   expect(site.readRunFiles()).toContain('the effect of the crash of db did not appear');
@@ -132,7 +132,10 @@ test(
   { tags: ['deep'] },
   async () => {
     const { site, system } = await startStore();
-    await site.run({ ...system, faults: { pause: PAUSE_COMMANDS } }, { nemesis: [singleFault('pause')] });
+    await site.run(
+      { ...system, faults: { pause: PAUSE_COMMANDS } },
+      { nemesis: [singleFault('pause')], time: '3s' },
+    );
     const ops = site
       .read('out/latest/history.jsonl')
       .trim()
@@ -169,7 +172,7 @@ test(
 function stuckClient(site: AttachedTestProject) {
   const mark = join(site.folder, 'stuck');
   const answer = `read -r _; echo '{"id":1,"type":"ok"}'; read -r _; echo '{"id":2,"type":"ok","value":'$$'}'`;
-  const program = ['sh', '-c', `${answer}; : > "$0"; sh -c 'sleep 600; :' "$0"; :`, mark];
+  const program = ['sh', '-c', `${answer}; sh -c ': > "$0"; sleep 600; :' "$0"; :`, mark];
   onTestFinished(() => pidsWithArgument(mark).forEach((pid) => process.kill(pid, 'SIGKILL')));
   return { mark, system: { at: { n1: '127.0.0.1:1' }, client: { program, operations: ['generate'] } } };
 }
@@ -182,7 +185,7 @@ test.for(['ends', 'is killed'])(
     const { mark, system } = stuckClient(site);
     const workload = { name: 'unique-ids', clients: 1, opTimeout: '1s' };
     const run = site.run(system, { workload, time: endKind === 'ends' ? '1s' : '10m', settle: '1s' });
-    await expect.poll(() => pidsWithArgument(`sleep 600; :\0${mark}`)).not.toEqual([]);
+    await expect.poll(() => existsSync(mark)).toBe(true);
     if (endKind !== 'ends') run.kill('SIGKILL');
     await run;
     await expect.poll(() => pidsWithArgument(mark)).toEqual([]);

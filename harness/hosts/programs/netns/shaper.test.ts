@@ -15,6 +15,8 @@ const canShape = worksInSandbox(
 
 const NETWORK_SETUP_SCRIPT = `
   mount -t tmpfs run /run; mkdir /run/netns; echo 1 > /proc/sys/net/ipv4/ip_forward
+  # With IPv6, the kernel sends packets of its own through the shaper's device.
+  [ ! -d /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/default/disable_ipv6
   ip link set lo up; ip addr add 10.9.0.254/32 dev lo
   for i in 1 2; do
     ip netns add n$i; ip link add v$i type veth peer name eth0 netns n$i
@@ -109,9 +111,10 @@ describe.runIf(canShape)('packets of a link', () => {
       const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
       expect(numbers(arrivals)).toEqual(inOrder(100));
       expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
-      // The reverse link is not delayed: at least one of its packets takes less than the delay.
-      const reverseResult = await send({ from: link.to, to: link.from }, 100, null);
-      expect(Math.min(...times(reverseResult))).toBeLessThan(60);
+      // The reverse link is not delayed: its packets arrive while this one holds packets for an hour.
+      await shaper.shape([link], { delay: 3_600_000, jitter: 0 });
+      expect(numbers(await send({ from: link.to, to: link.from }, 100, null))).toEqual(inOrder(100));
+      await shaper.shape([link], null);
     },
   );
 
