@@ -8,6 +8,12 @@ import { unheldNode, type HeldNode, type Moment } from './moment.ts';
 export class Occurrences {
   readonly #listeners = new Set<(node: NodeId) => void>();
   readonly #counts = new Map<NodeId, number>();
+  readonly #onSettle: (() => void) | undefined;
+
+  /** `onSettle` is called when a wait ends, so that a simulation runs the waiting code before it advances time. */
+  constructor(onSettle?: () => void) {
+    this.#onSettle = onSettle;
+  }
 
   add(node: NodeId): void {
     this.#counts.set(node, (this.#counts.get(node) ?? 0) + 1);
@@ -27,6 +33,7 @@ export class Occurrences {
       const finish = (heldNode?: HeldNode): void => {
         this.#listeners.delete(listener);
         signal.removeEventListener('abort', abort);
+        this.#onSettle?.();
         resolve(heldNode);
       };
       const abort = (): void => finish();

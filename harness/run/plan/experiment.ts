@@ -97,7 +97,7 @@ export async function runExperiment(
   const signal = limit === undefined ? options.signal : AbortSignal.any([options.signal, overrun.signal]);
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
-  const replies = new Occurrences();
+  const replies = new Occurrences(() => timeline.markSettled());
   const { load, writes, succeededFunctions } = makeLoad(
     plan,
     stage,

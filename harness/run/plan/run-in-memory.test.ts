@@ -64,6 +64,18 @@ test('a correct system is valid under all faults', async () => {
   }
 });
 
+test('a fault on the moment `after: reply` starts at the virtual time of the reply', async () => {
+  const { history } = await simulate(
+    resolveTestPlan('nemesis=[{ fault: crash, on: { after: reply, nth: 3 }, every: 1s, for: 100ms }]'),
+  );
+  const starts = history.filter(({ f, type }) => f === 'crash.start' && type === 'invoke');
+  expect(starts.length).toBeGreaterThan(1);
+  for (const { time, value } of starts) {
+    const { trigger } = value as { trigger: string };
+    expect(history).toContainEqual(expect.objectContaining({ type: 'ok', time, node: trigger }));
+  }
+});
+
 test('changing only the network seed leaves the operations and the faults unchanged', async () => {
   const quiet = 'nemesis=[{ fault: crash, target: n2, every: 2s, for: 500ms }]';
   const [one, other] = [
