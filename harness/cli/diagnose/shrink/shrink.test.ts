@@ -48,10 +48,11 @@ seed: 1
 expect: invalid
 `;
 
-/** The same plan for real processes, where the election and the write can take seconds on a busy machine. */
+/** The same plan for real processes. The crash waits for the reply, and comes long before the disk's write-back. */
 const REAL_TIME_PLAN = SCRIPTED_PLAN.replace('name: kv', 'name: kv\n  opTimeout: 5s')
-  .replace('at: 2s', 'at: 6s')
-  .replace('time: 2500ms', 'time: 6500ms');
+  .replace('at: 1s', 'at: 500ms')
+  .replace('at: 2s', 'at: 0s, on: { after: reply }')
+  .replace('time: 2500ms', 'time: 5s');
 
 describe('shrink', () => {
   test(
