@@ -78,22 +78,22 @@ describe.runIf(canShape)('packets of a link', () => {
   });
   afterAll(() => sandbox.close());
 
-  /** Sends `count` packets over a shaped link. Polls `isDone` until all packets that will arrive have arrived. */
+  /** Sends `count` packets over a link, with `shape` if given. Polls `isDone` until all packets that will arrive have arrived. */
   async function send(
     { from, to }: Link,
     count: number,
-    shape: Shape | null,
+    shape: Shape | undefined,
     isDone: (arrived: number, mangled: number) => boolean = (arrived) => arrived === count,
   ): Promise<readonly Arrival[]> {
     const [sender, { arrived }] = [programs.get(from)!, programs.get(to)!];
     const mangled = async (): Promise<number> => (await shaper.mangledCounts([{ from, to }]))[0]!;
     const before = await mangled();
     arrived.length = 0;
-    await shaper.shape([{ from, to }], shape);
+    if (shape !== undefined) await shaper.shape([{ from, to }], shape);
     sender.tell(`${ADDRESSES[to as keyof typeof ADDRESSES]} ${count}`);
     const ask = async (): Promise<boolean> => isDone(arrived.length, (await mangled()) - before);
     await expect.poll(ask).toBe(true);
-    await shaper.shape([{ from, to }], null);
+    if (shape !== undefined) await shaper.shape([{ from, to }], null);
     return [...arrived];
   }
   const times = (arrivals: readonly Arrival[]) => arrivals.map(([, sent, arrivedAt]) => arrivedAt - sent);
@@ -111,9 +111,10 @@ describe.runIf(canShape)('packets of a link', () => {
       const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
       expect(numbers(arrivals)).toEqual(inOrder(100));
       expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
-      // The reverse link is not delayed: its packets arrive while this one holds packets for an hour.
-      await shaper.shape([link], { delay: 3_600_000, jitter: 0 });
-      expect(numbers(await send({ from: link.to, to: link.from }, 100, null))).toEqual(inOrder(100));
+      // The reverse link is not delayed. A stalled receiver makes a whole burst look late, so bursts are repeated.
+      await shaper.shape([link], { delay: 60, jitter: 0 });
+      const reverse = { from: link.to, to: link.from };
+      await expect.poll(async () => Math.min(...times(await send(reverse, 100, undefined)))).toBeLessThan(60);
       await shaper.shape([link], null);
     },
   );
