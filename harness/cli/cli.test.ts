@@ -253,7 +253,7 @@ describe('run', () => {
 
   test('Ctrl-C cleans up, checks the partial history and exits with 130', { tags: ['deep'] }, async () => {
     const child = startCli('run', plan(), '--time', '10m');
-    // A second signal would end the command at once.
+    // SIGINT is sent once, because a second one would exit without checking the history.
     let isSent = false;
     for await (const line of child) if (line.includes('▼ partition')) isSent ||= child.kill('SIGINT');
     const run = await child;

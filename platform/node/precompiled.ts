@@ -144,7 +144,10 @@ function writeCache(file: string, header: Buffer, createCache: () => Cache): voi
   }
 }
 
-/** Like `platform/os/make-folder.ts`, which the loader cannot import without becoming two files of the bundle. */
+/**
+ * Creates a folder and its parents, because a recursive `mkdir` can loop forever. Importing `platform/os/make-folder.ts`
+ * would split this loader into two bundle files and slow down every start.
+ */
 function makeFolder(folder: string): void {
   if (fs.existsSync(folder)) return;
   makeFolder(dirname(folder));

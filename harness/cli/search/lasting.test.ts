@@ -94,7 +94,7 @@ describe('a campaign that is killed at three random moments and resumed', { tags
           interval: 5,
         });
         child.kill('SIGKILL');
-        // On a busy machine, the campaign may finish before the kill. The first kill is repeated until it hits.
+        // On a busy machine, the campaign may finish before the kill. It is restarted until one kill interrupts it.
         if ((await child).signal !== 'SIGKILL' && nth === 0) {
           expect(child.exitCode).toBe(1);
           rmSync(join(folder, killed), { recursive: true });

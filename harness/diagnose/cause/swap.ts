@@ -63,7 +63,7 @@ export async function findSwap(
   };
   let late = await lastFailingFrom(first.point + 1);
   // If both threads check and then act, the run fails only while the late thread is between its check and its action.
-  // The bisection above misses such an interval, so it starts again from inside.
+  // Bisection can skip so short an interval, so it is restarted from a point where the threads conflict and the run fails.
   for (const point of late === undefined ? await conflictingPoints(trials, window, first) : [])
     if (late === undefined && (await trials.fails(stoppedAt(point)))) late = await lastFailingFrom(point);
   if (late === undefined) return undefined;

@@ -31,7 +31,7 @@ describe('the results server', () => {
   const runPage = (): Promise<string> => page(linkIn(list, '/runs/[^"]+'));
 
   beforeAll(async () => {
-    // The runs below block the event loop, after which the server could close a connection that `fetch` is reusing.
+    // The runs below block the event loop. An overdue keep-alive timer would then close the socket that `fetch` reuses.
     server.keepAliveTimeout = 0;
     await once(server.listen(0, '127.0.0.1'), 'listening');
     origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -154,8 +154,8 @@ describe.runIf(isSupported)('a program’s clock', () => {
       await expect.poll(() => childrenOf(pid)).toHaveLength(1);
       const clock = createProgramClock(() => childrenOf(pid));
       await clock.set({ offset: -100_000, rate: 1 });
-      await error();
-      await error();
+      await error(); // lets the child call `exec`
+      await error(); // waits until the new program runs
       await clock.set({ offset: -200_000, rate: 1 });
       expectInRange(await error(), -200_000);
     },

@@ -52,7 +52,7 @@ export class ProcessClock {
   static async #attachToCurrentProgram(pid: number): Promise<ProcessClock | undefined | 'retry'> {
     let memory: number | undefined;
     try {
-      // The descriptor is bound to one address space, which `exec` frees before the new program is loaded.
+      // An open `/proc/PID/mem` keeps referring to the old program after `exec`. Opening it first reveals a later `exec`.
       memory = openSync(`/proc/${pid}/mem`, 'r+');
       if (readProgramState(pid) !== 'loaded') return 'retry';
       const place = readVdso(pid);
@@ -75,7 +75,8 @@ export class ProcessClock {
   /** Returns whether the patch is present. False after the process has ended or called `exec`. */
   isInstalled(): boolean {
     if (!arePatched(readEntries(this.#memoryFd, this.#baseAddress))) return false;
-    // After `vfork` and `exec`, the clock's descriptor refers to the parent's memory, which is still patched.
+    // A child of `vfork` shares its parent's memory until `exec`. A descriptor opened before then keeps showing the
+    // parent's patch, so the current memory is checked too.
     let memory: number;
     try {
       memory = openSync(`/proc/${this.#pid}/mem`, 'r');
@@ -237,7 +238,10 @@ function readMemory(memory: number, address: number, length: number): Buffer | u
   }
 }
 
-/** Returns whether an address space still exists. If so, reading address 0 fails; if not, it returns no bytes. */
+/**
+ * Returns whether the memory behind an open `/proc/PID/mem` still exists. Reading the unmapped address 0 fails while it
+ * does, and returns end of file after `exec` or exit.
+ */
 function hasAddressSpace(memory: number): boolean {
   try {
     return readSync(memory, Buffer.alloc(1), 0, 1, 0) > 0;
