@@ -94,8 +94,3 @@ export class CampaignFolder {
     }
   }
 }
-
-/** Marks an error after which `--resume` continues the campaign. */
-export function asResumable(error: unknown): unknown {
-  return error instanceof Error ? Object.assign(error, { isResumable: true }) : error;
-}

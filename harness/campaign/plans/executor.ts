@@ -7,7 +7,8 @@ import type { RunOptions } from '../../run/plan/executor.ts';
 import { runPlan, type RunOutcome } from '../../run/plan/run.ts';
 import type { Trial } from '../../run/plan/trial/index.ts';
 import { replayCommandFor } from '../../store/follow-up-commands.ts';
-import type { PlanSubject } from '../outcome.ts';
+import { localExecutor, type Executor } from '../executor.ts';
+import type { JudgedSeed } from '../outcome.ts';
 import { MAX_SEEDS_IN_FLIGHT } from '../seeds-in-flight.ts';
 import { seedRunner } from '../workers/runners.ts';
 import type { Exploration, ExplorationSettings } from './exploration.ts';
@@ -29,12 +30,7 @@ export function steeringLagOf({ cost }: Trial, { jobs, queue }: ExplorationSetti
   return queue === undefined ? 2 * jobs - 1 : MAX_QUEUED_PROCESS_SEEDS;
 }
 
-export interface Executor {
-  readonly runner: PlanSubject;
-  /** The number of seeds to keep in flight. */
-  readonly jobs: number;
-  /** Returns the number of threads that were used, for the report. */
-  readonly threads: () => number;
+export interface PlanExecutor extends Executor<Plan, JudgedSeed> {
   /**
    * Prints the explanation of a new kind of failure immediately. Present only if that does not slow down other seeds.
    */
@@ -42,22 +38,14 @@ export interface Executor {
   /** Reruns a plan and saves it as a run folder. */
   readonly record: (plan: Plan, options: RunOptions) => Promise<RunOutcome>;
   readonly shrink: ShrinkRun | undefined;
-  /** Describes the connected workers, for the progress line. */
-  readonly workerStatus: () => string | undefined;
-  /** Aborts the seeds that are still waiting for a worker. Called when the time limit is reached. */
-  readonly abortQueuedSeeds?: () => void;
-  /** Aborted, with the error as its reason, if the executor fails. */
-  readonly failureSignal: AbortSignal;
-  /** `isOver` is true if the campaign finished and will not be resumed. */
-  close(isOver: boolean): Promise<void>;
 }
 
-export function localExecutor(
+export function localPlanExecutor(
   { trial, limit, fallback }: Exploration,
   { jobs, out }: { readonly jobs: number; readonly out: string },
   shrink: ShrinkRun | undefined,
   interruption: AbortSignal,
-): Executor {
+): PlanExecutor {
   const threads = seedRunner(trial, {
     jobs,
     limit,
@@ -66,14 +54,5 @@ export function localExecutor(
     resultsFolder: out,
     reproduce: (folder) => [replayCommandFor(folder)],
   });
-  return {
-    runner: threads,
-    jobs,
-    record: runPlan,
-    shrink,
-    threads: () => jobs,
-    workerStatus: () => undefined,
-    failureSignal: new AbortController().signal,
-    close: () => threads.close(),
-  };
+  return { ...localExecutor(threads, jobs), record: runPlan, shrink, close: () => threads.close() };
 }

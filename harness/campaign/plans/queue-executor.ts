@@ -24,7 +24,7 @@ import { digestOf } from '../workers/queue/identity.ts';
 import { omittedFilesMessage } from '../workers/queue/packed-folder.ts';
 import { QueueUnusable } from '../workers/queue/redis.ts';
 import type { PackedRun } from '../workers/queue/wire.ts';
-import { type Executor, type ShrinkRun } from './executor.ts';
+import type { PlanExecutor, ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener } from './exploration.ts';
 
 export interface QueueExecutorOptions {
@@ -38,7 +38,10 @@ export interface QueueExecutorOptions {
 }
 
 /** Connects to the queue and returns the executor. Rejects with `QueueUnusable`. */
-export async function queueExecutor(campaign: Exploration, options: QueueExecutorOptions): Promise<Executor> {
+export async function queueExecutor(
+  campaign: Exploration,
+  options: QueueExecutorOptions,
+): Promise<PlanExecutor> {
   const { queue, journal, out, listener } = options;
   const write = listener.onNote;
   const { plan, space, trial, limit, fallback } = campaign;
@@ -92,7 +95,7 @@ export async function queueExecutor(campaign: Exploration, options: QueueExecuto
       () => undefined, // on failure, `record` fetches the run again and reports the error
     );
   };
-  const record: Executor['record'] = async (failing, { signal, onEvent, reproduce }) => {
+  const record: PlanExecutor['record'] = async (failing, { signal, onEvent, reproduce }) => {
     const run = await fetched(failing, signal);
     if (run === undefined) throw new QueueUnusable('no worker recorded the failing run again');
     const outcome = save(run, reproduce);
@@ -124,15 +127,17 @@ export async function queueExecutor(campaign: Exploration, options: QueueExecuto
     return true;
   };
   return {
-    runner: queueClient,
+    run: (seedPlan, signal) => queueClient.run(seedPlan, signal),
     jobs: MAX_SEEDS_IN_FLIGHT,
     threads: () => queueClient.cores,
     ...(trial.cost === 'thread' && { explain }),
     record,
     shrink: options.shouldShrink ? shrink : undefined,
-    workerStatus: connection.workerStatus,
-    abortQueuedSeeds: () => queueClient.withdraw(),
-    failureSignal: queueClient.failureSignal,
+    queue: {
+      workerStatus: connection.workerStatus,
+      withdraw: () => queueClient.withdraw(),
+      failureSignal: queueClient.failureSignal,
+    },
     close: connection.close,
   };
 }

@@ -68,13 +68,16 @@ export async function recordFailures(
 /** Runs the first recorded failures a second time. */
 export async function withReproduction(
   failures: readonly RecordedFailure[],
-  reproduce: (folder: string, signature: string, signal: AbortSignal) => Promise<boolean | undefined>,
   signal: AbortSignal,
 ): Promise<readonly RecordedFailure[]> {
+  if (failures.length === 0) return failures;
+  const { isRunReproduced } = await import('../../diagnose/replay/confirm-run.ts');
   const results: RecordedFailure[] = [];
   for (const failure of failures) {
     const isTested = !signal.aborted && results.length < MAX_RECORDED_KINDS;
-    const reproduced = isTested ? await reproduce(failure.folder, failure.signature!, signal) : undefined;
+    const reproduced = isTested
+      ? await isRunReproduced(failure.folder, failure.signature!, signal)
+      : undefined;
     results.push({ ...failure, reproduced });
   }
   return results;

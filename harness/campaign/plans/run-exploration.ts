@@ -9,22 +9,18 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/
 import { saveCodeCoverage } from '../../store/coverage/code-files.ts';
 import { replayCommandFor } from '../../store/follow-up-commands.ts';
 import { explore, type ExplorationResult, type FinishedExploration } from '../explore.ts';
-import { asResumable, CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
-import { saveCorpus } from '../folder/corpus-file.ts';
-import type { Journal } from '../folder/journal.ts';
+import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
+import { runLifeCycle, type CampaignStorage, type SearchContext } from '../life-cycle.ts';
 import { hasVerdict } from '../report/failures.ts';
 import { createFailureKindListener } from '../report/new-kinds.ts';
 import { relocateReport } from '../report/relocate-report.ts';
 import { buildReport, type CampaignReport } from '../report/report.ts';
 import { searchForMarks } from '../search/reach.ts';
-import { localExecutor, steeringLagOf, type Executor, type ShrinkRun } from './executor.ts';
+import { localPlanExecutor, steeringLagOf, type PlanExecutor, type ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 import { recordFailures, withReproduction } from './record.ts';
 import { discoverFaultMoments } from './survey.ts';
 import { saveSeedPlan } from './seed-plan.ts';
-
-/** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
-const TICK_MS = 1000;
 
 export interface ExplorationHooks {
   readonly signal: AbortSignal;
@@ -33,87 +29,70 @@ export interface ExplorationHooks {
   readonly onReport: (campaign: FinishedCampaign) => void;
   /** Undefined to leave the failures as they are. */
   readonly shrink: ShrinkRun | undefined;
-  /** Runs a recorded failure again, and tells whether it has the finding. */
-  readonly reproduce: (
-    folder: string,
-    signature: string,
-    signal: AbortSignal,
-  ) => Promise<boolean | undefined>;
 }
 
-interface Context extends Exploration {
+interface Context extends Exploration, CampaignStorage, SearchContext<PlanExecutor> {
   readonly settings: ExplorationSettings;
   readonly listener: ExplorationListener;
-  readonly executor: Executor;
-  readonly folder: CampaignFolder;
-  readonly journal: Journal;
-  /** Also aborts if the executor fails. */
-  readonly signal: AbortSignal;
 }
 
 /** Rejects with `UnexplorableError` or `QueueUnusable`. */
 export async function runExploration(
   exploration: Exploration,
   settings: ExplorationSettings,
-  { signal, listener, onReport, shrink, reproduce }: ExplorationHooks,
+  { signal, listener, onReport, shrink }: ExplorationHooks,
 ): Promise<CampaignReport> {
   const { plan, trial, start, knownSignatures } = exploration;
-  const { queue } = settings;
-  const startedAt = new Date();
+  const { queue, out } = settings;
   const lag = steeringLagOf(trial, settings);
-  const { folder, journal } = CampaignFolder.begin(start, { seed: plan.seed, lag, known: knownSignatures });
-  let executor: Executor | undefined;
-  let state: Parameters<CampaignFolder['end']>[1] = 'failed';
-  try {
-    executor =
-      queue === undefined
-        ? localExecutor(exploration, settings, shrink, signal)
-        : await (
-            await import('./queue-executor.ts')
-          ).queueExecutor(exploration, {
-            queue,
-            out: settings.out,
-            journal,
-            listener,
-            signal,
-            shouldShrink: shrink !== undefined,
-          });
-    const either = AbortSignal.any([signal, executor.failureSignal]);
-    const context = { ...exploration, settings, listener, executor, folder, journal, signal: either };
-    const begin = performance.now();
-    const explored = await exploreSeeds(context);
-    // Include the time from before `--resume`, because the seeds from that time are counted too.
-    const found = await reportOf(explored, journal.elapsedMs + performance.now() - begin, context);
-    // A simulation has already run twice, and the programs of a queue's workers may not exist here.
-    const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;
-    const report = isRerun
-      ? { ...found, recorded: await withReproduction(found.recorded, reproduce, signal) }
-      : found;
-    const path = folder.ensureCreated();
-    if (!report.interrupted) saveCorpus(path, { command: 'explore', subject: plan.name, ...explored.corpus });
-    folder.saveReport(report);
-    onReport({ report, folder: relative(process.cwd(), path), startedAt });
-    for (const { folder: run, signature, confirmed } of report.recorded) {
-      const isShrunk =
-        confirmed && !signal.aborted && (await executor.shrink?.(resolve(run), signature, signal));
-      if (isShrunk !== true) listener.onUnshrunk(run);
-    }
-    state = report.interrupted ? 'interrupted' : 'finished';
-    return report;
-  } catch (error) {
-    if (signal.aborted) state = 'interrupted';
-    throw executor === undefined ? error : asResumable(error);
-  } finally {
-    await executor?.close(state === 'finished');
-    folder.end(journal, state, executor !== undefined && queue !== undefined);
-  }
+  const storage = CampaignFolder.begin(start, { seed: plan.seed, lag, known: knownSignatures });
+  return runLifeCycle({
+    storage,
+    signal,
+    duration: settings.for,
+    examinesOnExecutor: true,
+    async openExecutor(): Promise<PlanExecutor> {
+      if (queue === undefined) return localPlanExecutor(exploration, settings, shrink, signal);
+      const { queueExecutor } = await import('./queue-executor.ts');
+      const shouldShrink = shrink !== undefined;
+      return queueExecutor(exploration, {
+        queue,
+        out,
+        journal: storage.journal,
+        listener,
+        signal,
+        shouldShrink,
+      });
+    },
+    async search(search) {
+      const context = { ...exploration, ...storage, ...search, settings, listener };
+      const explored = await exploreSeeds(context);
+      const report = await reportOf(explored, search.elapsedMs(), context);
+      // A simulation has already run twice, and the programs of a queue's workers may not exist here.
+      const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;
+      return {
+        report: isRerun ? { ...report, recorded: await withReproduction(report.recorded, signal) } : report,
+        corpus: { command: 'explore', subject: plan.name, ...explored.corpus },
+      };
+    },
+    onReport,
+    async examine(report, executor) {
+      for (const { folder, signature, confirmed } of report.recorded) {
+        const isShrunk =
+          confirmed && !signal.aborted && (await executor.shrink?.(resolve(folder), signature, signal));
+        if (isShrunk !== true) listener.onUnshrunk(folder);
+      }
+      return { report };
+    },
+    publish: ({ report }) => report,
+  });
 }
 
 async function exploreSeeds(context: Context): Promise<FinishedExploration> {
   const { plan, space, trial, catalogue, start, settings, listener, executor, folder, signal } = context;
   const { steer, shard, keepGoing = false, for: duration = Infinity } = settings;
   const survey = settings.moments
-    ? await discoverFaultMoments(context, executor.runner, settings, { signal, write: listener.onNote })
+    ? await discoverFaultMoments(context, executor, settings, { signal, write: listener.onNote })
     : undefined;
   const tellFailures = createFailureKindListener((group, failure) => {
     listener.onFinding(group, failure, false);
@@ -121,19 +100,14 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
       executor.explain?.(loadSavedPlan(failure.plan, catalogue));
   });
   const tellKnown = createFailureKindListener((group, failure) => listener.onFinding(group, failure, true));
-  const begin = performance.now();
   let latest: ExplorationResult | undefined;
-  const ticks = setInterval(() => {
-    listener.onProgress(latest, executor.workerStatus());
-    if (performance.now() - begin >= duration && (latest?.areRerunsDone ?? !start.earlier?.findings.length))
-      executor.abortQueuedSeeds?.();
-  }, TICK_MS);
+  const showProgress = (): void => listener.onProgress(latest, executor.queue?.workerStatus());
   const runs = resolve(settings.out, plan.name);
   // The nodes of host `process` do not report their marks.
   const reportsMarks = trial.cost === 'thread' || space.isProgram;
-  const explored = await explore(space, {
+  const exploring = explore(space, {
     ...listener,
-    runner: executor.runner,
+    runner: executor,
     firstSeed: plan.seed,
     seeds: context.seeds,
     ...(shard && { shard }),
@@ -151,7 +125,7 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
     save: (found) => relative(process.cwd(), saveSeedPlan(folder, found)),
     onSeed(results) {
       latest = results;
-      listener.onProgress(results, executor.workerStatus());
+      showProgress();
       if (keepGoing) tellFailures(results.failures);
       tellKnown(results.knownFailures);
     },
@@ -159,9 +133,11 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
       // Validate the path: it may come from the journal of a resumed campaign, which is untrusted input.
       if (dirname(resolve(run)) === runs) rmSync(run, { recursive: true, force: true });
     },
-  }).finally(() => clearInterval(ticks));
-  executor.failureSignal.throwIfAborted();
-  return explored;
+  });
+  return context.watch(exploring, {
+    showProgress,
+    hasRequiredCases: () => !(latest?.areRerunsDone ?? !start.earlier?.findings.length),
+  });
 }
 
 async function reportOf(
@@ -179,11 +155,11 @@ async function reportOf(
     run: executor.record,
     reproduce: (run, saved) => [replayCommandFor(run), `faultline run ${shellWord(saved)}`],
   });
-  executor.failureSignal.throwIfAborted();
+  executor.queue?.failureSignal.throwIfAborted();
   const missing = coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
   const reach =
     settings.reach && missing.length > 0
-      ? await searchForMarks(missing, plan, { runner: executor.runner, signal, catalogue })
+      ? await searchForMarks(missing, plan, { runner: executor, signal, catalogue })
       : undefined;
   const report = buildReport(explored, {
     plan: plan.name,

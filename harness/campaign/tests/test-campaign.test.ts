@@ -53,7 +53,7 @@ async function campaignOf(
       outcomeOfTest(runTest(testCase, runSignal), runSignal, () => ({ details: null, inputs })),
     close: () => Promise.resolve(),
   };
-  const { report, end } = await runTestCampaign(
+  const { report } = await runTestCampaign(
     subject,
     {
       ...(settings.from === undefined && { seed: 5 }),
@@ -65,13 +65,15 @@ async function campaignOf(
     },
     {
       signal,
-      listener: { onNote() {}, onProgress() {}, onRerun() {} },
+      listener: { onNote() {}, onProgress() {}, onRerun() {}, onExamining() {}, clear() {} },
       onRun: ({ testCase }) => void order.push(`${testCase.test}${testCase.seed}`),
       rerunCommand: () => '',
       notes: () => [],
+      onReport() {},
+      examine: (found) => Promise.resolve({ report: found }),
+      publish: (campaign) => campaign,
     },
   );
-  end();
   return { ...report.tally, report, order: order.join(' '), started: started.join(' ') };
 }
 

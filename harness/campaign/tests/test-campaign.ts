@@ -7,15 +7,17 @@ import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { TestCase } from '../../run/command/engine.ts';
 import { optionsOf, type JudgedTest, type TestSubject } from '../../run/command/test-subject.ts';
 import { runCampaign, type CampaignResults, type CountedCase } from '../campaign.ts';
-import { asResumable, CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
+import { localExecutor } from '../executor.ts';
+import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
 import { CarryOver } from '../folder/carry-over.ts';
-import { saveCorpus, type SavedCorpus } from '../folder/corpus-file.ts';
 import type { Journal } from '../folder/journal.ts';
 import { findStart, type CampaignStart } from '../folder/start.ts';
+import { runLifeCycle, type Examination, type SearchContext, type SearchResult } from '../life-cycle.ts';
 import type { CampaignReport, EarlierFinding } from '../report/report.ts';
 import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
-import { localTestExecutor, queuedTestExecutor, type TestExecutor } from './test-executor.ts';
+import type { ExaminationListener } from './examine-failures.ts';
+import { queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
 import { SuiteStrategy } from './suite-strategy.ts';
 import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
@@ -27,8 +29,6 @@ const FIRST_SEED = 1;
 const MAX_INITIAL_UNKNOWN_SEEDS = 5;
 /** A campaign without a number of seeds stops after this many runs that did not pass, since each keeps its files. */
 const MAX_KEPT_RUNS = 10_000;
-/** Interval in ms for updating progress and checking `--for`, even if no run finishes. */
-const TICK_MS = 1000;
 
 export interface TestCampaignSettings {
   readonly seed?: number;
@@ -48,6 +48,8 @@ export interface TestCampaignSettings {
   readonly queue?: string | undefined;
   readonly resume?: boolean;
   readonly from?: string;
+  /** Whether the holds of failures are shrunk, and their causes searched for. */
+  readonly shrink?: boolean;
   /** Set for the run of a single seed, which has no campaign folder. */
   readonly isSingleSeed?: boolean;
 }
@@ -56,7 +58,7 @@ export type CountedTest<Details> = CountedCase<TestCase, JudgedTest<Details>> & 
   readonly outcome: JudgedTest<Details>;
 };
 
-export interface TestListener {
+export interface TestListener extends ExaminationListener {
   onNote(line: string): void;
   /** `total` is the number of runs that were asked for, and `replayed` the number that a journal has provided. */
   onProgress(
@@ -78,70 +80,52 @@ export interface TestHooks<Details> {
   notes(): readonly string[];
 }
 
-export interface TestCampaign extends FinishedCampaign {
-  /** Call after everything else is done. Until then, a killed campaign can be resumed. */
-  end(): void;
-  /** Replaces the stored report. */
-  saveReport(report: CampaignReport): void;
+/** What happens after the search; see `CampaignStages`. */
+export interface TestStages<Examined extends Examination, Published> {
+  onReport(campaign: FinishedCampaign): void;
+  examine(report: CampaignReport): Promise<Examined>;
+  publish(campaign: FinishedCampaign & Examined): Published;
 }
 
-interface Context<Details> {
+interface Context<Details> extends SearchContext<TestExecutor<Details>> {
   readonly subject: TestSubject<Details>;
   readonly settings: TestCampaignSettings;
   readonly hooks: TestHooks<Details>;
   readonly start: CampaignStart;
-  readonly executor: TestExecutor<Details>;
   readonly journal: Journal | undefined;
 }
 
 /** Rejects with `SetupError` if `resume` or `from` cannot be followed, and with `QueueUnusable`. */
-export async function runTestCampaign<Details>(
+export async function runTestCampaign<Details, Examined extends Examination, Published>(
   subject: TestSubject<Details>,
   settings: TestCampaignSettings,
-  hooks: TestHooks<Details>,
-): Promise<TestCampaign> {
+  hooks: TestHooks<Details> & TestStages<Examined, Published>,
+): Promise<Published> {
   const { queue, knownSignatures: known } = settings;
-  const {
-    signal,
-    listener: { onNote },
-  } = hooks;
+  const { signal, listener, onReport, examine, publish } = hooks;
   const start = startOf(subject, settings);
-  if (start.note !== undefined) onNote(start.note);
-  const { folder, journal } = settings.isSingleSeed
-    ? { folder: undefined, journal: undefined }
+  if (start.note !== undefined) listener.onNote(start.note);
+  const storage = settings.isSingleSeed
+    ? undefined
     : CampaignFolder.begin(start, { seed: start.firstSeed ?? FIRST_SEED, known });
-  const startedAt = new Date();
-  let executor: TestExecutor<Details> | undefined;
-  try {
-    executor =
+  const journal = storage?.journal;
+  return runLifeCycle<TestExecutor<Details>, Examined, Published>({
+    storage,
+    signal,
+    duration: settings.for,
+    openExecutor: () =>
       queue === undefined || journal === undefined
-        ? localTestExecutor(subject, settings.jobs)
-        : await queuedTestExecutor(subject, queue, journal, { signal, onNote });
-    const { report, corpus } = await runTests({ subject, settings, hooks, start, executor, journal });
-    await executor.close(!report.interrupted);
-    if (folder !== undefined && !report.interrupted) saveCorpus(folder.ensureCreated(), corpus);
-    folder?.saveReport(report);
-    return {
-      report,
-      startedAt,
-      saveReport: (changed) => folder?.saveReport(changed),
-      folder: folder && relative(process.cwd(), folder.ensureCreated()),
-      end: () => folder?.end(journal, report.interrupted ? 'interrupted' : 'finished', queue !== undefined),
-    };
-  } catch (error) {
-    await executor?.close(false);
-    folder?.end(
-      journal,
-      signal.aborted ? 'interrupted' : 'failed',
-      executor !== undefined && queue !== undefined,
-    );
-    throw executor === undefined ? error : asResumable(error);
-  }
+        ? localExecutor(subject, settings.jobs)
+        : queuedTestExecutor(subject, queue, journal, { signal, onNote: listener.onNote }),
+    search: (search) =>
+      runTests({ ...search, subject, settings, hooks, start, journal }).finally(listener.clear),
+    onReport,
+    examine,
+    publish,
+  });
 }
 
-async function runTests<Details>(
-  context: Context<Details>,
-): Promise<{ report: CampaignReport; corpus: SavedCorpus }> {
+async function runTests<Details>(context: Context<Details>): Promise<SearchResult> {
   const { subject, settings, hooks, start, executor, journal } = context;
   const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION, for: duration = Infinity } = settings;
   const { firstSeed = FIRST_SEED, earlier, request } = start;
@@ -155,7 +139,6 @@ async function runTests<Details>(
   const { total, required } = strategy;
   const holdNotes = subject.holdNotes?.emptyCopy();
   const hungTests = new Set<string>();
-  const begin = performance.now();
   let tally = EMPTY_TALLY;
   let nextSeed = firstSeed;
   let keptRuns = 0;
@@ -166,18 +149,13 @@ async function runTests<Details>(
   const limits = { total: suite ? seedsOfShard(range) : total, replayed: 0 };
   const showProgress = (): void => {
     if (tally.seeds <= (journal?.size ?? 0)) limits.replayed = finishedSeeds();
-    hooks.listener.onProgress({ ...tally, seeds: finishedSeeds() }, limits, executor.workerStatus());
+    hooks.listener.onProgress({ ...tally, seeds: finishedSeeds() }, limits, executor.queue?.workerStatus());
   };
-  const ticks = setInterval(() => {
-    showProgress();
-    if (!isClosing && performance.now() - begin >= duration && tally.seeds >= required)
-      executor.abortQueuedSeeds?.();
-  }, TICK_MS);
   showProgress();
-  const results = await runCampaign<TestCase, JudgedTest<Details>>({
+  const running = runCampaign<TestCase, JudgedTest<Details>>({
     subject: withTimingTriage(executor, settings.knownSignatures),
     strategy,
-    signal: AbortSignal.any([hooks.signal, executor.failureSignal]),
+    signal: context.signal,
     knownSignatures: settings.knownSignatures,
     jobs: executor.jobs,
     duration,
@@ -216,15 +194,18 @@ async function runTests<Details>(
       if (index === required - 1) hooks.listener.onRerun(carryOver.rerunFindings);
       showProgress();
     },
-  }).finally(() => clearInterval(ticks));
-  executor.failureSignal.throwIfAborted();
+  });
+  const results = await context.watch(running, {
+    showProgress,
+    hasRequiredCases: () => isClosing || tally.seeds < required,
+  });
   const { command } = request;
   const fields = {
     maxUnknown,
     first: firstSeed,
     interrupted: hooks.signal.aborted,
     jobs: executor.threads(),
-    elapsed: Math.round((journal?.elapsedMs ?? 0) + performance.now() - begin),
+    elapsed: Math.round(context.elapsedMs()),
     tests: {
       command: subject.spec.command,
       folder: relative(settings.out, subject.folder),

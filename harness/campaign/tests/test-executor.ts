@@ -1,30 +1,12 @@
-/** Runs the cases of `exec` and `go-test` on this machine, or on the workers of a queue. */
+/** Runs the cases of `exec` and `go-test` on the workers of a queue. */
 import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest, TestSubject } from '../../run/command/test-subject.ts';
-import type { Subject } from '../../run/subject.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import type { Journal } from '../folder/journal.ts';
-import type { Executor } from '../plans/executor.ts';
+import type { Executor } from '../executor.ts';
 import { MAX_SEEDS_IN_FLIGHT } from '../seeds-in-flight.ts';
 
-export interface TestExecutor<Details>
-  extends
-    Subject<TestCase, JudgedTest<Details>>,
-    Pick<Executor, 'jobs' | 'threads' | 'workerStatus' | 'abortQueuedSeeds' | 'failureSignal' | 'close'> {}
-
-export function localTestExecutor<Details>(
-  { run }: TestSubject<Details>,
-  jobs: number,
-): TestExecutor<Details> {
-  return {
-    run,
-    jobs,
-    threads: () => jobs,
-    workerStatus: () => undefined,
-    failureSignal: new AbortController().signal,
-    close: () => Promise.resolve(),
-  };
-}
+export type TestExecutor<Details> = Executor<TestCase, JudgedTest<Details>>;
 
 /** Rejects with `QueueUnusable`. */
 export async function queuedTestExecutor<Details>(
@@ -59,9 +41,7 @@ export async function queuedTestExecutor<Details>(
     },
     jobs: MAX_SEEDS_IN_FLIGHT,
     threads: () => client.cores,
-    workerStatus,
-    abortQueuedSeeds: () => client.withdraw(),
-    failureSignal: client.failureSignal,
+    queue: { workerStatus, withdraw: () => client.withdraw(), failureSignal: client.failureSignal },
     close,
   };
 }

@@ -1,8 +1,9 @@
 /** What `exec` and `go-test` do alike before and after their campaigns. */
 import { plural } from '../../../platform/text/text.ts';
+import type { FinishedCampaign } from '../../campaign/folder/campaign-folder.ts';
 import { verdictOf } from '../../campaign/report/campaign-result.ts';
 import { saveCampaignShard } from '../../campaign/shards/save-shard.ts';
-import type { TestCampaign, TestCampaignSettings } from '../../campaign/tests/test-campaign.ts';
+import type { TestCampaignSettings } from '../../campaign/tests/test-campaign.ts';
 import { testFindings, uniqueBySignature } from '../../campaign/tests/test-findings.ts';
 import { ANY_TIMING } from '../../campaign/tests/timing-triage.ts';
 import { addKnownFindings } from '../../judge/findings/known.ts';
@@ -37,7 +38,7 @@ export function campaignSettingsOf(
 
 /** Writes the known findings, the reports and the record of a shard, and returns the exit code. */
 export function finishTestCampaign(
-  campaign: TestCampaign,
+  campaign: FinishedCampaign,
   { spec, name, sources = '' }: TestSubject,
   { knownSignatures, seeds, failFast = false }: TestCampaignSettings,
   options: SeedOptions,
@@ -69,7 +70,6 @@ export function finishTestCampaign(
     );
   }
   if (report.tests?.optionError !== undefined) printError(report.tests.optionError);
-  campaign.end();
   if (isEmptyShard) return EXIT.met;
   return verdictOf(report) === 'invalid' ? EXIT.violated : campaignExitCode(report);
 }

@@ -1,9 +1,8 @@
 /** Implements `faultline exec`. */
 import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
-import { examplesOf, groupByCause, withCauses } from '../../../campaign/tests/shared-causes.ts';
+import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
-import { signatureOf } from '../../../judge/findings/finding.ts';
 import { withSelection } from '../../../run/command/command-engine.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import type { Selection } from '../../../run/runners/suite/suite.ts';
@@ -23,20 +22,14 @@ import { applyChanges, type FileOptions } from './apply-changes.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
 import { failedSeedLines } from '../../../views/terminal/seed-lines.ts';
-import { causeListLines, runName } from '../../../views/terminal/campaign/exec-finding-lines.ts';
-import { examineFailures } from '../examine-failures.ts';
+import { causeListLines } from '../../../views/terminal/campaign/exec-finding-lines.ts';
 import {
   campaignLines,
   crashNotes,
-  decisiveSeeds,
   MAX_LISTED_SEEDS,
   perSeedLines,
   skipNotes,
-  type SeedResult,
 } from '../../../views/terminal/campaign/exec-lines.ts';
-
-/** Further findings only run a second time. */
-const MAX_EXPLAINED_RUNS = 20;
 
 export interface ExecOptions extends SeedOptions, FileOptions, Selection {
   readonly split?: boolean;
@@ -117,7 +110,7 @@ async function runAndReport(
   const seeds = new Set<number>();
   const rerunCommand = ({ seed, selection }: TestCase): string =>
     formatExecCommand(argv, seed, withSelection(options, selection));
-  const campaign = await runTestCampaign(subject, settings, {
+  return runTestCampaign(subject, settings, {
     signal,
     listener: progress,
     rerunCommand,
@@ -131,42 +124,28 @@ async function runAndReport(
         (status === 'invalid' || status === 'unknown') && tally.invalid + tally.unknown <= MAX_LISTED_SEEDS;
       if (isListed && !settings.isSingleSeed) progress.onNote(`${runName(run)}: ${elideMiddle(run.reason)}`);
     },
-  }).finally(progress.clear);
-  const { report } = campaign;
-  results.sort((a, b) => a.seed - b.seed);
-  output.lines(
-    settings.isSingleSeed ? perSeedLines(results, report) : campaignLines(results, report, seeds.size),
-  );
-  const examples = examplesOf(report, results);
-  const shown =
-    examples.length > 0
-      ? [...new Set(examples.map(({ runs }) => runs[0]!))]
-      : decisiveSeeds(results, report).slice(0, 1);
-  const failedSeeds = shown.map((run, index) => ({
-    folder: dirname(run.output!),
-    name: runName(run),
-    signatures: examples.filter(({ runs }) => runs[0] === run).map(({ finding }) => signatureOf(finding)),
-    steps: run.steps,
-    shrinks: index < MAX_EXPLAINED_RUNS && !settings.isSingleSeed && options.shrink === true,
-  }));
-  const examined = await examineFailures(failedSeeds, { out: options.out, searchMs: report.elapsed }, signal);
-  const examinedOf = (run: SeedResult) => examined.get(dirname(run.output!))!;
-  const linesOf = (run: SeedResult, explanation?: ExplainedSeed) =>
-    failedSeedLines(run, { ...examinedOf(run), ...explanation }, rerunCommand(run), {
-      ...options,
-      ...settings,
-    });
-  const causes =
-    examples.length > 0
-      ? groupByCause(examples, examinedOf)
-      : shown.map((run) => ({ name: undefined, findings: [], run, explanation: {} }));
-  output.lines(
-    settings.isSingleSeed ? shown.flatMap((run) => linesOf(run)) : causeListLines(causes, linesOf),
-  );
-  output.lines(report.tests!.holdNotes);
-  const explained = { ...campaign, report: withCauses(report, examples, causes, rerunCommand) };
-  campaign.saveReport(explained.report);
-  if (options.json === true)
-    stdout.json(execJson(argv, explained, { results, seeds: seeds.size, examined }, rerunCommand));
-  return finishTestCampaign(explained, subject, settings, options);
+    onReport({ report }) {
+      results.sort((a, b) => a.seed - b.seed);
+      output.lines(
+        settings.isSingleSeed ? perSeedLines(results, report) : campaignLines(results, report, seeds.size),
+      );
+    },
+    examine: (report) =>
+      examineCommand(report, results, { ...settings, signal, listener: progress, rerunCommand }),
+    publish(campaign) {
+      const { report, shown, examined, causes } = campaign;
+      const linesOf = (run: SeedResult, explanation?: ExplainedSeed) =>
+        failedSeedLines(run, { ...examined.get(dirname(run.output!))!, ...explanation }, rerunCommand(run), {
+          ...options,
+          ...settings,
+        });
+      output.lines(
+        settings.isSingleSeed ? shown.flatMap((run) => linesOf(run)) : causeListLines(causes, linesOf),
+      );
+      output.lines(report.tests!.holdNotes);
+      if (options.json === true)
+        stdout.json(execJson(argv, campaign, { results, seeds: seeds.size, examined }, rerunCommand));
+      return finishTestCampaign(campaign, subject, settings, options);
+    },
+  });
 }

@@ -68,8 +68,6 @@ export async function exploreFile(
       signal: interrupt.signal,
       listener: explorationListener(exploration, progress, write, options),
       onReport: (campaign) => printReport(campaign, exploration, options, write),
-      reproduce: async (...run) =>
-        (await import('../../../diagnose/replay/confirm-run.ts')).isRunReproduced(...run),
       shrink:
         shrinkRun &&
         ((folder, signature, signal) =>

@@ -2,7 +2,7 @@
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { groupKey } from '../../../campaign/report/failures.ts';
 import { formatDuration } from '../../../plan/fields/units.ts';
-import { findingText, testFindings } from '../../../campaign/tests/test-findings.ts';
+import { findingText } from '../../../campaign/tests/test-findings.ts';
 import { splitPattern, type SkippedTest } from '../../../run/go/engine.ts';
 import type { Recurrence } from '../../../run/go/kept-failures.ts';
 import { openGoTests, type GoSubject } from '../../../run/go/subject.ts';
@@ -14,7 +14,7 @@ import { plural } from '../../../../platform/text/text.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { listenForInterruption } from '../../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
-import { examineFailures } from '../examine-failures.ts';
+import { examineFirstSeeds } from '../../../campaign/tests/examine-failures.ts';
 import {
   formatRerunCommand,
   runSettingsOf,
@@ -94,7 +94,7 @@ async function runAll(
   const place = settings.queue === undefined ? `${settings.jobs} at a time` : 'on the workers of a queue';
   output.line(`running ${plural(tests.length, 'test')} ${extent}, ${place}`);
   const progress = createTestProgress(stderr, output.line, { unit: 'run', duration: settings.for });
-  const campaign = await runTestCampaign(subject, settings, {
+  return runTestCampaign(subject, settings, {
     signal,
     listener: progress,
     rerunCommand: repeat,
@@ -116,29 +116,23 @@ async function runAll(
         printedGroups.add(key);
       }
     },
-  }).finally(progress.clear);
-  const { report } = campaign;
-  const failedSeeds = testFindings(report).flatMap(({ isKnown, test, failures: [first] }) =>
-    isKnown
-      ? []
-      : { folder: first!.folder!, name: `${test}, seed ${first!.seed}`, shrinks: options.shrink === true },
-  );
-  const examined = await examineFailures(
-    failedSeeds,
-    { out: options.out, searchMs: campaign.report.elapsed },
-    signal,
-  );
-  const fields = {
-    engine: engine.name,
-    tests,
-    seeds: settings.seeds < Infinity ? settings.seeds : seeds.size,
-    skippedTests: skippedTests(),
-    leftOut: engine.excludedFiles,
-    earlierFailures,
-    campaign: campaign.folder,
-  };
-  const summary = summaryOf(report, fields, examined);
-  output.lines(summaryLines(summary, report, examined));
-  if (options.json === true) stdout.json(summary);
-  return finishTestCampaign(campaign, subject, settings, options);
+    onReport() {},
+    examine: (report) => examineFirstSeeds(report, { ...settings, signal, listener: progress }),
+    publish(campaign) {
+      const { report, examined } = campaign;
+      const fields = {
+        engine: engine.name,
+        tests,
+        seeds: settings.seeds < Infinity ? settings.seeds : seeds.size,
+        skippedTests: skippedTests(),
+        leftOut: engine.excludedFiles,
+        earlierFailures,
+        campaign: campaign.folder,
+      };
+      const summary = summaryOf(report, fields, examined);
+      output.lines(summaryLines(summary, report, examined));
+      if (options.json === true) stdout.json(summary);
+      return finishTestCampaign(campaign, subject, settings, options);
+    },
+  });
 }

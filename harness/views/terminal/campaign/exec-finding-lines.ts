@@ -3,19 +3,16 @@ import chalk from 'chalk';
 import { existsSync } from 'node:fs';
 import { elideMiddle, elidedSummary, plural } from '../../../../platform/text/text.ts';
 import type { FailureGroup } from '../../../campaign/report/failures.ts';
+import { runName } from '../../../campaign/tests/examine-command.ts';
 import type { SharedCause } from '../../../campaign/tests/shared-causes.ts';
 import { findingText, seedsOf } from '../../../campaign/tests/test-findings.ts';
 import { quotedSignature } from '../../../judge/findings/finding.ts';
 import { excerptOf } from '../../../run/command/excerpt.ts';
 import type { CommandDetails } from '../../../run/command/subject.ts';
-import { selectionText } from '../../../run/runners/suite/suite.ts';
 import { seedList } from './test-lines.ts';
 
 const MAX_LISTED = 10;
 const SHOWN_LINES = 15;
-
-export const runName = ({ seed, selection }: CommandDetails): string =>
-  `seed ${seed}${selectionText(selection)}`;
 
 /** `explain` returns what the reruns of a run have shown. */
 export function causeListLines<Run extends CommandDetails>(

@@ -4,7 +4,7 @@ import type { FinishedCampaign } from '../../../campaign/folder/campaign-folder.
 import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import { listedFindings } from '../../../campaign/tests/test-findings.ts';
 import { isReproduced, type ExaminedFailure } from '../../../diagnose/replay/confirm.ts';
-import type { SeedResult } from './exec-lines.ts';
+import type { SeedResult } from '../../../campaign/tests/examine-command.ts';
 
 interface ExecResults {
   /** In order of seeds. */

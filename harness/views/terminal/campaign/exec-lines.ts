@@ -1,32 +1,15 @@
 /** The result of `faultline exec`, as text. */
 import chalk from 'chalk';
-import type { CommandDetails } from '../../../run/command/subject.ts';
 import { formatWithCommas, formatMilliseconds, plural } from '../../../../platform/text/text.ts';
 import { comparisonLines } from '../comparison-lines.ts';
 import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { testFindings } from '../../../campaign/tests/test-findings.ts';
-import type { Triage } from '../../../campaign/triage.ts';
+import { decisiveSeeds, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import { findingLines } from './exec-finding-lines.ts';
 import { caveatLines, seedList } from './test-lines.ts';
 
-export interface SeedResult extends CommandDetails {
-  readonly result: Triage['status'];
-}
-
 export const MAX_LISTED_SEEDS = 30;
-
-/** Returns the seeds that keep the campaign from passing. `results` is in order of seeds, here and below. */
-export function decisiveSeeds(results: readonly SeedResult[], report: CampaignReport): readonly SeedResult[] {
-  const verdict = verdictOf(report);
-  return verdict === 'valid'
-    ? []
-    : results.filter(({ result, output }) =>
-        verdict === 'invalid'
-          ? result === 'invalid'
-          : result === 'unknown' || (result === 'skipped' && output !== undefined),
-      );
-}
 
 export function perSeedLines(results: readonly SeedResult[], report: CampaignReport): readonly string[] {
   return results.flatMap((run) => {

@@ -2,22 +2,18 @@
 import { statusLine, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import type { TestListener } from '../../../campaign/tests/test-campaign.ts';
+import { shrinkProgressText } from '../seed-lines.ts';
 import { rerunLines } from './earlier-lines.ts';
 import { roughDuration } from './test-lines.ts';
 
 const LOG_EVERY_MS = 10_000;
-
-export interface TestProgress extends TestListener {
-  /** Erases the status line. Call this before printing anything else. */
-  clear(): void;
-}
 
 /** `duration` is the campaign's time limit, in ms. */
 export function createTestProgress(
   terminal: StatusOutput,
   write: (line: string) => void,
   { unit, duration = Infinity }: { readonly unit: 'seed' | 'run'; readonly duration?: number | undefined },
-): TestProgress {
+): TestListener {
   const status = statusLine(terminal, { logEveryMs: LOG_EVERY_MS });
   const onNote = (line: string): void => {
     status.clear();
@@ -26,6 +22,7 @@ export function createTestProgress(
   return {
     clear: status.clear,
     onNote,
+    onExamining: (name, holds, runs) => status.show(() => shrinkProgressText(name, holds, runs)),
     onRerun: (findings) => rerunLines(findings).forEach(onNote),
     onProgress({ seeds, omitted = 0, invalid, unknown }, { total, replayed }, workerStatus) {
       // A single run may print its output as it appears, which a status line would garble.

@@ -1,10 +1,30 @@
 /** After the seeds of `exec` or `go-test`: runs their failures again, and shrinks their holds. */
 import { resolve } from 'node:path';
-import { statusLine } from '../../../platform/text/status-line.ts';
 import { examineFailure, type ExaminedFailure } from '../../diagnose/replay/confirm.ts';
 import { updateLatestLink } from '../../store/run-folder.ts';
-import { shrinkProgressText } from '../../views/terminal/seed-lines.ts';
-import { stderr } from '../output.ts';
+import type { CampaignReport } from '../report/report.ts';
+import { testFindings } from './test-findings.ts';
+
+export interface ExaminationListener {
+  /** `name` is that of the failed seed, `holds` the number of its holds that are left, and `runs` that of its reruns. */
+  onExamining(name: string, holds: number, runs: number): void;
+  /** Erases the progress that is shown. */
+  clear(): void;
+}
+
+export interface ExaminationOptions {
+  /** The results folder. */
+  readonly out: string;
+  readonly shrink?: boolean;
+  readonly signal: AbortSignal;
+  readonly listener: ExaminationListener;
+}
+
+export interface ExaminedTests {
+  readonly report: CampaignReport;
+  /** The runs that ran again, by their folders. */
+  readonly examined: ReadonlyMap<string, ExaminedFailure>;
+}
 
 export interface FailedSeed {
   readonly folder: string;
@@ -18,19 +38,31 @@ export interface FailedSeed {
 }
 
 /** No run starts after this many ms, or after that share of the search's time if it is more. */
-const [MIN_BUDGET_MS, SHARE_OF_SEARCH] = [240_000, 1 / 4];
+const MIN_BUDGET_MS = 240_000;
+const SHARE_OF_SEARCH = 1 / 4;
 /** An unfinished proof is worth nothing, so one failure may use this share of the remaining time. */
 const SHARE_OF_FAILURE = 3 / 4;
-const LOG_EVERY_MS = 10_000;
+
+/** Examines the first seed of each new finding. */
+export async function examineFirstSeeds(
+  report: CampaignReport,
+  options: ExaminationOptions,
+): Promise<ExaminedTests> {
+  const failedSeeds = testFindings(report).flatMap(({ isKnown, test, failures: [first] }) =>
+    isKnown
+      ? []
+      : { folder: first!.folder!, name: `${test}, seed ${first!.seed}`, shrinks: options.shrink === true },
+  );
+  return { report, examined: await examineFailures(failedSeeds, report.elapsed, options) };
+}
 
 /** Returns the results by folder. The first failure becomes the latest run in `out`. */
 export async function examineFailures(
   failures: readonly FailedSeed[],
-  { out, searchMs }: { readonly out: string; readonly searchMs: number },
-  signal: AbortSignal,
+  searchMs: number,
+  { out, signal, listener }: ExaminationOptions,
 ): Promise<ReadonlyMap<string, ExaminedFailure>> {
   const deadline = performance.now() + Math.max(MIN_BUDGET_MS, searchMs * SHARE_OF_SEARCH);
-  const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const examined = new Map<string, ExaminedFailure>();
   if (failures[0] !== undefined) updateLatestLink(resolve(out), resolve(failures[0].folder));
   for (const { folder, name, shrinks, signatures } of failures.toSorted(
@@ -39,11 +71,12 @@ export async function examineFailures(
     if (examined.has(folder)) continue;
     const budget =
       (deadline - performance.now()) * (examined.size + 1 < failures.length ? SHARE_OF_FAILURE : 1);
-    const onProgress = (holds: number, runs: number): void =>
-      status.show(() => shrinkProgressText(name, holds, runs));
+    const onProgress = (holds: number, runs: number): void => listener.onExamining(name, holds, runs);
     examined.set(
       folder,
-      await examineFailure(folder, { shrinks, signatures, budget, signal, onProgress }).finally(status.clear),
+      await examineFailure(folder, { shrinks, signatures, budget, signal, onProgress }).finally(
+        listener.clear,
+      ),
     );
   }
   return examined;

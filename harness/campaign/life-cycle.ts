@@ -1,0 +1,118 @@
+/**
+ * The life cycle of every campaign: open the folder and the executor, search, examine the failures, publish, and close.
+ *
+ * The report is saved and announced before the examination, which can take minutes, and saved again after it. The folder
+ * keeps its journal until the results are published, so a campaign that is killed at any earlier stage can be resumed.
+ */
+import { relative } from 'node:path';
+import type { Executor } from './executor.ts';
+import type { CampaignFolder, FinishedCampaign } from './folder/campaign-folder.ts';
+import { saveCorpus, type SavedCorpus } from './folder/corpus-file.ts';
+import type { Journal } from './folder/journal.ts';
+import type { CampaignReport } from './report/report.ts';
+
+/** Interval in ms for updating progress and checking `--for`, even if no case finishes. */
+const TICK_MS = 1000;
+
+export interface CampaignStorage {
+  readonly folder: CampaignFolder;
+  readonly journal: Journal;
+}
+
+export interface SearchContext<Runner extends Executor> {
+  readonly executor: Runner;
+  /** Aborts if the user interrupts the campaign or the executor fails. */
+  readonly signal: AbortSignal;
+  /** Includes the time before `--resume`, because the cases from that time are counted too. */
+  elapsedMs(): number;
+  /** Shows progress and enforces the time limit on a queue until `cases` settles. Rejects if the executor has failed. */
+  watch<Results>(cases: Promise<Results>, watcher: Watcher): Promise<Results>;
+}
+
+interface Watcher {
+  showProgress(): void;
+  /** Returns whether the current cases must run even if the time is up. */
+  hasRequiredCases(): boolean;
+}
+
+export interface SearchResult {
+  readonly report: CampaignReport;
+  readonly corpus: SavedCorpus;
+}
+
+/** What the examination of failures has found. Its report replaces that of the search. */
+export interface Examination {
+  readonly report: CampaignReport;
+}
+
+export interface CampaignStages<Runner extends Executor, Examined extends Examination, Published> {
+  /** Undefined for the run of a single seed, which stores no campaign. */
+  readonly storage: CampaignStorage | undefined;
+  readonly signal: AbortSignal;
+  /** The time limit of the search, in ms. */
+  readonly duration: number | undefined;
+  /** Unless set, the workers of a queue are released before the examination. */
+  readonly examinesOnExecutor?: boolean;
+  openExecutor(): Runner | Promise<Runner>;
+  search(context: SearchContext<Runner>): Promise<SearchResult>;
+  onReport(campaign: FinishedCampaign): void;
+  examine(report: CampaignReport, executor: Runner): Promise<Examined>;
+  publish(campaign: FinishedCampaign & Examined): Published;
+}
+
+/** An error after which `--resume` continues the campaign has the property `isResumable`. */
+export async function runLifeCycle<Runner extends Executor, Examined extends Examination, Published>(
+  stages: CampaignStages<Runner, Examined, Published>,
+): Promise<Published> {
+  const { storage, signal } = stages;
+  const startedAt = new Date();
+  let executor: Runner | undefined;
+  let closing: Promise<void> | undefined;
+  const closeExecutor = (isOver: boolean) => (closing ??= executor?.close(isOver));
+  let state: Parameters<CampaignFolder['end']>[1] = 'failed';
+  try {
+    executor = await stages.openExecutor();
+    const { report, corpus } = await stages.search(searchContextOf(executor, stages));
+    if (stages.examinesOnExecutor !== true) await closeExecutor(!report.interrupted);
+    const path = storage?.folder.ensureCreated();
+    if (path !== undefined && !report.interrupted) saveCorpus(path, corpus);
+    storage?.folder.saveReport(report);
+    const campaign = { report, startedAt, folder: path && relative(process.cwd(), path) };
+    stages.onReport(campaign);
+    const examined = await stages.examine(report, executor);
+    if (examined.report !== report) storage?.folder.saveReport(examined.report);
+    const published = stages.publish({ ...campaign, ...examined });
+    state = report.interrupted ? 'interrupted' : 'finished';
+    return published;
+  } catch (error) {
+    if (signal.aborted) state = 'interrupted';
+    if (executor !== undefined && error instanceof Error) Object.assign(error, { isResumable: true });
+    throw error;
+  } finally {
+    await closeExecutor(state === 'finished');
+    storage?.folder.end(storage.journal, state, executor?.queue !== undefined);
+  }
+}
+
+function searchContextOf<Runner extends Executor>(
+  executor: Runner,
+  { storage, signal, duration = Infinity }: CampaignStages<Runner, Examination, unknown>,
+): SearchContext<Runner> {
+  const { queue } = executor;
+  const begin = performance.now();
+  return {
+    executor,
+    signal: queue === undefined ? signal : AbortSignal.any([signal, queue.failureSignal]),
+    elapsedMs: () => (storage?.journal.elapsedMs ?? 0) + performance.now() - begin,
+    async watch(cases, watcher) {
+      const deadline = performance.now() + duration;
+      const ticks = setInterval(() => {
+        watcher.showProgress();
+        if (performance.now() >= deadline && !watcher.hasRequiredCases()) queue?.withdraw();
+      }, TICK_MS);
+      const results = await cases.finally(() => clearInterval(ticks));
+      queue?.failureSignal.throwIfAborted();
+      return results;
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/** Examines the failures of `exec`: one run of each new finding, or else the first run that keeps the campaign from passing. */
+import { dirname } from 'node:path';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import type { TestCase } from '../../run/command/engine.ts';
+import type { CommandDetails } from '../../run/command/subject.ts';
+import { selectionText } from '../../run/runners/suite/suite.ts';
+import { verdictOf } from '../report/campaign-result.ts';
+import type { CampaignReport } from '../report/report.ts';
+import type { Triage } from '../triage.ts';
+import { examineFailures, type ExaminationOptions, type ExaminedTests } from './examine-failures.ts';
+import { examplesOf, groupByCause, withCauses, type SharedCause } from './shared-causes.ts';
+
+/** Further findings only run a second time. */
+const MAX_EXPLAINED_RUNS = 20;
+
+export interface SeedResult extends CommandDetails {
+  readonly result: Triage['status'];
+}
+
+export interface ExaminedCommand extends ExaminedTests {
+  /** The runs that were examined. */
+  readonly shown: readonly SeedResult[];
+  readonly causes: readonly SharedCause<SeedResult>[];
+}
+
+interface CommandExaminationOptions extends ExaminationOptions {
+  readonly isSingleSeed?: boolean;
+  rerunCommand(testCase: TestCase): string;
+}
+
+export const runName = ({ seed, selection }: CommandDetails): string =>
+  `seed ${seed}${selectionText(selection)}`;
+
+/** Returns the seeds that keep the campaign from passing. `results` is in order of seeds, here and below. */
+export function decisiveSeeds(results: readonly SeedResult[], report: CampaignReport): readonly SeedResult[] {
+  const verdict = verdictOf(report);
+  return verdict === 'valid'
+    ? []
+    : results.filter(({ result, output }) =>
+        verdict === 'invalid'
+          ? result === 'invalid'
+          : result === 'unknown' || (result === 'skipped' && output !== undefined),
+      );
+}
+
+export async function examineCommand(
+  report: CampaignReport,
+  results: readonly SeedResult[],
+  options: CommandExaminationOptions,
+): Promise<ExaminedCommand> {
+  const examples = examplesOf(report, results);
+  const shown =
+    examples.length > 0
+      ? [...new Set(examples.map(({ runs }) => runs[0]!))]
+      : decisiveSeeds(results, report).slice(0, 1);
+  const failedSeeds = shown.map((run, index) => ({
+    folder: dirname(run.output!),
+    name: runName(run),
+    signatures: examples.filter(({ runs }) => runs[0] === run).map(({ finding }) => signatureOf(finding)),
+    steps: run.steps,
+    shrinks: index < MAX_EXPLAINED_RUNS && !options.isSingleSeed && options.shrink === true,
+  }));
+  const examined = await examineFailures(failedSeeds, report.elapsed, options);
+  const causes =
+    examples.length > 0
+      ? groupByCause(examples, (run) => examined.get(dirname(run.output!))!)
+      : shown.map((run) => ({ name: undefined, findings: [], run, explanation: {} }));
+  return { report: withCauses(report, examples, causes, options.rerunCommand), shown, examined, causes };
+}
