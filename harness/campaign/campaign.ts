@@ -55,6 +55,8 @@ export interface CampaignOptions<Case, Result extends Judged> {
   readonly jobs: number;
   /** Wall time in ms after which no new case starts. */
   readonly duration: number;
+  /** Returns how much of `duration` is kept for `closingCases`. They get at most half. */
+  readonly closingMs?: () => number;
   readonly signal: AbortSignal;
   readonly knownSignatures: KnownSignatures;
   readonly journal?: Journal | undefined;
@@ -97,6 +99,10 @@ export async function runCampaign<Case, Result extends Judged>(
     unknownSeeds: new Failures(BRIEF_GROUPS),
   };
   const deadline = now() + options.duration;
+  const isTimeUp = (): boolean => {
+    const left = deadline - now();
+    return left <= 0 || (left < options.duration / 2 && left <= (options.closingMs?.() ?? 0));
+  };
   const untimed = Math.max(required, journal?.caseCount ?? 0);
   /** The cases that have been taken, and from which the strategy has not learned. */
   const unlearned: (readonly [Case, Outcome<Result>])[] = [];
@@ -134,7 +140,7 @@ export async function runCampaign<Case, Result extends Judged>(
     awaitsResults: () => strategy.awaitsOutcomes?.() === true,
     required,
     caseAt(index) {
-      if (index >= untimed && now() >= deadline) return undefined;
+      if (index >= untimed && isTimeUp()) return undefined;
       if (learning !== undefined && index >= learning.lag) learnNext();
       return strategy.caseAt(index);
     },

@@ -55,6 +55,8 @@ export function inconclusiveReason(
   report: VerdictFields & { readonly interrupted?: boolean },
 ): string | undefined {
   const tested = testedSeeds(report);
+  if (report.tests?.overdue !== undefined && (report.maxUnknown !== 1 || tested.seeds === 0))
+    return report.tests.overdue;
   if (report.tests !== undefined && tested.seeds === 0 && report.interrupted !== true)
     return 'no test ran, so nothing was tested';
   return (

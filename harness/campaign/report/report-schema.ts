@@ -131,6 +131,7 @@ export const campaignReportSchema = z.object({
       searched: z.array(searchedTestSchema).readonly().optional(),
       notes: z.array(z.string()).readonly(),
       holdNotes: z.array(z.string()).readonly(),
+      overdue: z.string().optional(),
       optionError: z.string().optional(),
     })
     .optional(),

@@ -56,6 +56,8 @@ export interface TestsReport {
   readonly holdNotes: readonly string[];
   /** Set if an option had no effect in any seed. */
   readonly optionError?: string | undefined;
+  /** Describes a run that `--for` has ended, and without which there is no verdict. */
+  readonly overdue?: string | undefined;
 }
 
 export interface CampaignReport {

@@ -16,6 +16,8 @@ export interface ExaminationOptions {
   /** The results folder. */
   readonly out: string;
   readonly shrink?: boolean;
+  /** The time limit of the search, in ms. */
+  readonly for?: number;
   readonly signal: AbortSignal;
   readonly listener: ExaminationListener;
 }
@@ -39,6 +41,8 @@ export interface FailedSeed {
 
 /** No run starts after this many ms, or after that share of the search's time if it is more. */
 const MIN_BUDGET_MS = 240_000;
+/** With `--for`, the least is this, or what the search has left. */
+const MIN_TIMED_BUDGET_MS = 30_000;
 const SHARE_OF_SEARCH = 1 / 4;
 /** An unfinished proof is worth nothing, so one failure may use this share of the remaining time. */
 const SHARE_OF_FAILURE = 3 / 4;
@@ -60,9 +64,10 @@ export async function examineFirstSeeds(
 export async function examineFailures(
   failures: readonly FailedSeed[],
   searchMs: number,
-  { out, signal, listener }: ExaminationOptions,
+  { out, signal, listener, for: duration = Infinity }: ExaminationOptions,
 ): Promise<ReadonlyMap<string, ExaminedFailure>> {
-  const deadline = performance.now() + Math.max(MIN_BUDGET_MS, searchMs * SHARE_OF_SEARCH);
+  const least = Math.min(MIN_BUDGET_MS, Math.max(MIN_TIMED_BUDGET_MS, duration - searchMs));
+  const deadline = performance.now() + Math.max(least, searchMs * SHARE_OF_SEARCH);
   const examined = new Map<string, ExaminedFailure>();
   if (failures[0] !== undefined) updateLatestLink(resolve(out), resolve(failures[0].folder));
   for (const { folder, name, shrinks, signatures } of failures.toSorted(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Cause } from '../../store/cause.ts';
-import { groupByCause } from './shared-causes.ts';
+import { groupByCause, groupByKind } from './shared-causes.ts';
 
 const frame = (name: string) => ({ function: name, file: 'shop.c', line: name.length, address: 'shop+0x1' });
 
@@ -46,6 +46,33 @@ test.each([
   expect(groupByCause(examples, ({ cause }) => ({ cause })).map(({ findings }) => findings.length)).toEqual(
     sizes,
   );
+});
+
+test('all timeouts are one kind, and so are equal messages without a cause, but races are not', () => {
+  const race = raceIn('A', 'take');
+  const timer = { actor: 'thread 1', duration: 1, lengthened: 9, stack: [] };
+  const timing: Cause = { ...race, kind: 'timing', timer, late: timer };
+  const causes = Object.entries({
+    'A: late': timing,
+    'B: slow': timing,
+    'C: late': race,
+    'D: late': race,
+    'E: late': undefined,
+    'F: late': undefined,
+    G: undefined,
+    H: undefined,
+  }).map(([kind, cause]) => {
+    const findings = [{ checker: 'test', kind, summary: '', count: 1, failures: [] }];
+    return { name: kind[0], findings, run: { findings }, explanation: { cause } };
+  });
+  expect(groupByKind(causes).map((alike) => alike.map(({ name }) => name).join(''))).toEqual([
+    'AB',
+    'C',
+    'D',
+    'EF',
+    'G',
+    'H',
+  ]);
 });
 
 test('the cause of one failure of a run is shown only with those that its proof has removed', () => {

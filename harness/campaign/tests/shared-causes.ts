@@ -6,6 +6,7 @@ import type { ExplainedSeed } from '../../diagnose/cause/explain-seed.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { TestCase } from '../../run/command/engine.ts';
 import type { CommandDetails } from '../../run/command/subject.ts';
+import { testOf } from '../../run/runners/findings/failure-findings.ts';
 import { explains, type Cause, type CauseFrame, type RaceStep } from '../../store/cause.ts';
 import type { FailureGroup } from '../report/failures.ts';
 import type { CampaignReport } from '../report/report.ts';
@@ -69,6 +70,31 @@ export function groupByCause<Details extends Run>(
     groups.set(key, { ...group, findings: [...group.findings, finding] });
   }
   return [...groups.values()].sort((a, b) => Number(!a.explanation.cause) - Number(!b.explanation.cause));
+}
+
+/**
+ * Groups what a reader needs to see explained only once: all failures of timing, and the failures without a cause whose
+ * tests print the same message. Each race stays alone.
+ */
+export function groupByKind<Details extends Run>(
+  causes: readonly SharedCause<Details>[],
+): readonly (readonly SharedCause<Details>[])[] {
+  const groups = new Map<string | object, readonly SharedCause<Details>[]>();
+  for (const shared of causes) {
+    const key = kindOf(shared) ?? shared;
+    groups.set(key, [...(groups.get(key) ?? []), shared]);
+  }
+  return [...groups.values()];
+}
+
+function kindOf({ findings, explanation: { cause, shrunk } }: SharedCause<Run>): string | undefined {
+  if (cause !== undefined) return cause.kind === 'timing' ? 'timing' : undefined;
+  // The holds that remain are all that explains such a failure.
+  if (shrunk?.isMinimal === true && shrunk.held.length > 0) return undefined;
+  const [message, ...others] = new Set(
+    findings.map((finding) => finding.kind.slice(testOf(finding)?.length ?? Infinity)),
+  );
+  return others.length === 0 && message !== '' ? message : undefined;
 }
 
 /** Gives each finding its cause, and makes the run that was examined its first. */

@@ -6,7 +6,7 @@ import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
 import { runCampaign } from '../campaign.ts';
 import { mergedSearches, whySuiteInconclusive } from '../report/searched-tests.ts';
 import { WHOLE_CAMPAIGN } from '../shards/shard.ts';
-import { SuiteStrategy } from './suite-strategy.ts';
+import { SuiteStrategy, type SuiteProgress } from './suite-strategy.ts';
 
 /** A test behaves as its name says. */
 const COSTS: Readonly<Record<string, number>> = {
@@ -46,11 +46,19 @@ function outcomeOf(
 
 async function search(
   names: readonly string[],
-  { seeds = 100, duration = Infinity, jobs = 1, shard = WHOLE_CAMPAIGN, reruns = [] as TestCase[] } = {},
+  {
+    seeds = 100,
+    duration = Infinity,
+    jobs = 1,
+    shard = WHOLE_CAMPAIGN,
+    reruns = [] as TestCase[],
+    startsSlowly = undefined as true | undefined,
+  } = {},
 ) {
-  const suite = { tests: names.map(listed), listingMs: 0, canSkip: true };
+  const suite = { tests: names.map(listed), listingMs: 0, canSkip: true, startsSlowly };
   const strategy = new SuiteStrategy('suite', suite, { firstSeed: 1, seeds, shard }, reruns, () => undefined);
   const cases: TestCase[] = [];
+  const progress: SuiteProgress[] = [];
   const run = async (testCase: TestCase): Promise<JudgedTest> => {
     if (testCase.seed % 3 === 1) await setImmediate();
     return outcomeOf(names, testCase);
@@ -64,13 +72,14 @@ async function search(
     onCase({ testCase, outcome }) {
       cases.push(testCase);
       strategy.add(testCase, outcome as JudgedTest);
+      if (progress.length < 3) progress.push(strategy.progress);
     },
   });
   const rows = strategy.searched;
   const counts = Object.fromEntries(
     rows.map(({ only, skip, seeds }) => [only ?? (skip ? 'rest' : 'whole'), seeds]),
   );
-  return { cases, rows, counts, problem: whySuiteInconclusive(rows) };
+  return { cases, progress, rows, counts, problem: whySuiteInconclusive(rows) };
 }
 
 test('a test with threads gets every seed, a quiet one two, and the whole suite every fourth', async () => {
@@ -85,6 +94,48 @@ test('a file is divided into its tests only if it is not quiet', async () => {
     'quiet2+quiet3': 2,
     whole: 25,
   });
+});
+
+const busyTests = (count: number, prefix = 'busy'): string[] =>
+  Array.from({ length: count }, (_, nth) => `${prefix}${nth}`);
+const FILES = ['a', 'b', 'c', 'd'].map((file) => busyTests(25, file).join('+'));
+
+test.each([
+  ['compiled', busyTests(100), undefined],
+  ['interpreted', FILES, true],
+] as const)(
+  'three seeds of a hundred %s tests are three runs of the whole command',
+  async (_, names, startsSlowly) => {
+    const { cases, progress, problem } = await search(names, { seeds: 3, startsSlowly });
+    expect(cases.map(({ seed, selection }) => selection ?? seed)).toEqual([1, 2, 3]);
+    expect([progress.slice(1), problem]).toEqual([
+      [
+        { seeds: 2, share: 2 / 3 },
+        { seeds: 3, share: 1 },
+      ],
+      undefined,
+    ]);
+  },
+);
+
+test.each([
+  [20, 4],
+  [100, 100],
+])('%i seeds divide the four files of an interpreter into %i parts', async (seeds, parts) => {
+  const { cases, rows } = await search(FILES, { seeds, startsSlowly: true });
+  expect(rows.filter((row) => row.only !== undefined && row.seeds >= 4)).toHaveLength(parts);
+  expect(cases.length).toBeLessThan(10 * seeds);
+});
+
+test('a stress test among many gets a bounded share of three seeds, and the others get all', async () => {
+  const { counts, rows, problem } = await search(['stress', ...busyTests(100)], { seeds: 3 });
+  expect([counts['busy7'], problem]).toEqual([3, expect.stringMatching(/did not end/)]);
+  expect(rows.reduce((sum, { cpuMs }) => sum + cpuMs, 0)).toBeLessThan(240_000);
+});
+
+test('a slow suite with too many tests to divide gets each seed', async () => {
+  const { counts, problem } = await search(busyTests(2000), { seeds: 3, startsSlowly: true });
+  expect([counts['whole'], counts['busy0'], problem]).toEqual([3, 0, undefined]);
 });
 
 test('a suite with a test of five minutes has a verdict from one whole run, after the seeds of the others', async () => {

@@ -19,8 +19,9 @@ import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
 import type { ExaminationListener } from './examine-failures.ts';
 import { queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
-import { SuiteStrategy } from './suite-strategy.ts';
+import { SuiteStrategy, type SuiteProgress } from './suite-strategy.ts';
 import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
+import { TimeLimit } from './time-limit.ts';
 import { withTimingTriage } from './timing-triage.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 
@@ -58,14 +59,19 @@ export type CountedTest<Details> = CountedCase<TestCase, JudgedTest<Details>> & 
   readonly outcome: JudgedTest<Details>;
 };
 
+export interface TestProgress {
+  readonly tally: Tally;
+  /** The number of runs that were asked for, or of seeds for a suite. */
+  readonly total: number;
+  /** The number of runs that a journal provides. */
+  readonly replayed: number;
+  readonly suite: { readonly progress: SuiteProgress } | undefined;
+  readonly workerStatus: string | undefined;
+}
+
 export interface TestListener extends ExaminationListener {
   onNote(line: string): void;
-  /** `total` is the number of runs that were asked for, and `replayed` the number that a journal has provided. */
-  onProgress(
-    tally: Tally,
-    limits: { readonly total: number; readonly replayed: number },
-    workerStatus?: string,
-  ): void;
+  onProgress(progress: TestProgress): void;
   /** Called when the earlier findings have been rerun. */
   onRerun(findings: readonly EarlierFinding[]): void;
 }
@@ -144,21 +150,27 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   let keptRuns = 0;
   let isClosing = false;
   // A seed of a suite has many runs, whose number is not known in advance.
-  const finishedSeeds = (): number =>
-    suite ? seedsOfShard({ seeds: nextSeed - 1 - firstSeed, shard }) : tally.seeds;
-  const limits = { total: suite ? seedsOfShard(range) : total, replayed: 0 };
-  const showProgress = (): void => {
-    if (tally.seeds <= (journal?.size ?? 0)) limits.replayed = finishedSeeds();
-    hooks.listener.onProgress({ ...tally, seeds: finishedSeeds() }, limits, executor.queue?.workerStatus());
-  };
+  const limits = { total: suite ? seedsOfShard(range) : total, replayed: journal?.size ?? 0 };
+  const showProgress = (): void =>
+    hooks.listener.onProgress({ ...limits, tally, suite, workerStatus: executor.queue?.workerStatus() });
+  // The workers of a queue finish the batches that they hold.
+  const timeLimit = new TimeLimit(executor.queue === undefined ? duration : Infinity);
+  const limited = timeLimit.applyTo(
+    executor,
+    ({ seed }) => tally.seeds < required && carryOver.reruns.some((rerun) => rerun.seed === seed),
+  );
+  // Slow tests must not delay the report of a failure, but a file of known findings needs theirs too.
+  const wantsClosing = (): boolean =>
+    tally.invalid === 0 || (settings.updateKnown === true && settings.failFast !== true);
   showProgress();
   const running = runCampaign<TestCase, JudgedTest<Details>>({
-    subject: withTimingTriage(executor, settings.knownSignatures),
+    subject: withTimingTriage(limited, settings.knownSignatures),
     strategy,
     signal: context.signal,
     knownSignatures: settings.knownSignatures,
     jobs: executor.jobs,
     duration,
+    closingMs: () => (suite !== undefined && wantsClosing() ? suite.closingMs : 0),
     journal,
     groupLimits: { groups: MAX_KEPT_RUNS },
     describe: ({ testCase: { test, seed, selection }, outcome }) => ({
@@ -169,8 +181,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     }),
     endsAt: ({ status }) => settings.failFast === true && status === 'invalid',
     closingCases() {
-      // Slow tests must not delay the report of a failure, but a file of known findings needs theirs too.
-      isClosing = tally.invalid === 0 || (settings.updateKnown === true && settings.failFast !== true);
+      isClosing = wantsClosing();
       return isClosing ? suite?.closingCases() : undefined;
     },
     omits: ({ test }) => hungTests.has(test),
@@ -213,6 +224,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       ...(suite && { searched: suite.searched }),
       notes: hooks.notes(),
       holdNotes: holdNotes?.lines ?? [],
+      overdue: timeLimit.overdue,
       optionError: tally.seeds === 0 ? undefined : holdNotes?.ineffectiveOptionError,
     },
     earlier: earlier && { findings: carryOver.earlierFindings, parents: { rerun: 0, kept: 0 } },

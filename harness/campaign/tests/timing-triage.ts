@@ -4,9 +4,10 @@ import { openSeed } from '../../diagnose/recording/open-seed.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { readStoredSeed } from '../../run/stored-seed.ts';
-import type { LocatedFinding } from '../../run/subject.ts';
+import type { TestCase } from '../../run/command/engine.ts';
+import type { JudgedTest } from '../../run/command/test-subject.ts';
+import type { LocatedFinding, Subject } from '../../run/subject.ts';
 import { formatFrame } from '../../../tracer/index.ts';
-import type { TestExecutor } from './test-executor.ts';
 
 /** Among the known signatures, this matches every finding that is proven to be one of timing. */
 export const ANY_TIMING = 'timing: any';
@@ -14,16 +15,15 @@ export const ANY_TIMING = 'timing: any';
 const BUDGET_MS = 120_000;
 
 export function withTimingTriage<Details>(
-  executor: TestExecutor<Details>,
+  subject: Subject<TestCase, JudgedTest<Details>>,
   known: KnownSignatures,
-): TestExecutor<Details> {
-  if (!known.has(ANY_TIMING)) return executor;
+): Subject<TestCase, JudgedTest<Details>> {
+  if (!known.has(ANY_TIMING)) return subject;
   /** These already fail the gate, so their other runs need no experiments. */
   const unexcused = new Set<string>();
   return {
-    ...executor,
     async run(testCase, signal) {
-      const outcome = await executor.run(testCase, signal);
+      const outcome = await subject.run(testCase, signal);
       if (outcome.kind !== 'judged' || outcome.verdict !== 'invalid' || outcome.folder === undefined)
         return outcome;
       const findings: LocatedFinding[] = [];

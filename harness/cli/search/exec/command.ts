@@ -14,7 +14,7 @@ export function execCommand(): Command {
   return addSeedOptions(command, EXEC_DEFAULTS, {
     seed: "first seed, 1 by default; without --seeds or --for, run only this seed and print the command's output",
     seeds: 'number of seeds to try',
-    jobs: 'number of seeds to run at a time',
+    jobs: 'number of seeds to run at a time; with --share-files, 1 unless given',
     timeout: 'virtual time limit per seed',
     limit: 'CPU time for which a thread may run without a system call',
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
@@ -40,7 +40,10 @@ export function execCommand(): Command {
       new Option(
         '--share-files',
         "let the seeds change the real files outside /tmp, and see each other's changes",
-      ).conflicts('discardChanges'),
+      )
+        .conflicts('discardChanges')
+        // Seeds that ran at the same time would overwrite each other's files.
+        .implies({ jobs: 1 }),
     )
     .addHelpText(
       'after',
@@ -57,7 +60,7 @@ Most seeds also hold threads between system calls, in executables and libraries 
 and make file calls and TCP data late. A failure is explained by both sides of its race, or else by the holds that
 it needs. "go test" and "cargo test" build once, and each seed runs only the tests.
 
-With several seeds, the tests of Go, cargo, GoogleTest, CTest, JUnit, pytest and "node --test" run one by one, and
+With enough seeds, the tests of Go, cargo, GoogleTest, CTest, JUnit, pytest and "node --test" run one by one, and
 together in every fourth seed. Slow tests, and those without threads or waits, get fewer seeds.
 
 Examples:
@@ -65,7 +68,7 @@ Examples:
   faultline exec --seed 17 -- ./server.test -test.run Election    # repeat one seed
   faultline exec --seeds 100 -- go test ./...
   faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
-  faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
+  faultline exec --seeds 50 -- python3 -m unittest
   faultline exec --for 10m --shard 3/8 -- ./server.test           # then: faultline merge
   faultline exec --for 1h --from results -- ./server.test         # continue last night's seeds
   faultline exec --seeds 50 --discard-changes -- make test          # change no file

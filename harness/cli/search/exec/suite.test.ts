@@ -95,7 +95,7 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
       cwd,
       'exec',
       '--seeds',
-      '2',
+      '8',
       '--no-holds',
       '--json',
       '--',

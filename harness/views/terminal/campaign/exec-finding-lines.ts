@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { elideMiddle, elidedSummary, plural } from '../../../../platform/text/text.ts';
 import type { FailureGroup } from '../../../campaign/report/failures.ts';
 import { runName } from '../../../campaign/tests/examine-command.ts';
-import type { SharedCause } from '../../../campaign/tests/shared-causes.ts';
+import { groupByKind, type SharedCause } from '../../../campaign/tests/shared-causes.ts';
 import { findingText, seedsOf } from '../../../campaign/tests/test-findings.ts';
 import { quotedSignature } from '../../../judge/findings/finding.ts';
 import { excerptOf } from '../../../run/command/excerpt.ts';
@@ -19,23 +19,48 @@ export function causeListLines<Run extends CommandDetails>(
   causes: readonly SharedCause<Run>[],
   explain: (run: Run, explanation: SharedCause['explanation']) => readonly string[],
 ): readonly string[] {
-  const lines = causes
-    .slice(0, MAX_LISTED)
-    .flatMap(({ name, findings, run, explanation }) => [
+  const kinds = groupByKind(causes);
+  const lines = kinds.slice(0, MAX_LISTED).flatMap((alike) => {
+    const { findings, run, explanation } = alike[0]!;
+    return [
       '',
-      ...(name === undefined || findings.length === 1
-        ? findingLines(findings, true)
-        : [
-            `${chalk.red('✗')} ${findings.length} failures have one cause, ${name}:`,
-            ...findingLines(findings, true, '  -'),
-          ]),
+      ...(alike.length === 1 ? causeHeadLines(alike[0]!) : kindHeadLines(alike)),
       `${runName(run)}: ${run.reason}`,
       ...(existsSync(run.output!) ? excerptOf(run.output!, findings[0], SHOWN_LINES) : []).map(
         (line) => `  ${chalk.dim('│')} ${elideMiddle(line.replaceAll('\t', '    '))}`,
       ),
       ...explain(run, explanation),
-    ]);
-  return [...lines, ...omissionLines(causes.length)];
+    ];
+  });
+  return [...lines, ...omissionLines(kinds.length)];
+}
+
+function causeHeadLines({ name, findings }: SharedCause): readonly string[] {
+  return name === undefined || findings.length === 1
+    ? findingLines(findings, true)
+    : [
+        `${chalk.red('✗')} ${findings.length} failures have one cause, ${name}:`,
+        ...findingLines(findings, true, '  -'),
+      ];
+}
+
+function kindHeadLines(alike: readonly SharedCause[]): readonly string[] {
+  const entries = alike.flatMap(({ name, findings }) =>
+    findings.map((finding) => [
+      ...findingLines([finding], true, '  -'),
+      ...(name === undefined ? [] : [`    cause: ${name}`]),
+    ]),
+  );
+  const kind =
+    alike[0]!.explanation.cause === undefined
+      ? 'have the same message, and no known cause'
+      : 'come from timeouts or sleeps that are too short';
+  return [
+    `${chalk.red('✗')} ${entries.length} failures ${kind}:`,
+    ...entries.slice(0, MAX_LISTED).flat(),
+    ...omissionLines(entries.length),
+    'The first of them:',
+  ];
 }
 
 export function findingLines(

@@ -12,7 +12,7 @@ export const SEARCH_DESCRIPTIONS: Readonly<Record<SearchedTest['search'], string
   unfinished: 'too slow to finish',
   'needs others': 'always failing alone, so judged only with the others',
   skipped: 'skipped by the runner',
-  'not run': 'not yet run alone',
+  'not run': 'not run alone',
 };
 
 const countTests = (rows: readonly SearchedTest[]): number =>
@@ -23,6 +23,11 @@ export function searchedLines(rows: readonly SearchedTest[] | undefined): readon
   if (rows === undefined) return [];
   const together = rows.filter(({ only }) => only === undefined);
   const partial = countSeeds(together.filter(({ skip }) => skip !== undefined));
+  const stopped = together.find(({ skip, search }) => skip === undefined && search === 'unfinished');
+  if (stopped === undefined && rows.every(({ only, search }) => only === undefined || search === 'not run'))
+    return [
+      `Searched ${plural(countTests(rows), 'test')} together, in ${plural(countSeeds(rows), 'run')}. A longer search also runs them apart.`,
+    ];
   return [
     `Searched ${plural(countTests(rows), 'test')} in ${plural(countSeeds(rows), 'run')}:`,
     ...Object.entries(SEARCH_DESCRIPTIONS).flatMap(([search, description]) => {
@@ -32,6 +37,11 @@ export function searchedLines(rows: readonly SearchedTest[] | undefined): readon
         : printableLine(`  ${formatWithCommas(countTests(alike))} ${description}${detailsOf(alike)}`);
     }),
     `  together: ${plural(countSeeds(together), 'seed')}${partial === 0 ? '' : `, ${formatWithCommas(partial)} of them without the slow tests`}`,
+    ...(stopped === undefined
+      ? []
+      : [
+          `  the whole suite was stopped in seed ${stopped.unfinishedSeed}; its runs took ${formatMilliseconds(stopped.cpuMs)} of CPU time`,
+        ]),
   ];
 }
 
@@ -44,7 +54,7 @@ function detailsOf(rows: readonly SearchedTest[]): string {
     return `: ${fewest === most ? '' : `${formatWithCommas(fewest)} to `}${plural(most, 'seed')}${countTests(rows) > 1 ? ' each' : ''}`;
   const names = sorted.slice(0, MAX_NAMES).map(({ only, seeds, cpuMs, unfinishedSeed }) => {
     if (search === 'needs others') return only;
-    if (seeds === 0) return `${only} (not run to its end alone)`;
+    if (seeds === 0) return `${only} (no seed to its end alone, in ${formatMilliseconds(cpuMs)} of CPU time)`;
     return `${only} (${search === 'slow' ? plural(seeds, 'seed') : `seed ${unfinishedSeed}`}, ${formatMilliseconds(cpuMs)} of CPU time)`;
   });
   return `: ${names.join(', ')}${rows.length > MAX_NAMES ? ', …' : ''}`;

@@ -5,6 +5,7 @@ import type { TestListener } from '../../../campaign/tests/test-campaign.ts';
 import { shrinkProgressText } from '../seed-lines.ts';
 import { rerunLines } from './earlier-lines.ts';
 import { roughDuration } from './test-lines.ts';
+import { TimeLeft } from './time-left.ts';
 
 const LOG_EVERY_MS = 10_000;
 
@@ -15,6 +16,9 @@ export function createTestProgress(
   { unit, duration = Infinity }: { readonly unit: 'seed' | 'run'; readonly duration?: number | undefined },
 ): TestListener {
   const status = statusLine(terminal, { logEveryMs: LOG_EVERY_MS });
+  const start = performance.now();
+  const timeLeft = new TimeLeft();
+  let lastRun = { count: 0, at: 0 };
   const onNote = (line: string): void => {
     status.clear();
     write(line);
@@ -24,15 +28,26 @@ export function createTestProgress(
     onNote,
     onExamining: (name, holds, runs) => status.show(() => shrinkProgressText(name, holds, runs)),
     onRerun: (findings) => rerunLines(findings).forEach(onNote),
-    onProgress({ seeds, omitted = 0, invalid, unknown }, { total, replayed }, workerStatus) {
+    onProgress({ tally, total, replayed, suite, workerStatus }) {
+      const { seeds: runs, omitted = 0, invalid, unknown } = tally;
+      if (runs !== lastRun.count) lastRun = { count: runs, at: performance.now() - start };
       // A single run may print its output as it appears, which a status line would garble.
       if (total <= 1 && workerStatus === undefined) return;
       status.show((elapsedMs) => {
-        const done = seeds + omitted;
-        const forSeeds = seeds > replayed ? (elapsedMs / (seeds - replayed)) * (total - done) : Infinity;
-        const leftMs = Math.min(forSeeds, Math.max(0, duration - elapsedMs));
+        const { seeds: done, share } = suite?.progress ?? {
+          seeds: runs + omitted,
+          share: runs / (total - omitted),
+        };
+        // The runs from a journal took no time.
+        const ownShare =
+          share !== undefined && runs > replayed ? (runs - replayed) / (runs / share - replayed) : undefined;
+        const leftMs = Math.min(
+          timeLeft.estimate(ownShare, lastRun.at, elapsedMs),
+          Math.max(0, duration - elapsedMs),
+        );
         return [
           total === Infinity ? plural(done, unit) : `${formatWithCommas(done)} of ${plural(total, unit)}`,
+          ...(suite !== undefined && runs !== done ? [plural(runs, 'run')] : []),
           `${formatWithCommas(invalid)} failed`,
           ...(unknown > 0 ? [`${formatWithCommas(unknown)} unknown`] : []),
           ...(leftMs < Infinity ? [`about ${roughDuration(leftMs)} left`] : []),
