@@ -3,7 +3,13 @@ import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { outputLines, readRunFile } from '../runners/read-reports.ts';
 import { listTests, type Suite } from '../runners/suite/suite.ts';
-import type { ListedTest, Listing } from '../runners/suite/test-selector.ts';
+import {
+  membersOf,
+  testsNamed,
+  withMembers,
+  type ListedTest,
+  type Listing,
+} from '../runners/suite/test-selector.ts';
 import type { ListedSuite } from './test-subject.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';
 
@@ -30,16 +36,20 @@ export async function listSuite(
   const all = await listTests(suite, (argv) =>
     runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, { cpuLimit, measuresActivity: true }),
   );
-  const isSkipped = ({ name }: ListedTest): boolean => skip.some((skipped) => isWithin(name, skipped));
-  const divided = all.flatMap((test) => (test.parts?.some(isSkipped) === true ? test.parts : test));
-  const unknown = skip.find((skipped) => !divided.some(({ name }) => isWithin(name, skipped)));
+  const unknown = skip.find((name) => testsNamed(name, all).length === 0);
   if (unknown !== undefined && all.length > 0)
     throw new SetupError(`--skip: there is no test ${unknown}; the first test is named ${all[0]!.name}`);
-  const tests = divided.filter((test) => !isSkipped(test));
+  const tests = without(new Set(skip.flatMap((name) => testsNamed(name, all))), all);
   if (tests.flatMap((test) => test.parts ?? test).length < 2) return undefined;
   const { startsSlowly, except } = suite.selector;
   return { tests, listingMs: startsSlowly ? listingMs : 0, startsSlowly, canSkip: except !== undefined };
 }
 
-/** The name of a test may start with that of its program or file. */
-const isWithin = (name: string, other: string): boolean => name === other || name.startsWith(`${other}:`);
+/** A file or function that loses a member is replaced by its other members. */
+function without(skipped: ReadonlySet<ListedTest>, tests: readonly ListedTest[]): readonly ListedTest[] {
+  return tests
+    .filter((test) => !skipped.has(test))
+    .flatMap((test) =>
+      withMembers(test).some((one) => skipped.has(one)) ? without(skipped, membersOf(test)) : test,
+    );
+}

@@ -39,6 +39,8 @@ export interface TestProgram extends Omit<RecordedProgram, 'id'> {
 }
 
 export interface FinishedBuild {
+  /** A leading `env` with its assignments. */
+  readonly prefix: readonly string[];
   readonly argv: readonly string[];
   readonly exitCode: number | undefined;
   /** Without colors. */

@@ -5,8 +5,9 @@ import { dependencyFolder, DOC_TEST_RECORDER, docTests, isDocTest } from './doc-
 import { cacheFolder } from './inherited-values.ts';
 
 const FLAGS_WITH_VALUE = new Set(['--config', '--color', '-Z', '-C']);
-/** With this flag, rustdoc does not say to which example an output belongs. */
+/** With this flag or variable, rustdoc does not say to which example an output belongs. */
 const NO_CAPTURE_FLAG = /^--no-?capture$/;
+const NO_CAPTURE_VARIABLE = 'RUST_TEST_NOCAPTURE';
 const NEXTEST_NO_TESTS_CODE = 4;
 
 export const CARGO_BUILD: BuildTool = {
@@ -14,9 +15,10 @@ export const CARGO_BUILD: BuildTool = {
   withRecorder(argv, recorder) {
     const next = subcommandIndex(argv) + 1;
     if (!isTest(argv)) return argv.toSpliced(next, 0, ...runnerFlags(recorder));
-    return argv
+    const command = argv
       .filter((word) => !NO_CAPTURE_FLAG.test(word) && word !== '--no-fail-fast')
       .toSpliced(next, 0, ...runnerFlags(recorder), '--no-fail-fast');
+    return ['env', `${NO_CAPTURE_VARIABLE}=0`, ...command];
   },
   recorder: `record "$@"\n${DOC_TEST_RECORDER}`,
   testPrograms(build) {
@@ -31,7 +33,7 @@ export const CARGO_BUILD: BuildTool = {
         args: [...program.args, ...captureFlags],
       }));
     const examples = docTests(build);
-    return examples && [...targets, ...examples];
+    return examples && [...targets, ...examples].map((program) => withUsersCapture(program, build));
   },
   privateFolder,
 };
@@ -48,6 +50,16 @@ export const NEXTEST_BUILD: BuildTool = {
     exitCode === 0 || exitCode === NEXTEST_NO_TESTS_CODE ? programs.map(asNextestProgram) : undefined,
   privateFolder,
 };
+
+/** Undoes the setting of the build, so that the seeds get the value that the user has assigned or exported. */
+function withUsersCapture(program: TestProgram, { prefix }: FinishedBuild): TestProgram {
+  const { [NO_CAPTURE_VARIABLE]: _, ...variables } = program.variables;
+  const assigned = prefix.findLast((word) => word.startsWith(`${NO_CAPTURE_VARIABLE}=`))?.split('=')[1];
+  return {
+    ...program,
+    variables: assigned === undefined ? variables : { ...variables, [NO_CAPTURE_VARIABLE]: assigned },
+  };
+}
 
 function subcommandIndex(argv: readonly string[]): number {
   return argv.findIndex((word, at) => at > 0 && !/^[-+]/.test(word) && !FLAGS_WITH_VALUE.has(argv[at - 1]!));

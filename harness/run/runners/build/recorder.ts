@@ -50,7 +50,7 @@ export async function recordBuild<T>(
     const programs = readdirSync(scratch)
       .filter((name) => name.startsWith('record-'))
       .map((name) => readRecord(join(scratch, name), assigned));
-    return use({ argv, exitCode, output: stripVTControlCharacters(all || shortMessage), programs });
+    return use({ prefix, argv, exitCode, output: stripVTControlCharacters(all || shortMessage), programs });
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

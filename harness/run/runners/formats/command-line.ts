@@ -1,11 +1,17 @@
-/** Recognizes the program of a command. */
+/** Recognizes the program of a command, and adds to the command. */
 import { basename } from 'node:path';
+import { readSource } from '../project-files.ts';
 
 const LAUNCHER = /^(?:env|\w+=.*|npx|pnpm|yarn|uv|poetry|exec|run|-m|python[\d.]*)$/;
+const WRITE_FILE = 'printf %s "$1" >"$0" && shift';
+/** The number of words that `withFile` adds. */
+const WRITER_WORDS = 5;
 
 /** Returns the index of the program, after words such as `npx` and `python3 -m`. */
 export function programIndex(argv: readonly string[]): number {
-  return argv.findIndex((word) => !LAUNCHER.test(word) && !LAUNCHER.test(basename(word)));
+  const script = argv.findIndex((word) => word.startsWith(WRITE_FILE));
+  const start = script === -1 ? 0 : script - 2 + WRITER_WORDS;
+  return argv.findIndex((word, at) => at >= start && !LAUNCHER.test(word) && !LAUNCHER.test(basename(word)));
 }
 
 export const programName = (argv: readonly string[]): string => basename(argv[programIndex(argv)] ?? '');
@@ -13,4 +19,27 @@ export const programName = (argv: readonly string[]): string => basename(argv[pr
 /** Inserts options directly after the program, where they cannot be taken for a value or a file. */
 export function withOptions(argv: readonly string[], ...options: readonly string[]): readonly string[] {
   return argv.toSpliced(programIndex(argv) + 1, 0, ...options);
+}
+
+/**
+ * Returns a command that first writes a file, because runners load plugins only from files and a recording must need none.
+ * The file's folder is appended to the variable `searchPath`, also if the command assigns it with `env`.
+ */
+export function withFile(
+  argv: readonly string[],
+  path: string,
+  text: string,
+  searchPath?: string,
+): readonly string[] {
+  const extension =
+    searchPath === undefined ? '' : ` && export ${searchPath}="\${${searchPath}:+$${searchPath}:}\${0%/*}"`;
+  const start = argv.findIndex((word) => basename(word) !== 'env' && !/^\w+=/.test(word));
+  return argv.toSpliced(start, 0, 'sh', '-c', `${WRITE_FILE}${extension} && exec "$@"`, path, text);
+}
+
+/** Whether the runner's arguments, or one of its configuration files in the working directory, mention a setting. */
+export function hasSetting(setting: RegExp, argv: readonly string[], files: readonly string[]): boolean {
+  return [...argv.slice(programIndex(argv)), ...files.map(readSource)].some((text = '') =>
+    setting.test(text),
+  );
 }

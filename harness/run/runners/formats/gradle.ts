@@ -3,7 +3,7 @@
  * it run them, and list each in the report file.
  */
 import type { TestRunner } from '../runner.ts';
-import { programIndex, programName, withOptions } from './command-line.ts';
+import { programIndex, programName, withFile, withOptions } from './command-line.ts';
 import { runnerFor } from './jvm.ts';
 
 /** The system property with which the init script selects a test, in the syntax of `--tests`. */
@@ -11,8 +11,6 @@ export const ONLY_PROPERTY = 'faultline.only';
 const TEST_TASK = /^(?:[^-].*:|:)?(?:test|check|(?!clean|compile)[a-z]\w*Test)$/;
 const SKIPPED_TASK = /^> Task \S*:test (?:UP-TO-DATE|FROM-CACHE)$/;
 const EXECUTED_TASK = /^> Task \S*:(?:test|(?!clean)\w+Test)$/;
-/** Takes a path, its contents and a command. Gradle reads init scripts only from files, and a recording must need none. */
-const WRITE_AND_RUN = ['sh', '-c', 'printf %s "$1" >"$0" && shift && exec "$@"'];
 
 const initScript = (file: string): string => String.raw`
 class FaultlineReport implements TestListener {
@@ -46,7 +44,7 @@ export function reportedTests(report: string): { readonly type: string; readonly
 }
 
 export const hasInitScript = (argv: readonly string[]): boolean =>
-  WRITE_AND_RUN.every((word, at) => argv[at] === word);
+  argv.some((word) => word.includes('class FaultlineReport'));
 
 const OUTPUT = runnerFor({
   name: 'Gradle',
@@ -67,7 +65,7 @@ export const GRADLE: TestRunner = {
       )),
   withReportFile(argv, file) {
     const script = `${file}.gradle`;
-    return [...WRITE_AND_RUN, script, initScript(file), ...withOptions(argv, '--init-script', script)];
+    return withFile(withOptions(argv, '--init-script', script), script, initScript(file));
   },
   read(output, report) {
     function* withTasksCounted(): typeof output.lines {

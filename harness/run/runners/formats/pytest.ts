@@ -107,6 +107,6 @@ function addFailures(tracebacks: readonly Traceback[], summary: readonly Line[],
 }
 
 /** Turns `tests/a.py::A::test[x]` into `tests.a.A.test[x]`. */
-function dottedName(test: string): string {
-  return test.replace(/^[^[]*/, (name) => name.replace(/\.py(?=::|$)/, '').replaceAll(/\/|::/g, '.'));
+export function dottedName(test: string): string {
+  return test.replace(/^[^:]*[^[]*/, (name) => name.replace(/\.py(?=::|$)/, '').replaceAll(/\/|::/g, '.'));
 }

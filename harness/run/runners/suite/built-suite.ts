@@ -4,7 +4,7 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import type { TestBuild } from '../build/build-tests.ts';
 import type { TestProgram } from '../build/build-tool.ts';
 import { scriptArguments } from '../build/script.ts';
-import { GO_TESTS, RUST_TESTS, selectorOfProgram } from './test-programs.ts';
+import { GO_TESTS, selectorOfProgram } from './test-programs.ts';
 import { isAtMost, type ListedTest, type TestSelector, type Words } from './test-selector.ts';
 
 /** The script, the program, and the `poll` with which Rust checks its standard streams. */
@@ -63,10 +63,10 @@ export function builtTests({ programs }: TestBuild, cwd: string): TestSelector {
   };
 }
 
-function selectorOf({ kind, file }: TestProgram): TestSelector | undefined {
+function selectorOf({ kind, file, variables }: TestProgram): TestSelector | undefined {
   if (kind === 'go test') return GO_TESTS;
   // A target may have a harness of its own.
-  return kind === 'cargo test' && selectorOfProgram(file) === RUST_TESTS ? RUST_TESTS : undefined;
+  return kind === 'cargo test' ? selectorOfProgram(file, variables) : undefined;
 }
 
 /** Cargo ends the name of a program with a hash of the compiler and its settings. */

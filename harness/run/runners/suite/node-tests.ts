@@ -1,4 +1,5 @@
 /** Selects the tests of `node --test`. A test is named `FILE:TITLE`. */
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { TEST_REPORT_FILE, TRACER_FOLDER } from '../../../../tracer/index.ts';
 import { exactPattern, type ListedTest, type TestSelector } from './test-selector.ts';
@@ -33,7 +34,7 @@ if (isMainThread && process.env.NODE_TEST_CONTEXT && !process.env.FAULTLINE_LIST
   });
 }`;
 
-export const NODE_TESTS: TestSelector = {
+export const nodeTests = (node: string, cwd: string): TestSelector => ({
   startsSlowly: true,
   async list(args, run) {
     if (args.some((arg) => OTHER_SELECTION.test(arg))) return [];
@@ -52,6 +53,7 @@ export const NODE_TESTS: TestSelector = {
       const waiting = new Set(tests.filter(([, waits]) => waits || !whole.hasExited).map(([title]) => title));
       const parts = [...new Set(tests.map(([title]) => title))].map((title) => ({
         name: `${file}:${title}`,
+        reportedAs: title,
         isQuiet: () => !waiting.has(title),
       }));
       if (parts.length === 0) return [{ name: file, isQuiet: () => false }];
@@ -63,7 +65,17 @@ export const NODE_TESTS: TestSelector = {
     return [
       ...args.filter((arg, at) => arg.startsWith('-') || OPTION_WITH_VALUE.test(args[at - 1] ?? '')),
       ...(title === undefined ? [] : [`--test-name-pattern=${exactPattern([title])}`]),
-      file,
+      literalPath(file, node, cwd),
     ];
   },
-};
+});
+
+const FIRST_VERSION_WITH_GLOBS = 21;
+
+/** Node.js's globs have no escape character, and expand braces even between brackets. */
+function literalPath(file: string, node: string, cwd: string): string {
+  const glob = file.replaceAll(/[[*?(]/g, '[$&]').replaceAll(/[{}\\]/g, '?');
+  if (glob === file) return file;
+  const version = spawnSync(node, ['--version'], { cwd, encoding: 'utf8' }).stdout;
+  return Number(/\d+/.exec(version)?.[0]) >= FIRST_VERSION_WITH_GLOBS ? glob : file;
+}

@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
 import { CTEST_TESTS } from './ctest-tests.ts';
-import { NODE_TESTS } from './node-tests.ts';
+import { nodeTests } from './node-tests.ts';
 import { pytestTests } from './pytest-tests.ts';
-import { GO_TESTS, RUST_TESTS } from './test-programs.ts';
+import { GO_TESTS, rustTests } from './test-programs.ts';
+
+const NODE_TESTS = nodeTests(process.execPath, '.');
+const RUST_TESTS = rustTests(() => ['a', 'ab']);
 
 test.each([
   ['-test.run Stop/fast -test.short', 'TestStop', '-test.run=^TestStop$/fast -test.short', GO_TESTS],
@@ -26,8 +29,12 @@ test.each([
 
 test.each([
   ['-test.skip=Net', '-test.skip=^a$|^b$|Net', GO_TESTS],
-  ['--skip net', '--skip net --skip a --skip b', RUST_TESTS],
+  ['--skip net', '--exact  a ab --skip a --skip b', RUST_TESTS],
   ['-E net', '-E ^a$|^b$|net', CTEST_TESTS],
 ])('the tests that `%s` leaves out stay out when more are skipped', (args, expected, selector) => {
   expect(selector.except!(args.split(' '), ['a', 'b']).join(' ')).toBe(expected);
+});
+
+test('a skipped subtest of Go is anchored at each level', () => {
+  expect(GO_TESTS.except!([], ['TestA/x', 'TestB'])).toEqual(['-test.skip=^TestA$/^x$|^TestB$']);
 });

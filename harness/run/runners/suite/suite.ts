@@ -10,7 +10,7 @@ import { runnerOf } from '../runners.ts';
 import { builtTests } from './built-suite.ts';
 import { CTEST_TESTS } from './ctest-tests.ts';
 import { junitSuite } from './junit-tests.ts';
-import { NODE_TESTS } from './node-tests.ts';
+import { nodeTests } from './node-tests.ts';
 import { pytestTests } from './pytest-tests.ts';
 import { selectorOfProgram } from './test-programs.ts';
 import type { ListedTest, RunListing, TestSelector, Words } from './test-selector.ts';
@@ -42,7 +42,7 @@ export function suiteOf(argv: Words, cwd: string): Suite | undefined {
   const selectors = new Map([
     [CTEST, CTEST_TESTS],
     [PYTEST, pytestTests(cwd)],
-    [NODE_TEST, NODE_TESTS],
+    [NODE_TEST, nodeTests(program, cwd)],
   ]);
   const selector = runner
     ? selectors.get(runner)
@@ -70,7 +70,8 @@ export function selectTests(suite: Suite | undefined, { only, skip }: Selection)
   const selected = only === undefined ? selector.except?.(args, skip!) : selector.only(args, only);
   if (selected === undefined)
     throw new SetupError("--skip does not work with this runner; use the runner's own filter");
-  return [...head, ...selected];
+  const argv = [...head, ...selected];
+  return selector.complete?.(argv) ?? argv;
 }
 
 /** Returns a phrase such as ` of TestClose`, to follow the word "seed" and its number. */

@@ -1,9 +1,15 @@
 /** Selects tests in the programs that Go, Rust and GoogleTest build. */
+import { spawnSync } from 'node:child_process';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
+import type { Variables } from '../build/build-tool.ts';
 import { readChunksSync } from '../../../../history/chunks.ts';
 import { exactPattern, isAtMost, takeOption, type TestSelector, type Words } from './test-selector.ts';
 
 const [GO_RUN, GO_SKIP] = [/^--?test\.run$/, /^--?test\.skip$/];
 const RUST_OPTION_WITH_VALUE = /^(?:--(?:skip|test-threads|logfile|color|format|shuffle-seed)|-Z)$/;
+
+/** Go matches each level of a subtest's name by itself. */
+const goLevels = (name: string): Words => name.split('/').map((level) => exactPattern([level]));
 
 export const GO_TESTS: TestSelector = {
   async list(args, run) {
@@ -19,22 +25,26 @@ export const GO_TESTS: TestSelector = {
   },
   only(args, name) {
     const { value = '', rest } = takeOption(args, GO_RUN);
-    const levels = name.split('/').map((level) => exactPattern([level]));
+    const levels = goLevels(name);
     return [`-test.run=${[...levels, ...value.split('/').slice(levels.length)].join('/')}`, ...rest];
   },
   except(args, names) {
     const { value, rest } = takeOption(args, GO_SKIP);
-    return [`-test.skip=${exactPattern(names)}${value ? `|${value}` : ''}`, ...rest];
+    return [
+      `-test.skip=${names.map((name) => goLevels(name).join('/')).join('|')}${value ? `|${value}` : ''}`,
+      ...rest,
+    ];
   },
 };
 
-export const RUST_TESTS: TestSelector = {
+/** `listNames` returns the tests that some arguments select. */
+export const rustTests = (listNames: (args: Words) => Words): TestSelector => ({
   async list(args, run) {
     if (args.includes('--list') || args.includes('--bench')) return [];
     const { hasPassed, lines, activity } = await run(['--list', ...args]);
     // The harness starts a thread for the test, unless it runs one test at a time.
     const isSerial = (takeOption(args, /^--test-threads$/).value ?? process.env['RUST_TEST_THREADS']) === '1';
-    const names = lines.flatMap((line) => /^(.+): test$/.exec(line)?.[1] ?? []);
+    const names = rustNames(lines);
     return (hasPassed ? names : []).map((name) => ({
       name,
       isQuiet: (own) => isAtMost({ ...activity, threads: isSerial || own.cpus === 1 ? 0 : 1 })(own),
@@ -42,12 +52,24 @@ export const RUST_TESTS: TestSelector = {
   },
   only: (args, name) => [...rustOptions(args).filter((arg) => arg !== '--exact'), '--exact', name],
   except(args, names) {
-    // `--exact` would also apply to the user's filters.
-    const hasFilter =
-      rustOptions(args).length < args.length || args.some((arg) => /^--(?:skip|exact)/.test(arg));
-    return [...args, ...(hasFilter ? [] : ['--exact']), ...names.flatMap((name) => ['--skip', name])];
+    const skips = names.flatMap((name) => ['--skip', name]);
+    if (args.includes('--exact')) return [...args, ...skips];
+    const options = takeOption(rustOptions(args), /^--skip$/).rest;
+    // `--exact` also applies to the user's filters, so their tests replace them. No filter at all would select every test.
+    const selected = options.length === args.length ? [] : ['', ...listNames(args)];
+    return [...options, '--exact', ...selected, ...skips];
   },
-};
+});
+
+const rustNames = (lines: Words): Words => lines.flatMap((line) => /^(.+): test$/.exec(line)?.[1] ?? []);
+
+/** Rust's harness runs none of the program's code for this, so it needs no tracer. */
+function listRustTests(file: string, variables: Variables, args: Words): Words {
+  const options = { env: { ...process.env, ...variables }, encoding: 'utf8', maxBuffer: Infinity } as const;
+  const { status, stdout, stderr, error } = spawnSync(file, ['--list', ...args], options);
+  if (status !== 0) throw new SetupError(`cannot list the tests of ${file}: ${error?.message ?? stderr}`);
+  return rustNames(stdout.split('\n'));
+}
 
 const rustOptions = (args: Words): Words =>
   args.filter((arg, at) => arg.startsWith('-') || RUST_OPTION_WITH_VALUE.test(args[at - 1] ?? ''));
@@ -71,17 +93,25 @@ const GOOGLE_TESTS: TestSelector = {
   },
 };
 
+type Harness = 'go' | 'rust' | 'google';
+
 /** Texts that each harness leaves in a program, even in a stripped one. */
-const MARKS: readonly (readonly [string, TestSelector])[] = [
-  ['testing: warning: no tests to run', GO_TESTS],
-  ['argument for --test-threads', RUST_TESTS],
-  ['This program contains tests written using', GOOGLE_TESTS],
-  ['_ZN7testing8internal23MakeAndRegisterTestInfo', GOOGLE_TESTS],
+const MARKS: readonly (readonly [string, Harness])[] = [
+  ['testing: warning: no tests to run', 'go'],
+  ['argument for --test-threads', 'rust'],
+  ['This program contains tests written using', 'google'],
+  ['_ZN7testing8internal23MakeAndRegisterTestInfo', 'google'],
 ];
 const LONGEST_MARK = Math.max(...MARKS.map(([mark]) => mark.length));
 
+export function selectorOfProgram(file: string, variables: Variables = {}): TestSelector | undefined {
+  const harness = harnessOf(file);
+  const rust = rustTests((args) => listRustTests(file, variables, args));
+  return harness && { go: GO_TESTS, rust, google: GOOGLE_TESTS }[harness];
+}
+
 /** Returns undefined if `file` is not a test program, or cannot be read. */
-export function selectorOfProgram(file: string): TestSelector | undefined {
+function harnessOf(file: string): Harness | undefined {
   let bytes = Buffer.alloc(0);
   try {
     for (const chunk of readChunksSync(file)) {

@@ -10,6 +10,10 @@ export interface ListedTest {
   isQuiet(activity: Activity): boolean;
   /** Set for a file of tests. A runner that starts slowly runs its tests one by one only if the file is not quiet. */
   readonly parts?: readonly ListedTest[];
+  /** Set for a test with parameters. The search keeps them together, because their names may differ between seeds. */
+  readonly cases?: readonly ListedTest[];
+  /** The name under which the runner reports the test's result, if it differs. */
+  readonly reportedAs?: string;
 }
 
 export interface Listing {
@@ -36,6 +40,8 @@ export interface TestSelector {
   only(args: Words, name: string): Words;
   /** Absent if the runner cannot leave out a test. */
   readonly except?: ((args: Words, names: Words) => Words) | undefined;
+  /** Adds to a whole command what the arguments from `only` or `except` need. */
+  complete?(argv: Words): Words;
 }
 
 /** Returns a regular expression for exactly these names, in the syntax that Go, CMake and JavaScript share. */
@@ -59,3 +65,20 @@ export const isAtMost =
   (own: Activity) =>
   (activity: Activity): boolean =>
     activity.threads <= own.threads && activity.processes <= own.processes && activity.waits <= own.waits;
+
+export const membersOf = ({ parts, cases }: ListedTest): readonly ListedTest[] => parts ?? cases ?? [];
+
+export const withMembers = (test: ListedTest): readonly ListedTest[] => [
+  test,
+  ...membersOf(test).flatMap(withMembers),
+];
+
+/** Returns the test with this name, or else the tests of the program, file or class that has it. */
+export function testsNamed(name: string, tests: readonly ListedTest[]): readonly ListedTest[] {
+  const exact = tests.flatMap(withMembers).find((test) => test.name === name);
+  const within = (test: ListedTest): readonly ListedTest[] =>
+    [':', '#'].some((separator) => test.name.startsWith(name + separator))
+      ? [test]
+      : membersOf(test).flatMap(within);
+  return exact === undefined ? tests.flatMap(within) : [exact];
+}
