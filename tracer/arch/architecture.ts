@@ -28,11 +28,41 @@ export interface Instruction {
 
 type Offsets<Name extends string> = Readonly<Record<Name, number>>;
 
+/** What an unwinder knows of a frame. */
+export interface FrameRegisters extends Offsets<'pc' | 'sp' | 'fp'> {
+  /** The link register. It is known only in the innermost frame, and in one that a signal has interrupted. */
+  readonly link?: number | undefined;
+}
+
+/** Serves calls that cannot wait inside the process (`calls/in-process/`). */
+export interface InProcessCode {
+  readonly code: Buffer;
+  /** The offset in `code` after its only system call instruction. */
+  readonly callEnd: number;
+  readonly jumpBytes: number;
+  /** Each returns instructions, for the address `from`. `code` is entered after `passSite` and `enter`. */
+  jump(from: number, to: number): Buffer;
+  passSite(from: number, site: number): Buffer;
+  enter(address: number): Buffer;
+}
+
 /** Data and pure functions, which the harness uses too. */
 export interface Architecture {
   /** As in `process.arch`, and as people write it. */
   readonly id: string;
   readonly name: string;
+  readonly requirements: {
+    readonly linux: readonly [major: number, minor: number];
+    /** The description of each feature of the processor, by its name in `/proc/cpuinfo`. */
+    readonly features: Readonly<Record<string, string>>;
+  };
+  /** The features that programs are not told of, because their instructions give other results in each run. */
+  readonly hiddenFeatures: {
+    /** As in `/proc/cpuinfo`. */
+    readonly names: readonly string[];
+    /** By key of the auxiliary vector. */
+    readonly bits: ReadonlyMap<number, number>;
+  };
   /** `e_machine` in ELF files, and `arch` in `seccomp_data`. */
   readonly elfMachine: number;
   readonly seccompId: number;
@@ -54,15 +84,24 @@ export interface Architecture {
     | 'modified'
     | 'changed'
   >;
+  /** The offsets of the times in `semid_ds`. */
+  readonly semaphoreTimes: readonly number[];
 
-  /** Indices of words in `user_regs_struct`. `call` has the number of the current system call, and `nextCall` that of one to be made. */
-  readonly registers: Offsets<'pc' | 'sp' | 'fp' | 'threadPointer' | 'call' | 'nextCall' | 'result'>;
+  /**
+   * Indices of the words that `Processor.readRegisters` reads. `call` has the number of the current system call, and `nextCall`
+   * that of one to be made. `result` may be the register of the first argument. `link` receives the return address of a call.
+   */
+  readonly registers: Offsets<'pc' | 'sp' | 'fp' | 'call' | 'nextCall' | 'result'> & { readonly link?: number };
   readonly argumentRegisters: readonly number[];
-  /** The sizes of `user_regs_struct` and `user_fpregs_struct`. */
-  readonly registerBytes: Offsets<'general' | 'float'>;
+  /** The sizes of `user_regs_struct`, of that with the further words that `readRegisters` appends, and of `user_fpregs_struct`. */
+  readonly registerBytes: Offsets<'general' | 'all' | 'float'>;
   readonly syscallInstruction: Buffer;
   /** Without randomization: the ends of the stack and of other mappings, and the start of a position-independent program. */
-  readonly layout: Offsets<'stackTop' | 'mappingsTop' | 'programBase'>;
+  layout(addressLimit: number, pageBytes: number): Offsets<'stackTop' | 'mappingsTop' | 'programBase'>;
+  /** Whether the processor sees a store into code at once. If not, only the kernel may write code, because it flushes the caches. */
+  readonly hasCoherentCode: boolean;
+  /** The values of `si_code` after a single step, and after one over a system call. */
+  readonly stepSignalCodes: readonly number[];
   /** The instruction that traps, how far after its start the thread then stands, and the signal's `si_code`. */
   readonly breakpoint: {
     readonly instruction: Buffer;
@@ -78,6 +117,8 @@ export interface Architecture {
     /** Each takes the bytes from the start of a function on. */
     isLibraryStub(bytes: Buffer): boolean;
     setsFramePointer(bytes: Buffer): boolean;
+    /** For a compiler's helper function that stands for one atomic instruction, returns the offset of that instruction. */
+    findOutlinedAtomic?(bytes: Buffer): number | undefined;
     /** Returns offsets that may lie within an instruction whose result differs between runs and that cannot be made to fault. */
     findUnrepeatable(bytes: Buffer): number[];
     /** Returns a trap of the same length for `Processor.emulate`, if `bytes` start with such an instruction. */
@@ -86,7 +127,11 @@ export interface Architecture {
 
   readonly stacks: {
     /** DWARF's numbers of the registers. */
-    readonly dwarf: Offsets<'sp' | 'fp'>;
+    readonly dwarf: Offsets<'sp' | 'fp' | 'returnAddress'>;
+    /** How many bytes a call pushes: the return address, or none if that goes into the link register. */
+    readonly pushedBytes: number;
+    /** Returns the offset of the return address in a Go frame of `size` bytes, or undefined if it is in the link register. */
+    goReturnOffset(size: number): number | undefined;
     /** A function that calls no other may use this many bytes below the stack pointer. */
     readonly redZone: number;
     /** Returns the stack pointers that are saved in the frames of signal handlers on `stack`. */
@@ -95,7 +140,7 @@ export interface Architecture {
     interruptedRegisters(
       sp: number,
       read: (address: number, length: number) => Buffer,
-    ): Readonly<Record<'pc' | 'sp' | 'fp', number>> | undefined;
+    ): FrameRegisters | undefined;
     /** Returns the registers of a goroutine whose thread has switched to its system stack to report a panic. */
     goroutineRegisters(registers: Buffer, read: (address: number, length: number) => Buffer): Buffer;
   };
@@ -106,17 +151,8 @@ export interface Architecture {
     /** Returns the instructions that redirect each vDSO function to `code` at `address`, by symbol. */
     jumps(address: number): ReadonlyMap<string, Buffer>;
   };
-  /** Serves calls that cannot wait inside the process (`calls/in-process/`). */
-  readonly inProcess: {
-    readonly code: Buffer;
-    /** The offset in `code` after its only system call instruction. */
-    readonly callEnd: number;
-    readonly jumpBytes: number;
-    /** Each returns instructions, for the address `from`. `code` is entered after `passSite` and `enter`. */
-    jump(from: number, to: number): Buffer;
-    passSite(from: number, site: number): Buffer;
-    enter(address: number): Buffer;
-  };
+  /** If absent, each of these calls stops its thread. The run is the same. */
+  readonly inProcess?: InProcessCode;
   /** Replaces the vDSO's functions in real time, for clock faults. */
   readonly skewedClock: {
     readonly code: Buffer;
@@ -124,8 +160,11 @@ export interface Architecture {
     jump(from: number, to: number): Buffer;
   };
 
-  readonly gdb: {
+  /** Absent if `debug` is not ported. */
+  readonly gdb?: {
     readonly architecture: string;
+    /** The index of the register that points to thread-local storage. */
+    readonly threadPointer: number;
     /** Converts the general registers, followed by the floating-point ones, into the answer to `g`. */
     encodeRegisters(registers: Buffer): Buffer;
   };
@@ -133,11 +172,14 @@ export interface Architecture {
 
 /** The part of a `Thread` that a `Processor` works on. */
 export interface StoppedThread {
-  readonly memory: { read(address: number, length: number): Buffer };
+  readonly memory: {
+ read(address: number, length: number): Buffer;
+ store(address: number, bytes: Buffer): void };
   loadRegisters(): void;
   storeRegisters(): void;
   register(index: number): number;
   registerLow32(index: number): number;
+  registerBytes(index: number): Buffer;
   setRegister(index: number, value: number): void;
   setRegisterBytes(index: number, bytes: Uint8Array): void;
 }
@@ -160,7 +202,7 @@ type RunCall = (name: string, first: number, second: number) => number;
 
 /** Operations that make system calls, so only the tracer's process can load them. */
 export interface Processor {
-  /** Each fills a buffer of `Architecture.registerBytes`, and returns a negative error number if the thread is not stopped. */
+  /** Each fills a buffer of `Architecture.registerBytes` (`all` or `float`), and returns a negative error number if the thread is not stopped. */
   readRegisters(tid: number, into: NodeJS.TypedArray): number;
   readFloatRegisters(tid: number, into: NodeJS.TypedArray): number;
   writeRegisters(tid: number, from: NodeJS.TypedArray): void;
@@ -172,6 +214,8 @@ export interface Processor {
   /** Each makes an instruction fault in a thread and its future children: the cycle counter's, and that which describes the processor. */
   trapCounter(run: RunCall): number;
   trapIdentification(run: RunCall): void;
+  /** Renews the settings that `exec` resets. */
+  afterExec?(run: RunCall): void;
   /** Call when a thread is stopped for a signal. Returns false if the cause is not an emulated instruction. */
   emulate(thread: StoppedThread, signal: number, sources: EmulationSources): boolean;
   /** Gives the tracer the same traps as its threads while `work` runs, which makes switches between them faster. */
@@ -182,6 +226,16 @@ export interface Processor {
   suspendTraps(): void;
   /** Removes what a single step has left in the registers. */
   hideSingleStep(thread: StoppedThread): void;
+  /**
+   * Returns a function to call before each of a series of single steps, with the registers loaded. If a step would make the
+   * next instruction fail, the function carries it out instead and returns true.
+   */
+  createStepEmulator?(thread: StoppedThread): () => boolean;
+  /** Absent if `debug` is not ported. */
+  readonly debugRegisters?: DebugRegisters;
+}
+
+interface DebugRegisters {
   /** Replaces a thread's watchpoints. Watches beyond the processor's number are ignored. */
   setWatches(tid: number, watches: readonly Watch[]): void;
   /** Returns the watches that the thread's last instruction has hit, once. */

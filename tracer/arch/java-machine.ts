@@ -2,6 +2,8 @@
 import type { StoppedThread } from './architecture.ts';
 
 export interface JavaMachine {
+  /** The id of the architecture. On any other, a JVM runs without sites and without Java's stacks. */
+  readonly architecture: string;
   /** Where `code` is mapped, far from the JVM's heaps. It starts with the native method of the probes. */
   readonly address: number;
   readonly code: Buffer;

@@ -4,6 +4,7 @@ import { arch } from '../arch/index.ts';
 import { createCodeSearch, decodeFunctionsAt } from './code-search.ts';
 import type { ElfFile, Segment } from './elf.ts';
 
+/** The smallest size of a page. A larger one only leaves more space. */
 const PAGE_BYTES = 4096;
 const MAX_MOVED_BYTES = 32;
 
@@ -52,7 +53,7 @@ function startOfMovedCode(instructions: readonly Instruction[], call: number): n
   );
   for (let index = call - 1; index >= 0 && isMovable(instructions[index]!); index--) {
     const { address } = instructions[index]!;
-    const jumpEnd = address + arch.inProcess.jumpBytes;
+    const jumpEnd = address + arch.inProcess!.jumpBytes;
     if (end - address > MAX_MOVED_BYTES) break;
     if (instructions[index + 1]!.address >= jumpEnd) return address;
     const isEntered = instructions.some(({ target = 0 }) => address < target && target < jumpEnd);

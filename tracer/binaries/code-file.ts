@@ -1,8 +1,8 @@
 /** An open executable or library, for unwinding stacks that lead through several files and naming what is on them. */
 import { basename, dirname } from 'node:path';
-import { arch, operands } from '../arch/index.ts';
+import type { FrameRegisters, Instruction } from '../arch/architecture.ts';
 import type { CodeFrame } from '../client/order/protocol.ts';
-import { createFrameStepper, type FrameRegisters, type FrameStepper } from './callers.ts';
+import { createFrameStepper, type FrameStepper } from './callers.ts';
 import { importAt, stubSections } from './data-symbols.ts';
 import { separateDebugFile } from './debug-file.ts';
 import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
@@ -12,10 +12,10 @@ import { isStandard, packageOf, testedPackages } from './go-names.ts';
 import { GoTable, type SourcePosition } from './go-table.ts';
 import { debugPositions, isOwnPosition, withLambdaName } from './locate.ts';
 import { isSupportCode } from './native-names.ts';
+import { isOutlinedAtomic } from './sites.ts';
 
-const WORD_BYTES = 8;
-/** The longest stub through which a library is called. */
-const STUB_BYTES = 11;
+/** No instruction is longer, and no stub through which a library is called. */
+const MAX_DECODED_BYTES = 24;
 /** These only wrap system calls, so their callers tell more. */
 const GO_SYSTEM_PACKAGE = /^(?:golang\.org\/x\/sys\/|$)/;
 const GENERATED_GO_FUNCTION = /\.gowrap\d+$|-fm$/;
@@ -38,12 +38,17 @@ export class CodeFile {
 
   /** Takes `pc` as an address in the file, and returns it as the return address in the process. */
   callerOf(registers: FrameRegisters, load: (address: number) => number): FrameRegisters | undefined {
-    const { pc, sp, fp } = registers;
+    const { pc, sp, fp, link } = registers;
     const func = this.#functionAt(pc);
     if (func === undefined || !isGoFunction(func)) return this.#stepFrame(registers, load);
     if (/^runtime\.(?:goexit|mstart|mcall|systemstack)/.test(func.name)) return undefined;
-    for (const [size, end] of this.#goTable!.frameSizes(func))
-      if (pc - func.start < end) return { pc: load(sp + size), sp: sp + size + WORD_BYTES, fp };
+    const { goReturnOffset, pushedBytes } = this.elf.arch.stacks;
+    for (const [size, end] of this.#goTable!.frameSizes(func)) {
+      if (pc - func.start >= end) continue;
+      const offset = goReturnOffset(size);
+      const returnAddress = offset === undefined ? link : load(sp + offset);
+      return returnAddress === undefined ? undefined : { pc: returnAddress, sp: sp + size + pushedBytes, fp };
+    }
     return undefined;
   }
 
@@ -90,8 +95,9 @@ export class CodeFile {
   /** Returns the name of the function that the instruction at `address` calls. */
   calleeAt(address: number): string | undefined {
     const { flow, target, operand } =
-      operands.accessOf(this.elf.bytesAt(address), address, () => 0)?.instruction ?? {};
+      this.#findInstruction(address, () => true) ?? {};
     if (flow !== 'call' && flow !== 'jump') return undefined;
+    if (target !== undefined && isOutlinedAtomic(this.elf, target)) return undefined;
     const func = target === undefined ? undefined : this.#functionAt(target);
     const slot = target === undefined ? operand : this.#slotOfStub(target);
     const symbol =
@@ -115,10 +121,16 @@ export class CodeFile {
   }
 
   #slotOfStub(address: number): number | undefined {
+    if (!this.elf.arch.code.isLibraryStub(this.elf.bytesAt(address))) return undefined;
+    return this.#findInstruction(address, ({ flow }) => flow === 'jump')?.operand;
+  }
+
+  /** Returns the first wanted instruction among the few from `address` on. */
+  #findInstruction(address: number, isWanted: (instruction: Instruction) => boolean): Instruction | undefined {
     const bytes = this.elf.bytesAt(address);
-    for (let size = 1; size <= STUB_BYTES && arch.code.isLibraryStub(bytes); size++) {
-      const last = arch.code.decode(bytes, address, size, false)?.at(-1);
-      if (last?.flow === 'jump') return last.operand;
+    for (let size = 1; size <= MAX_DECODED_BYTES; size++) {
+      const last = this.elf.arch.code.decode(bytes, address, size, false)?.at(-1);
+      if (last !== undefined && isWanted(last)) return last;
     }
     return undefined;
   }

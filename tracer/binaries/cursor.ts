@@ -29,6 +29,13 @@ export class Cursor {
     }
   }
 
+  signedVarint(): number {
+    const start = this.offset;
+    const value = this.varint();
+    const range = 128 ** (this.offset - start);
+    return value < range / 2 ? value : value - range;
+  }
+
   string(): string {
     const start = this.offset;
     while (this.byte() !== 0);

@@ -1,5 +1,6 @@
 /** Reads the segments, sections and symbols of an ELF file. Parts are read on demand, because files can be large. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import type { Architecture } from '../arch/architecture.ts';
 import { arch } from '../arch/index.ts';
 
 const HEADER_SIZE = 64;
@@ -41,6 +42,7 @@ export interface FunctionRange extends Range {
 }
 
 export class ElfFile {
+  readonly arch: Architecture;
   /** Whether the file is loaded at its link-time addresses, so that its code may contain absolute addresses. */
   readonly hasFixedLoadAddress: boolean;
   /** The segments that are loaded into memory. */
@@ -54,8 +56,8 @@ export class ElfFile {
   readonly #size: number;
   readonly #contents = new Map<Segment | Section, Buffer>();
 
-  /** Calls `use` with the open file. Returns undefined if it is missing, of another format, or malformed. */
-  static read<Result>(path: string, use: (file: ElfFile) => Result): Result | undefined {
+  /** Calls `use` with the open file. Returns undefined if it is missing, of another format or architecture, or malformed. */
+  static read<Result>(path: string, use: (file: ElfFile) => Result, architecture = arch): Result | undefined {
     let fd: number;
     try {
       fd = openSync(path, 'r');
@@ -65,9 +67,9 @@ export class ElfFile {
     try {
       const header = Buffer.alloc(HEADER_SIZE);
       if (!fstatSync(fd).isFile() || readSync(fd, header, 0, HEADER_SIZE, 0) < HEADER_SIZE) return undefined;
-      if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== arch.elfMachine)
+      if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== architecture.elfMachine)
         return undefined;
-      return use(new ElfFile(fd, header));
+      return use(new ElfFile(fd, header, architecture));
     } catch (error) {
       // Buffers throw this when an offset in the file points outside it.
       if (error instanceof RangeError) return undefined;
@@ -77,7 +79,8 @@ export class ElfFile {
     }
   }
 
-  constructor(fd: number, header: Buffer) {
+  constructor(fd: number, header: Buffer, architecture = arch) {
+    this.arch = architecture;
     this.#fd = fd;
     this.#size = fstatSync(fd).size;
     this.hasFixedLoadAddress = header.readUInt16LE(16) === ET_EXEC;

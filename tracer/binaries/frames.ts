@@ -8,7 +8,17 @@ const [ABSOLUTE, SIGNED, PC_RELATIVE] = [0, 8, 0x10];
 /** A record with this length has a 64-bit length, which linkers do not produce. */
 const EXTENDED_LENGTH = 0xffffffff;
 
+/** What a common information entry says about its functions. */
+interface CommonRecord {
+  /** How addresses are encoded. */
+  readonly encoding: number;
+  /** The units in which rules count code and the stack, in bytes. */
+  readonly codeUnit: number;
+  readonly dataUnit: number;
+}
+
 export interface Frame extends Range {
+  readonly common: CommonRecord;
   /** The instructions that tell where the caller's frame is, possibly after data that starts with its length. */
   readonly rules: Buffer;
   readonly hasAugmentation: boolean;
@@ -18,7 +28,7 @@ export function frameRanges(file: ElfFile): Frame[] {
   const table = findFrameTable(file);
   if (table === undefined) return [];
   const { bytes, address } = table;
-  const encodings = new Map<number, number | undefined>();
+  const commonRecords = new Map<number, CommonRecord | undefined>();
   const ranges: Frame[] = [];
   const cursor = new Cursor(bytes);
   while (cursor.offset + 8 <= bytes.length) {
@@ -26,10 +36,11 @@ export function frameRanges(file: ElfFile): Frame[] {
     const length = cursor.integer(4);
     if (length === 0 || length === EXTENDED_LENGTH || record + 4 + length > bytes.length) break;
     const toCommonRecord = cursor.integer(4);
-    if (toCommonRecord === 0) encodings.set(record, addressEncoding(cursor));
+    if (toCommonRecord === 0) commonRecords.set(record, readCommonRecord(cursor));
     else {
-      const encoding = encodings.get(record + 4 - toCommonRecord);
-      if (encoding !== undefined) {
+      const common = commonRecords.get(record + 4 - toCommonRecord);
+      if (common !== undefined) {
+        const { encoding } = common;
         const [start, size] = [
           readEncodedPointer(cursor, encoding, address),
           readEncodedPointer(cursor, encoding & 15, address),
@@ -38,7 +49,7 @@ export function frameRanges(file: ElfFile): Frame[] {
         // Only an augmentation can select another encoding.
         const hasAugmentation = encoding !== ABSOLUTE;
         if (start !== undefined && size !== undefined)
-          ranges.push({ start, end: start + size, rules, hasAugmentation });
+          ranges.push({ start, end: start + size, common, rules, hasAugmentation });
       }
     }
     cursor.offset = record + 4 + length;
@@ -55,26 +66,23 @@ function findFrameTable(file: ElfFile): { readonly bytes: Buffer; readonly addre
   return address === undefined ? undefined : { bytes: file.bytesAt(address), address };
 }
 
-/**
- * Reads a common information entry, and returns how its functions encode addresses. Returns undefined for unknown
- * extensions and for signal trampolines, whose ranges start one byte before their code.
- */
-function addressEncoding(cursor: Cursor): number | undefined {
+/** Returns undefined for unknown extensions and for signal trampolines, whose ranges start one byte before their code. */
+function readCommonRecord(cursor: Cursor): CommonRecord | undefined {
   const version = cursor.byte();
-  const augmentation = cursor.string();
-  if (augmentation === '') return ABSOLUTE;
-  if (!/^z[PLR]*$/.test(augmentation)) return undefined;
-  cursor.varint(); // code alignment
-  cursor.varint(); // data alignment
+  // `B` and `G` have no data. They name the key that signs return addresses, and mark a tagged stack.
+  const augmentation = cursor.string().replaceAll(/[BG]/g, '');
+  if (!/^(?:z[PLR]*)?$/.test(augmentation)) return undefined;
+  const common = { encoding: ABSOLUTE, codeUnit: cursor.varint(), dataUnit: cursor.signedVarint() };
+  if (augmentation === '') return common;
   if (version === 1) cursor.byte();
   else cursor.varint(); // return address register
   cursor.varint(); // length of the augmentation data
   for (const letter of augmentation.slice(1)) {
     const encoding = cursor.byte();
-    if (letter === 'R') return encoding;
+    if (letter === 'R') return { ...common, encoding };
     if (letter === 'P' && readEncodedPointer(cursor, encoding & 15, 0) === undefined) return undefined;
   }
-  return ABSOLUTE;
+  return common;
 }
 
 /** `base` is the address of the cursor's buffer. Returns undefined for an encoding that linkers do not use. */

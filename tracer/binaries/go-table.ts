@@ -5,8 +5,10 @@ import type { LineRow } from './line-table.ts';
 
 /** The first byte of the table, by the Go release that introduced the format. */
 const FORMAT_BY_RELEASE = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
-/** The rest of the magic number, the padding, the instruction alignment and the pointer size. */
-const HEADER_SIGNATURE_SUFFIX = Buffer.from('ffffff00000108', 'hex');
+/** The rest of the magic number, and the padding. */
+const HEADER_SIGNATURE_SUFFIX = Buffer.from('ffffff0000', 'hex');
+/** Lengths of code are multiples of the alignment of instructions. */
+const HEADER_OFFSETS = { alignment: 6, pointerSize: 7 } as const;
 /** Offsets in `runtime.moduledata`. */
 const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as const;
 /** Offsets in `runtime._func`, after the entry address. */
@@ -168,7 +170,7 @@ export class GoTable {
       const change = cursor.varint();
       if (change === 0 && end > 0) return;
       value += change % 2 === 0 ? change / 2 : -(change + 1) / 2;
-      yield [value, (end += cursor.varint())];
+      yield [value, (end += cursor.varint() * this.#bytes[HEADER_OFFSETS.alignment]!)];
     }
   }
 
@@ -188,7 +190,7 @@ export class GoTable {
 
 function isHeader(bytes: Buffer, at: number): boolean {
   const isKnown = Object.values(FORMAT_BY_RELEASE).some((format) => format === bytes[at]);
-  return isKnown && bytes.subarray(at + 1, at + 8).equals(HEADER_SIGNATURE_SUFFIX);
+  return isKnown && bytes.subarray(at + 1, at + HEADER_OFFSETS.alignment).equals(HEADER_SIGNATURE_SUFFIX) && [1, 4].includes(bytes[at + HEADER_OFFSETS.alignment]!) && bytes[at + HEADER_OFFSETS.pointerSize] === 8;
 }
 
 /**

@@ -1,12 +1,11 @@
 /** Decodes one function, and determines which of its bytes are certain to be instructions. */
 import type { Instruction } from '../arch/architecture.ts';
-import { arch } from '../arch/index.ts';
 import type { ElfFile, Range } from './elf.ts';
 
 /** Returns undefined if the function does not decode to its exact end, or if it branches into an instruction. */
 export function decodeFunctionInstructions(file: ElfFile, func: Range): Instruction[] | undefined {
   const { start, end } = func;
-  const instructions = arch.code.decode(file.bytesAt(start), start, end - start, file.hasFixedLoadAddress);
+  const instructions = file.arch.code.decode(file.bytesAt(start), start, end - start, file.hasFixedLoadAddress);
   return instructions && markReachableInstructions(instructions, func) ? instructions : undefined;
 }
 

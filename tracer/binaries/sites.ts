@@ -1,6 +1,5 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
 import type { AddressBase, Instruction } from '../arch/architecture.ts';
-import { arch } from '../arch/index.ts';
 import { findBasicBlocks } from './blocks.ts';
 import { findRangeIndex, type ElfFile, type FunctionRange } from './elf.ts';
 import { listFunctions, isGoFunction } from './functions.ts';
@@ -36,6 +35,7 @@ export interface Sites {
 }
 
 const MAX_ADDRESS = 2 ** 32;
+const MAX_STACK_CHECK_INSTRUCTIONS = 8;
 
 export function findSites(file: ElfFile): Sites {
   const goTable = GoTable.fromElf(file);
@@ -48,7 +48,8 @@ export function findSites(file: ElfFile): Sites {
     const origin = isGoFunction(func) ? originOf(func.name) : 'own';
     const instructions =
       origin === 'runtime' || func.end > MAX_ADDRESS ? undefined : decodeFunctionInstructions(file, func);
-    if (instructions === undefined) return [];
+    // A site in such a helper would stand for all atomic operations of the program. Its calls have sites instead.
+    if (instructions === undefined || isOutlinedAtomic(file, func.start)) return [];
     for (const { operand, base, isReached } of instructions) {
       const index = operand === undefined || !isReached ? -1 : findRangeIndex(functions, operand);
       // The address of a function's start is an ordinary function pointer.
@@ -65,7 +66,7 @@ export function findSites(file: ElfFile): Sites {
     );
   });
   const sites = found.filter((_, index) => !containsData.has(index)).flat();
-  const size = arch.breakpoint.instruction.length;
+  const size = file.arch.breakpoint.instruction.length;
   return {
     addresses: Uint32Array.from(sites, ([address]) => address),
     flags: Uint8Array.from(sites, ([, flags]) => flags),
@@ -83,7 +84,7 @@ function flagsOf(
 ): Uint8Array {
   const flags = new Uint8Array(instructions.length + 1);
   const isGo = isGoFunction(func);
-  const hasFramePointer = arch.code.setsFramePointer(file.bytesAt(func.start));
+  const hasFramePointer = file.arch.code.setsFramePointer(file.bytesAt(func.start));
   const privateBases: AddressBase[] = [
     'none',
     'stack',
@@ -93,7 +94,9 @@ function flagsOf(
     SITE_FLAGS.entry | (isGo && isClosure(func.name) ? SITE_FLAGS.sync : 0);
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
-    if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
+    if (isAtomic && !instruction.isSteppable) {
+      for (const neighbor of steppableNeighbors(instructions, index)) flags[neighbor]! |= SITE_FLAGS.sync;
+    } else if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
       flags[index]! |= SITE_FLAGS.sync;
       flags[index + 1]! |= SITE_FLAGS.sync;
     } else if (flow === 'jump') {
@@ -102,6 +105,19 @@ function flagsOf(
       flags[index]! |= SITE_FLAGS.memory;
   });
   return flags;
+}
+
+/** An atomic operation that is a loop of several instructions has its sites before and after the loop. */
+function steppableNeighbors(instructions: readonly Instruction[], index: number): number[] {
+  return [-1, 1].flatMap((direction) => {
+    let at = index;
+    while (instructions[at]?.isSteppable === false) at += direction;
+    return at in instructions ? [at] : [];
+  });
+}
+
+export function isOutlinedAtomic(file: ElfFile, address: number): boolean {
+  return file.arch.code.findOutlinedAtomic?.(file.bytesAt(address)) !== undefined;
 }
 
 /**
@@ -113,7 +129,13 @@ export function entryInstructionOf(func: FunctionRange, instructions: readonly I
   const restart = instructions.findLast(({ isReached }) => isReached);
   if (restart?.flow !== 'jump' || restart.target !== func.start) return 0;
   const check = instructions.slice(0, 6).findIndex(({ base }) => !['none', 'absolute', 'pc'].includes(base));
-  return instructions[check + 1]?.flow === 'branch' && check >= 0 ? check + 2 : 0;
+  if (check < 0) return 0;
+  if (instructions[check + 1]?.flow === 'branch') return check + 2;
+  if (instructions[check]!.base !== 'goroutine') return 0;
+  // The stack's limit was only loaded. A comparison follows, and for a large frame a test for underflow before it.
+  const rest = instructions.slice(check, check + MAX_STACK_CHECK_INSTRUCTIONS);
+  const growth = rest.find(({ flow }) => flow === 'branch')?.target;
+  return growth === undefined ? 0 : check + rest.findLastIndex(({ target }) => target === growth) + 1;
 }
 
 /**
@@ -131,7 +153,7 @@ function createSyncCallPredicate(
     if (callee !== undefined && isGoFunction(callee))
       return callee.start === target && isSynchronizingFunction(callee.name);
     if (callee?.start === target && callee.name !== undefined && isSyncSymbol(callee.name)) return true;
-    return arch.code.isLibraryStub(file.bytesAt(target));
+    return file.arch.code.isLibraryStub(file.bytesAt(target)) || isOutlinedAtomic(file, target);
   };
   return ({ target, base }) => {
     if (target === undefined) return base === 'pc';

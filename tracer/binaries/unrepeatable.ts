@@ -1,5 +1,4 @@
 /** Finds the instructions of a binary whose results differ between runs although they cannot be made to fault. */
-import { arch } from '../arch/index.ts';
 import { createCodeSearch, decodeFunctionsAt } from './code-search.ts';
 import type { ElfFile, Segment } from './elf.ts';
 
@@ -11,13 +10,13 @@ export const unrepeatableOffsets = createCodeSearch('traps', findOffsets);
 
 function findOffsets(file: ElfFile, code: readonly Segment[]): number[] {
   const candidates = code.flatMap((segment) =>
-    arch.code.findUnrepeatable(file.bytesOf(segment)).map((offset) => segment.start + offset),
+    file.arch.code.findUnrepeatable(file.bytesOf(segment)).map((offset) => segment.start + offset),
   );
   const offsets = decodeFunctionsAt(file, candidates)
     .flat()
     .filter(
       ({ address, isReached, isSteppable }) =>
-        isReached && !isSteppable && arch.code.trapFor(file.bytesAt(address)),
+        isReached && !isSteppable && file.arch.code.trapFor(file.bytesAt(address)),
     )
     .map(({ address }) => {
       const { start, offset } = file.segmentAt(address)!;

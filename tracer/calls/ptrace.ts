@@ -2,14 +2,14 @@
  * As much of `ptrace` as LeakSanitizer needs. It clones an untraceable helper, which attaches to each thread, reads its
  * registers and detaches. A thread has only one tracer, so every other use of `ptrace` is refused.
  */
-import { errno, signals, sys } from '../kernel/libc.ts';
+import { errno, signals } from '../kernel/libc.ts';
 import { encodeInts, encodeLongs } from '../kernel/memory.ts';
+import { generalRegisters } from '../kernel/registers.ts';
 import { PASS_THROUGH, type Thread } from '../world/thread.ts';
 import { quietHandler, perOwnerState, stepHandler, type HandlerTable } from './handler.ts';
 import { CLONE_UNTRACED } from './lists.ts';
 
 const PTRACE = { getRegisters: 12, attach: 16, detach: 17, getRegisterSet: 0x4204 } as const;
-const REGISTERS_SIZE = 216;
 const NT_PRSTATUS = 1;
 
 /** The processes that have cloned a helper. */
@@ -57,8 +57,8 @@ export function waitForAttachedThread(thread: Thread): number | undefined {
 /** Only the general registers are available. LeakSanitizer then does not look for pointers in the others. */
 function copyRegisters(thread: Thread, target: Thread): number {
   const { memory } = thread;
-  const registers = Buffer.alloc(REGISTERS_SIZE);
-  sys.ptraceData(PTRACE.getRegisters, target.tid, 0, registers);
+  const registers = generalRegisters(target.tid);
+  if (registers === undefined) return -errno.ESRCH;
   if (thread.intArg(0) === PTRACE.getRegisters) memory.store(thread.arg(3), registers);
   else if (thread.intArg(2) !== NT_PRSTATUS) return -errno.EINVAL;
   else

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { CLIENTS } from '../../nemesis/host.ts';
-import { arch } from '../arch/index.ts';
+import { arch, javaMachine } from '../arch/index.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
 import { isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
@@ -87,8 +87,12 @@ export class Jvms {
     const { process } = thread;
     const file = `/proc/${thread.tid}/fd/${thread.intArg(4)}`;
     if (process.group.name === CLIENTS || basename(readLinkTarget(file)) !== 'libjvm.so') return;
+    if (javaMachine.architecture !== arch.id) {
+      this.#omissions.reasons.add(`Java's sites are not supported on ${arch.name}`);
+      return;
+    }
     if (thread.position === 'before') thread.finishSyscall(thread.execute());
-    const start = thread.register(REGISTER.result);
+    const start = thread.result;
     const hotSpot = start > 0 ? HotSpot.mappedAt(thread.memory, file, start, thread.arg(5)) : undefined;
     const hook = hotSpot && this.#hook(thread, hotSpot);
     if (hook === undefined) this.#omissions.reasons.add('it is not a supported build of HotSpot 11 or later');

@@ -43,13 +43,18 @@ const ifAnyBitSet = (argument: number, mask: number): BpfInstruction[] => [
   returnAction(ALLOW),
 ];
 
-/** Stops a call unless the machine code of in-process calls makes it. */
-const UNLESS_IN_PROCESS: readonly BpfInstruction[] = [
+/** Allows a call that returns to the 32-bit `address`, and otherwise goes on to the next instruction. */
+const allowFrom = (address: number): BpfInstruction[] => [
   loadWord(INSTRUCTION),
-  [JUMP_IF_EQUAL, 0, 3, CALL_CODE_ADDRESS + arch.inProcess.callEnd],
+  [JUMP_IF_EQUAL, 0, 3, address],
   loadWord(INSTRUCTION + 4),
   [JUMP_IF_EQUAL, 0, 1, 0],
   returnAction(ALLOW),
+];
+
+/** Stops a call unless the machine code of in-process calls makes it. */
+const UNLESS_IN_PROCESS: readonly BpfInstruction[] = [
+  ...(arch.inProcess === undefined ? [] : allowFrom(CALL_CODE_ADDRESS + arch.inProcess.callEnd)),
   returnAction(TRACE),
 ];
 

@@ -19,11 +19,20 @@ export const REGISTER = arch.registers;
 const ARGUMENT_REGISTERS = arch.argumentRegisters;
 const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
 const READ = syscallNumber('read');
+const GETPID = syscallNumber('getpid');
 const CLONE_FLAGS = { sharesMemory: 0x100, setsParentTid: 0x100000, setsChildTid: 0x1000000 } as const;
 /** Offsets in `clone_args`. */
 const CLONE_ARGS = { childTid: 16, parentTid: 24, size: 32 } as const;
-/** Values of `si_code` for SIGTRAP: after a single step, and after one over a system call. */
-const [TRAP_TRACE, TRAP_BRKPT] = [2, 1];
+/** Indices of 32-bit words in `siginfo_t`. */
+const SIGNAL_WORD = { code: 2, sender: 4 } as const;
+const SI_USER = 0;
+/** The results with which the kernel may restart a call: from ERESTART_RESTARTBLOCK to ERESTARTSYS. */
+const RESTART_RESULTS = { lowest: -516, highest: -512 } as const;
+/**
+ * Where the result overwrites the first argument, the kernel copies that argument as a call enters, out of the tracer's reach.
+ * It restarts the call with the copy, and shows the copy to seccomp filters.
+ */
+const KERNEL_COPIES_ARGUMENT = REGISTER.result === ARGUMENT_REGISTERS[0];
 const SYSCALL_LENGTH = arch.syscallInstruction.length;
 const TWO_TO_THE_32 = 2 ** 32;
 
@@ -48,10 +57,14 @@ export class Tracee {
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
   /** Replaces the result of the call in which the thread has stopped to report a new thread or process. */
   pendingResult: number | undefined;
+  /** The result that `finishSyscall` has last set. */
+  result = 0;
   readonly #stopWaiter: ThreadStopWaiter;
-  readonly #registers = new Int32Array(arch.registerBytes.general / 4);
+  readonly #registers = new Int32Array(arch.registerBytes.all / 4);
   /** Whether `replaceCall` is in effect. */
   #isCallReplaced = false;
+  /** Whether a call with another first argument has run since the thread stopped at its own. */
+  #hasChangedFirstArgument = false;
 
   constructor(tid: number, stops: ThreadStopWaiter) {
     this.tid = tid;
@@ -80,6 +93,10 @@ export class Tracee {
   /** Returns the low 32 bits of a register, unsigned. */
   registerLow32(index: number): number {
     return this.#registers[index * 2]! >>> 0;
+  }
+
+  registerBytes(index: number): Buffer {
+    return Buffer.from(this.#registers.slice(index * 2, index * 2 + 2).buffer);
   }
 
   setRegister(index: number, value: number): void {
@@ -133,6 +150,7 @@ export class Tracee {
     this.loadRegisters();
     this.syscall = this.register(REGISTER.call);
     this.position = 'before';
+    this.#hasChangedFirstArgument = false;
   }
 
   /** Waits for a stop of a thread that is already running. */
@@ -154,13 +172,15 @@ export class Tracee {
 
   /** Returns whether the SIGTRAP at which the thread has stopped comes from `singleStep`. */
   hasStepped(): boolean {
-    const code = this.#signalCode();
-    return code === TRAP_TRACE || code === TRAP_BRKPT;
+    const info = this.#signalWords();
+    const code = info[SIGNAL_WORD.code]!;
+    const isFromKill = code === SI_USER && info[SIGNAL_WORD.sender] !== 0;
+    return arch.stepSignalCodes.includes(code) && !isFromKill;
   }
 
   /** Returns whether the SIGTRAP at which the thread has stopped comes from a breakpoint. */
   hasTrapped(): boolean {
-    return this.#signalCode() === arch.breakpoint.signalCode;
+    return this.#signalWords()[SIGNAL_WORD.code] === arch.breakpoint.signalCode;
   }
 
   /** Returns the current registers as a string. */
@@ -205,14 +225,24 @@ export class Tracee {
   /** Makes the system call return `result`. A call that has not run is skipped. */
   finishSyscall(result: number): void {
     if (this.position === 'before') this.setRegister(REGISTER.call, -1);
+    else if (result <= RESTART_RESULTS.highest && result >= RESTART_RESULTS.lowest) this.#renewKernelCopy();
+    const at = ARGUMENT_REGISTERS[0]! * 2;
+    const low = this.#registers[at]!;
+    const high = this.#registers[at + 1]!;
+    this.result = result;
     this.setRegister(REGISTER.result, result);
     this.storeRegisters();
+    // `arg` still returns the first argument, although the result may have taken its register.
+    this.#registers[at] = low;
+    this.#registers[at + 1] = high;
   }
 
   /** Makes the thread issue the system call again. */
   restart(): void {
     this.setRegister(REGISTER.pc, this.register(REGISTER.pc) - SYSCALL_LENGTH);
-    this.finishSyscall(this.syscall);
+    this.setRegister(REGISTER.call, -1);
+    this.setRegister(REGISTER.nextCall, this.syscall);
+    this.storeRegisters();
   }
 
   /**
@@ -248,6 +278,8 @@ export class Tracee {
     const actual = this.#registers.slice();
     const instruction = this.register(REGISTER.pc) - SYSCALL_LENGTH;
     const result = this.runWithSignalsBlocked(() => {
+      // Docker's filter refuses `socket(40)`, and would see that in any `socket` that replaces `read(40)`.
+      if (KERNEL_COPIES_ARGUMENT && position === 'before') this.execute({}, GETPID);
       const value = work((syscall, ...args) =>
         this.position === 'before'
           ? this.execute(Object.fromEntries(args.entries()), syscall)
@@ -259,6 +291,7 @@ export class Tracee {
         this.setRegister(REGISTER.nextCall, READ);
         this.storeRegisters();
         this.#runUntil(PTRACE.cont, (status) => stopEvent(status) === PTRACE_EVENT.seccomp);
+        this.#hasChangedFirstArgument = this.#isCallReplaced;
       }
       return value;
     });
@@ -318,6 +351,11 @@ export class Tracee {
     }
   }
 
+  /** Only where needed, because a further call would make the kernel forget the signal mask of a `ppoll`. */
+  #renewKernelCopy(): void {
+    if (KERNEL_COPIES_ARGUMENT && this.#hasChangedFirstArgument) this.execute({}, GETPID);
+  }
+
   #returnFromCall(result: number): number {
     this.pendingResult = undefined;
     const status = this.runToSyscallStop();
@@ -340,13 +378,14 @@ export class Tracee {
     return result;
   }
 
-  #signalCode(): number {
+  #signalWords(): Int32Array {
     const info = new Int32Array(SIGNAL_INFO.size / 4);
     sys.ptraceData(SIGNAL_INFO.get, this.tid, 0, info);
-    return info[2]!;
+    return info;
   }
 
   #setArguments(changes: ArgumentChanges): void {
+    this.#hasChangedFirstArgument ||= changes[0] !== undefined;
     for (const [index, value] of Object.entries(changes))
       this.setRegister(ARGUMENT_REGISTERS[Number(index)]!, value);
   }

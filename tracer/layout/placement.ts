@@ -6,10 +6,12 @@ import { arch } from '../arch/index.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { PLACEMENT_STOP } from '../kernel/filter.ts';
 import { mappingsOf, type Mapping } from '../kernel/maps.ts';
+import { ADDRESS_LIMIT, alignDown, alignUp, PAGE_BYTES } from '../kernel/pages.ts';
 import type { Thread } from '../world/thread.ts';
 
-export const PAGE_BYTES = 4096;
-const HUGE_PAGE_BYTES = 2 * 1024 * 1024;
+export const LAYOUT = arch.layout(ADDRESS_LIMIT, PAGE_BYTES);
+/** What one page of 8-byte entries maps. */
+const HUGE_PAGE_BYTES = (PAGE_BYTES / 8) * PAGE_BYTES;
 export const MREMAP = { mayMove: 1, fixed: 2 } as const;
 const MAP = {
   shared: 1,
@@ -20,9 +22,6 @@ const MAP = {
   fixedIfFree: 0x100000,
 } as const;
 const [MMAP_CALL, MREMAP_CALL] = [syscallNumber('mmap'), syscallNumber('mremap')];
-
-export const alignDown = (address: number, unit: number): number => address - (address % unit);
-const alignUp = (address: number, unit: number): number => alignDown(address + unit - 1, unit);
 
 /**
  * Call when a thread has stopped before a system call. Returns true if it has stopped only for this, so that it must
@@ -74,8 +73,9 @@ function isFree(mappings: readonly Mapping[], address: number, length: number): 
   return !mappings.some(({ start, end }) => start < address + length && address < end);
 }
 
-function highestGap(mappings: readonly Mapping[], length: number): number | undefined {
-  let top = arch.layout.mappingsTop;
+/** `mappings` must be in order of addresses. */
+export function highestGap(mappings: readonly Pick<Mapping, 'start' | 'end'>[], length: number): number | undefined {
+  let top = LAYOUT.mappingsTop;
   for (const { start, end } of mappings.toReversed()) {
     if (end <= top - length) return top - length;
     top = Math.min(top, start);

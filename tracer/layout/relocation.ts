@@ -9,11 +9,12 @@ import { DATA_OFFSETS, SHARED_ADDRESS } from '../kernel/clock-page.ts';
 import { throwIfError } from '../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../kernel/maps.ts';
 import { encodeInts, encodeLongs, readLong } from '../kernel/memory.ts';
+import { ADDRESS_LIMIT, alignDown, PAGE_BYTES } from '../kernel/pages.ts';
 import { statFields } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Clock } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
-import { alignDown, MREMAP, PAGE_BYTES } from './placement.ts';
+import { highestGap, LAYOUT, MREMAP } from './placement.ts';
 
 const AT = {
   headers: 3,
@@ -39,9 +40,9 @@ const PROGRAM_HEADER = { size: 56, alignment: 48, load: 1 } as const;
 /** Indices in the result of `statFields`: the bounds of code and data, and of the arguments and the environment. */
 const STAT = { program: [23, 24, 42, 43], strings: [45, 46, 47, 48] } as const;
 /** A free range, through which mappings move if their old and new places overlap. */
-const DETOUR = 0x2000_0000_0000;
+const DETOUR = ADDRESS_LIMIT / 4;
 /** Only a position-independent program lies above this address. */
-const FIXED_PROGRAMS_END = 2 ** 40;
+const FIXED_PROGRAMS_END = ADDRESS_LIMIT / 128;
 
 let isVdsoSealed: boolean | undefined;
 
@@ -71,7 +72,8 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
   const tablesEnd = platform + memory.readString(platform).length + 1;
   const gap = alignDown(strings, 16) - tablesEnd;
   const moved = (address: number): number => {
-    const block = blocks.find(({ start, end }) => address >= start && address <= end);
+    const block = blocks.find(({ mappings }) => mappings.some(({ start, end }) => address >= start && address < end)) ??
+ blocks.find(({ start, end }) => address >= start && address <= end);
     const shift = block === undefined ? 0 : block.target - block.start;
     return address + shift + (block === stack && address < tablesEnd ? gap : 0);
   };
@@ -115,7 +117,7 @@ function planLayout(
   thread: Thread,
   auxiliary: ReadonlyMap<number, number>,
 ): { blocks: Block[]; stack: Block; heap: number } {
-  const { stackTop, mappingsTop, programBase } = arch.layout;
+  const { stackTop, mappingsTop, programBase } = LAYOUT;
   const all = mappingsOf(thread.tid).filter(({ start }) => start !== SHARED_ADDRESS);
   const block = (
     mappings: readonly Mapping[],
@@ -139,10 +141,13 @@ function planLayout(
     isFixed ? start : alignDown(loaderAddress === 0 ? mappingsTop - length : programBase, alignment),
   );
   const loader = loaderAddress === 0 ? [] : [block(fileAt(loaderAddress), (length) => mappingsTop - length)];
-  const top = loader[0]?.target ?? (isFixed ? mappingsTop : program.target);
+  // If the loader's segments are aligned for larger pages, the vDSO fits between them.
+  const occupied = [program, ...loader].flatMap(({ mappings, start, target }) =>
+    mappings.map((one) => ({ start: one.start - start + target, end: one.end - start + target })),
+  );
   const vdso = block(
     all.filter(({ path }) => /^\[(vvar|vdso)/.test(path)),
-    (length) => top - length,
+    (length) => highestGap(occupied, length) ?? occupied[0]!.start - length,
   );
   const stack = block(
     all.filter(({ path }) => path === '[stack]'),

@@ -12,6 +12,7 @@ import { setFileIds } from '../calls/users.ts';
 import { NODE_VARIABLE } from '../client/protocol.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { CODE_OFFSET, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-page.ts';
+import { hideFeaturesOnStack } from '../kernel/hidden-features.ts';
 import { auxiliaryVector } from '../kernel/maps.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { relocate } from '../layout/relocation.ts';
@@ -62,6 +63,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
     // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
     process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
     if (!process.awaitsCpuidTrap) processor.trapIdentification(inject);
+    processor.afterExec?.((...args) => inject(...args, 0));
     setUp?.(inject);
     if (process.emulatedUser !== undefined) setFileIds(inject, process.emulatedUser);
     if (!thread.isDriver && (wasDriver || setUp !== undefined)) dropCapabilities(inject, world);
@@ -70,6 +72,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
   if (!world.isolation.fixedAddresses && !thread.isDriver)
     thread.runWithSignalsBlocked(() => relocate(thread, world.clock, auxiliary));
+  hideFeaturesOnStack(memory, thread.register(REGISTER.sp));
   if (sharesCode(thread, world)) thread.runWithSignalsBlocked(() => shareCode(thread, world.clock));
   trapInExecutable(thread);
   if (world.holds?.origins !== undefined && !thread.isDriver) addPreload(thread, world.folder);

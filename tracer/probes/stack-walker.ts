@@ -1,13 +1,12 @@
 /** Follows the stacks of stopped threads through their executables and libraries, and through signal handlers. */
 import { closeSync, readSync } from 'node:fs';
 import { arch } from '../arch/index.ts';
-import type { FrameRegisters } from '../binaries/callers.ts';
+import type { FrameRegisters } from '../arch/architecture.ts';
 import { CodeFile } from '../binaries/code-file.ts';
 import { ElfFile } from '../binaries/elf.ts';
 import { isCode, mappingsOf, openInRoot, type Mapping } from '../kernel/maps.ts';
 import { readLong } from '../kernel/memory.ts';
-import { generalRegisters } from '../kernel/registers.ts';
-import { REGISTER } from '../kernel/tracee.ts';
+import { frameRegisters, generalRegisters } from '../kernel/registers.ts';
 import type { Thread } from '../world/thread.ts';
 
 export const MAX_FRAMES = 48;
@@ -35,18 +34,15 @@ export class StackWalker {
     const load = (address: number): number => readLong(memory.readStruct(address, 8));
     const register = (index: number): number => readLong(bytes, index * 8);
     const frames: StackFrame[] = [];
-    let at: FrameRegisters | undefined = {
-      pc: register(REGISTER.pc),
-      sp: register(REGISTER.sp),
-      fp: register(REGISTER.fp),
-    };
+    let at: FrameRegisters | undefined = frameRegisters(register);
     for (let isInterrupted = false; at !== undefined && frames.length < MAX_FRAMES;) {
       // A return address follows its call, and may belong to the next line.
       const isAfterCall = frames.length === 0 ? isInCall : !isInterrupted;
       const place = this.#locate(thread, mappings, at.pc - Number(isAfterCall));
-      if (place === undefined) break;
-      frames.push({ ...place, isInterrupted });
-      const caller = place.file.callerOf({ ...at, pc: place.address }, load);
+      // A signal handler may return into the vDSO, which is no file.
+      if (place !== undefined) frames.push({ ...place, isInterrupted });
+      else if (isInterrupted) break;
+      const caller: FrameRegisters | undefined = place?.file.callerOf({ ...at, pc: place.address }, load);
       isInterrupted = caller === undefined;
       at =
         caller ?? arch.stacks.interruptedRegisters(at.sp, (address, length) => memory.read(address, length));

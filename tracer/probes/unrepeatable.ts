@@ -29,7 +29,7 @@ export function trapInLibrary(thread: Thread): void {
   if (offsets.length === 0) return;
   const [length, offset] = [thread.arg(1), thread.arg(5)];
   if (thread.position === 'before') thread.finishSyscall(thread.execute());
-  const start = thread.register(arch.registers.result);
+  const start = thread.result;
   if (start > 0) setTraps(thread, { start, end: start + length, offset }, offsets);
 }
 

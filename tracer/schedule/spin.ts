@@ -75,22 +75,32 @@ function endOfSpinSleep(thread: Thread, now: number): number {
  * undefined if it runs on.
  */
 function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undefined {
-  let status = thread.interrupt();
+  const status = thread.interrupt();
   if (stopEvent(status) !== PTRACE_EVENT.stop) return status;
   thread.loadRegisters();
   if (only?.has(thread.register(REGISTER.pc)) === false) {
     thread.release();
     return undefined;
   }
+  return followCycle(thread, processor.createStepEmulator?.(thread));
+}
+
+/** Steps through the loop in which a thread has been interrupted. Returns what `stopInCycle` does. */
+function followCycle(thread: Thread, emulateStep: (() => boolean) | undefined, hasEmulated = false): number | undefined {
   const cycle: string[] = [];
   const addresses = new Set<number>();
   let length: number | undefined;
   let last = Infinity;
   for (let steps = 0; steps <= last; steps++) {
-    status = thread.singleStep();
+    if (emulateStep?.() !== true) {
+ const status = thread.singleStep();
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
     if (!thread.hasStepped()) return status;
     processor.hideSingleStep(thread);
+    } else if (!hasEmulated) {
+      // The interruption may have made this instruction fail once, so the states before it need not recur.
+      return followCycle(thread, emulateStep, true);
+    }
     const state = thread.snapshotRegisters();
     if (isInDetour(thread, thread.register(REGISTER.pc))) {
       // The cycle must be the same with and without detours, so the next check examines it without.

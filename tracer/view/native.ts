@@ -48,7 +48,7 @@ export function tryStatus(source: BytePath, follows = false): Status | number {
     mode: mode & 0o7777,
     user: statBuffer.readUInt32LE(STAT.user),
     group: statBuffer.readUInt32LE(STAT.group),
-    links: readLong(statBuffer, STAT.links),
+    links: statBuffer.readUInt32LE(STAT.links),
     size: readLong(statBuffer, STAT.length),
     modified: readTime(statBuffer, STAT.modified),
     changed: readTime(statBuffer, STAT.changed),

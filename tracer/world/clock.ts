@@ -60,14 +60,16 @@ export class Clock {
 
   constructor(file: string) {
     this.file = file;
-    writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), arch.clock.code], SHARED_SIZE));
+    // The code goes through the file, because a store into the mapping would not flush the instruction cache.
+    const contents = Buffer.concat([Buffer.alloc(CODE_OFFSET), arch.clock.code], SHARED_SIZE);
+    arch.inProcess?.code.copy(contents, CALL_CODE_ADDRESS - SHARED_ADDRESS);
+    writeFileSync(file, contents);
     chmodSync(file, 0o666); // nodes may run as other users
     const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
     this.#sharedPage = Buffer.from(memoryView(address, SHARED_SIZE));
     this.#words = new Int32Array(this.#sharedPage.buffer);
     encodeInts(...CLOCK_READ_DURATIONS).copy(this.#sharedPage, DATA_OFFSETS.durations);
-    arch.inProcess.code.copy(this.#sharedPage, CALL_CODE_ADDRESS - SHARED_ADDRESS);
   }
 
   get callPage(): Uint8Array {

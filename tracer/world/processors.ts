@@ -5,12 +5,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Random } from '../../nemesis/random.ts';
+import { arch } from '../arch/index.ts';
 import type { Mounts } from './mounts.ts';
 import type { Thread } from './thread.ts';
 
 /** A seed picks one of these. More processors add idle threads, and few schedules that four do not have. */
 const PROCESSOR_COUNTS = [1, 2, 4, 4];
 const FIRST_PROCESSOR = [0];
+const HIDDEN_FEATURES = new RegExp(` (${arch.hiddenFeatures.names.join('|')})\\b`, 'g');
 export const CPU_FOLDER = '/sys/devices/system/cpu';
 
 export class Processors {
@@ -75,7 +77,7 @@ export class Processors {
           .replace(/^(siblings|cpu cores)(\s*:).*$/gm, `$1$2 ${this.count}`)
           .replace(/^(physical id\s*:).*$/m, '$1 0')
           .replace(/^(cpu MHz\s*:).*$/m, '$1 2000.000')
-          .replace(/ (rdrand|rdseed|rdpid)\b/g, ''),
+          .replace(HIDDEN_FEATURES, ''),
       )
       .map((text) => `${text}\n\n`)
       .join('');

@@ -1,5 +1,5 @@
 /** Makes calls that cannot wait without a stop. The names in the comments are those of `calls/in-process/page.ts`. */
-import type { Architecture } from '../architecture.ts';
+import type { InProcessCode } from '../architecture.ts';
 
 /** Entered with the address of the program's own `syscall` in rcx. That instruction overwrites rcx and r11 anyway. */
 const INSTRUCTIONS = [
@@ -131,7 +131,7 @@ const INSTRUCTIONS = [
 ];
 const JUMP_BYTES = 5;
 
-export const inProcess: Architecture['inProcess'] = {
+export const inProcess: InProcessCode = {
   code: Buffer.from(INSTRUCTIONS.join(''), 'hex'),
   callEnd: INSTRUCTIONS.slice(0, INSTRUCTIONS.indexOf('0f05') + 1).join('').length / 2,
   jumpBytes: JUMP_BYTES,

@@ -37,6 +37,7 @@ const FIRST_INSTRUCTION = /^(?:f30f1efa|(?:41)?5[0-7])/;
 const { rdi, rsi, rdx, rcx, r8, r9 } = REGISTERS;
 
 export const javaMachine: JavaMachine = {
+  architecture: 'x64',
   address: 0x6f00_0000_0000,
   code: Buffer.from(PASS + INSTALL, 'hex'),
   offsets: { budgetTrap: 8, install: PASS.length / 2 },

@@ -23,8 +23,7 @@ export const x86_64Processor: Processor = {
   renewTraps,
   suspendTraps,
   hideSingleStep,
-  setWatches,
-  takeWatchHits,
+  debugRegisters: { setWatches, takeWatchHits },
 };
 
 /** `syscall` copies the flags to r11, from where the flag of a single step could reach the program's memory. */

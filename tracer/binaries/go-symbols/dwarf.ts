@@ -1,4 +1,5 @@
 /** Translates Go's table of functions, lines and frame sizes into DWARF 4. */
+import { arch } from '../../arch/index.ts';
 import type { GoFunction, GoTable } from '../go-table.ts';
 import { ByteWriter } from './bytes.ts';
 
@@ -22,9 +23,13 @@ const LINE_OPCODES = {
 } as const;
 /** The sizes of instructions and lines, and the number of arguments of each standard opcode. */
 const LINE_PARAMETERS = [1, 1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1];
-/** On entry to a function, the return address is at the top of the stack. */
-const COMMON_INFORMATION_ENTRY = [0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, 16, 0x0c, 7, 8, 0x90, 1];
-const FRAME_OPCODES = { advance: 0x04, setSize: 0x0e, noCaller: [0x07, 16] } as const;
+const { dwarf, pushedBytes, goReturnOffset } = arch.stacks;
+const FRAME_OPCODES = { advance: 0x04, undefined: 0x07, unchanged: 0x08, define: 0x0c, setSize: 0x0e, saved: 0x80 } as const;
+/** Version 3, which counts code in bytes and the stack in words, downwards. */
+const COMMON_INFORMATION_ENTRY = [
+  ...[0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, dwarf.returnAddress],
+  ...[FRAME_OPCODES.define, dwarf.sp, pushedBytes],
+];
 /** Functions that begin a stack, or switch to another one. */
 const OUTERMOST_FUNCTIONS =
   /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
@@ -100,12 +105,17 @@ function writeFrame(bytes: ByteWriter, goTable: GoTable, func: GoFunction): void
     .int(0, 4)
     .int(func.start, 8)
     .int(func.end - func.start, 8);
-  if (OUTERMOST_FUNCTIONS.test(func.name)) bytes.bytes(FRAME_OPCODES.noCaller);
+  const isOutermost = OUTERMOST_FUNCTIONS.test(func.name);
   let offset = 0;
-  for (const [size, end] of goTable.frameSizes(func)) {
+  for (const [listedSize, end] of goTable.frameSizes(func)) {
+    const size = Math.max(0, listedSize);
+    const saved = goReturnOffset(size);
+    if (isOutermost) bytes.bytes([FRAME_OPCODES.undefined, dwarf.returnAddress]);
+    else if (saved === undefined) bytes.bytes([FRAME_OPCODES.unchanged, dwarf.returnAddress]);
+    else bytes.int(FRAME_OPCODES.saved | dwarf.returnAddress, 1).varint((size + pushedBytes - saved) / 8);
     bytes
       .int(FRAME_OPCODES.setSize, 1)
-      .varint(Math.max(0, size) + 8)
+      .varint(size + pushedBytes)
       .int(FRAME_OPCODES.advance, 1)
       .int(end - offset, 4);
     offset = end;

@@ -7,6 +7,7 @@ import { MILLISECOND } from '../../world/clock.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
 import type { OpenFile } from '../../world/files/disk.ts';
 import type { DiskPath } from '../../world/files/disks.ts';
+import { alignUp, PAGE_BYTES } from '../../kernel/pages.ts';
 import { readSharedMappings } from '../../world/files/mappings.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import { mayRunOutOfSpace } from '../../world/machine-errors.ts';
@@ -164,7 +165,7 @@ function* syncMappings(thread: Thread, world: World): Task {
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });
   if (result < 0 && result !== -errno.ENOMEM) return result;
-  for (const mapping of readSharedMappings(thread.tid, { from, to: from + thread.arg(1) })) {
+  for (const mapping of readSharedMappings(thread.tid, { from, to: from + alignUp(thread.arg(1), PAGE_BYTES) })) {
     const file = world.disks.openInode(mapping.device, mapping.inode);
     try {
       const error = yield* syncFile(world, file, mapping);

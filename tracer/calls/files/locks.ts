@@ -1,4 +1,5 @@
 /** File locks and System V semaphores. A call that would block is tried without waiting, and repeated later. */
+import { arch } from '../../arch/index.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { errno } from '../../kernel/libc.ts';
 import { encodeLongs, readLong } from '../../kernel/memory.ts';
@@ -46,7 +47,7 @@ export const lockCalls: HandlerTable = {
   'semop semtimedop': stepHandler(operateSemaphores),
   semctl: quietHandler((thread, world) =>
     thread.intArg(2) === IPC_STAT
-      ? executeWithVirtualTimes(thread, world, thread.arg(3), [48, 64])
+      ? executeWithVirtualTimes(thread, world, thread.arg(3), arch.semaphoreTimes)
       : PASS_THROUGH,
   ),
   shmctl: quietHandler((thread, world) =>

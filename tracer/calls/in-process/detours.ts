@@ -14,12 +14,12 @@ import { REGISTER } from '../../kernel/tracee.ts';
 import type { Breakpoints } from '../../probes/breakpoints/breakpoints.ts';
 import type { Thread } from '../../world/thread.ts';
 
-const { code, jump, passSite, enter } = arch.inProcess;
-/** Ends each copy, and thereby marks the space as used. A driver keeps its detours from one run to the next. */
-const ENTRY_JUMP = enter(CALL_CODE_ADDRESS);
+const CALL_CODE_END = CALL_CODE_ADDRESS + (arch.inProcess?.code.length ?? 0);
 
 /** Adds a detour to the call at which the thread stands, unless that could change the run. */
 export function addDetour({ tid, process, memory, callSite }: Thread, breakpoints: Breakpoints): void {
+  if (arch.inProcess === undefined) return;
+  const { jump, passSite, enter } = arch.inProcess;
   // A thread that was stopped in a loop may stand among the instructions.
   if ([...process.threads].some(({ spinStopCount }) => spinStopCount > 0)) return;
   const mapping = mappingsOf(tid).find(({ start, end }) => start <= callSite && callSite < end);
@@ -35,9 +35,11 @@ export function addDetour({ tid, process, memory, callSite }: Thread, breakpoint
   if (space + site.spaceBytes > mapping.end || !memory.read(address, moved.length).equals(moved)) return;
   if (moved.some((_, at) => breakpoints.originalBytes(process, address + at) !== undefined)) return;
 
-  const lastJump = memory.read(space, site.spaceBytes).lastIndexOf(ENTRY_JUMP);
-  const start = space + (lastJump < 0 ? 0 : lastJump + ENTRY_JUMP.length);
-  const copy = Buffer.concat([moved, passSite(start + moved.length, callSite), ENTRY_JUMP]);
+  // Ends each copy, and thereby marks the space as used. A driver keeps its detours from one run to the next.
+  const entryJump = enter(CALL_CODE_ADDRESS);
+  const lastJump = memory.read(space, site.spaceBytes).lastIndexOf(entryJump);
+  const start = space + (lastJump < 0 ? 0 : lastJump + entryJump.length);
+  const copy = Buffer.concat([moved, passSite(start + moved.length, callSite), entryJump]);
   if (start + copy.length > space + site.spaceBytes) return;
   memory.write(start, copy);
   memory.code.addDetour(memory, {
@@ -50,7 +52,7 @@ export function addDetour({ tid, process, memory, callSite }: Thread, breakpoint
 
 export function isInDetour({ memory }: Thread, address: number): boolean {
   return (
-    (address >= CALL_CODE_ADDRESS && address < CALL_CODE_ADDRESS + code.length) || memory.code.isCopy(address)
+    (address >= CALL_CODE_ADDRESS && address < CALL_CODE_END) || memory.code.isCopy(address)
   );
 }
 

@@ -1,7 +1,8 @@
 /** The executable and the libraries that a process has mapped, from its `exec` on. */
 import { readFileSync, readlinkSync } from 'node:fs';
-import type { BinaryCache, Binary } from '../../binaries/binary.ts';
+import type { BinaryCache } from '../../binaries/binary.ts';
 import { realName, shownName, withShownNames } from '../../kernel/file-names.ts';
+import { PAGE_BYTES } from '../../kernel/pages.ts';
 import type { Process } from '../../world/thread.ts';
 import { LoadedFile } from './loaded-file.ts';
 
@@ -10,7 +11,6 @@ const CODE_MAPPING = / r-xp(?<=^([\da-f]+)-([\da-f]+) r-xp) ([\da-f]+) \S+ (\d+)
 /** Shared mappings, except for the virtual clock and the C library's tables of locales. */
 const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
 const DELETED_SUFFIX = ' (deleted)';
-const PAGE_BYTES = 4096;
 /** How many sites are compared to confirm that a file is the one in memory. */
 const SITE_SAMPLE_SIZE = 8;
 
@@ -158,19 +158,20 @@ export class AddressSpace {
         memory,
         (from, to) => binary.firstSiteFrom(from - base) < binary.firstSiteFrom(to - base),
       );
-      if (this.#isInMemory(binary, base))
-        return new LoadedFile({ binary, path: isExecutable ? this.executable : path, source, base });
+      const file = new LoadedFile({ binary, path: isExecutable ? this.executable : path, source, base });
+      if (this.#isInMemory(file)) return file;
     }
     return undefined;
   }
 
-  #isInMemory({ sites: { addresses, bytes } }: Binary, base: number): boolean {
-    return Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) =>
-      Math.floor((index * addresses.length) / SITE_SAMPLE_SIZE),
-    ).every(
-      (site) =>
-        addresses.length === 0 || this.#process.memory.read(base + addresses[site]!, 1)[0] === bytes[site],
-    );
+  #isInMemory(file: LoadedFile): boolean {
+    const { length } = file.binary.sites.addresses;
+    const sample = Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) => Math.floor((index * length) / SITE_SAMPLE_SIZE));
+    const isUnchanged = (site: number): boolean => {
+      const original = file.originalBytes(site);
+      return this.#process.memory.read(file.addressOf(site), original.length).equals(original);
+    };
+    return length === 0 || sample.every(isUnchanged);
   }
 
   #readMaps(): string {

@@ -133,7 +133,7 @@ const isTrap = (status: number, event: number): boolean =>
 /** Completes `mmap` or `shmat`, so that probes see the new memory before the program uses it. */
 function completeMapping(thread: Thread, space: AddressSpace): void {
   if (thread.position === 'before') thread.finishSyscall(thread.execute());
-  const start = thread.register(REGISTER.result);
+  const start = thread.result;
   if (thread.syscall === SHMAT || (thread.intArg(3) & MAP_SHARED) !== 0) space.onSharedMemoryMapped();
   else if ((thread.intArg(2) & PROT_EXEC) !== 0 && start > 0)
     space.onCodeMapped(start, start + thread.arg(1));

@@ -19,15 +19,16 @@ import { isBuildTool, isRuntimeLibrary } from '../holds/scope.ts';
 const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) (\S+ \d+ +(\/.*))$/gm;
 /** A smaller program gets few breakpoints, and a larger one would take too much memory on every node. */
 const [MIN_BYTES, MAX_BYTES] = [512 * 1024, 128 * 1024 * 1024];
-const SHARED_INSTRUCTION = CALL_CODE_ADDRESS + arch.inProcess.callEnd - arch.syscallInstruction.length;
 const [READ_WRITE, READ_EXECUTE] = [3, 5];
 const [MAP_SHARED_POPULATE, MAP_PRIVATE_FIXED] = [0x8001, 0x12];
 
 /** Call after `exec`, before the code is changed. Does nothing if the machine refuses a step. */
 export function shareCode(thread: Thread, clock: Clock): void {
+  if (!arch.hasCoherentCode || arch.inProcess === undefined) return;
   const { tid, memory } = thread;
+  const instruction = CALL_CODE_ADDRESS + arch.inProcess.callEnd - arch.syscallInstruction.length;
   const inject = (name: string, ...args: number[]): number =>
-    thread.inject(SHARED_INSTRUCTION, syscallNumber(name), args);
+    thread.inject(instruction, syscallNumber(name), args);
   const executable = executableOf(tid);
   if (isLauncher(executable) || isBuildTool(executable) || isRuntimeLibrary(executable)) return;
   const mapping = [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(CODE_MAPPING)].find(

@@ -4,13 +4,16 @@
  * The tracer notices such a loop in real time, at an iteration that differs from run to run, so that run is lost. It
  * only reports the loop's sites. The next run has a breakpoint at the head of the loop, and counts its iterations.
  */
+import type { FrameRegisters } from '../../arch/architecture.ts';
+import { readFunctions } from '../../binaries/binary.ts';
+import { findRangeIndex } from '../../binaries/elf.ts';
 import type { EndlessLoop } from '../../client/settings/holds.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { PTRACE_EVENT, StalledThreadError, stopEvent } from '../../kernel/stops.ts';
-import { REGISTER } from '../../kernel/tracee.ts';
+import { frameRegisters } from '../../kernel/registers.ts';
 import type { Thread } from '../../world/thread.ts';
 import { isRuntimeLibrary } from './scope.ts';
 
@@ -19,6 +22,8 @@ const FIRST_SLICE_ITERATIONS = 1000;
 const SLICE_ITERATIONS = 8;
 /** Each counted iteration costs two stops, so a long computation ends the run after this many. */
 const MAX_ITERATIONS = 500_000;
+
+type LoopHit = BreakpointHit & FrameRegisters;
 
 interface LoopState extends EndlessLoop {
   /** The address of the site that ran first, through which the loop is entered and which each iteration passes. */
@@ -80,14 +85,14 @@ export class LoopPreemption implements Probe {
  * in its outermost frame, or undefined if there are none. The thread is left stopped, and the run cannot continue.
  */
 export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): EndlessLoop | undefined {
-  const hits: (BreakpointHit & { readonly frame: number })[] = [];
+  const hits: LoopHit[] = [];
   breakpoints.add({
     prepare({ memory }, space, owner) {
       for (const file of programFiles(space))
         file.add(memory, owner, Uint32Array.from(file.binary.sites.addresses.keys()));
     },
     onHit(_, hit) {
-      hits.push({ ...hit, frame: thread.register(REGISTER.sp) });
+      hits.push({ ...hit, ...frameRegisters((index) => thread.register(index)) });
       return false;
     },
   });
@@ -104,11 +109,28 @@ export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): Endle
     throw error;
   }
   if (stopEvent(status) !== PTRACE_EVENT.stop || hits.length === 0) return undefined;
-  const { file, frame } = hits.reduce((outer, hit) => (hit.frame > outer.frame ? hit : outer));
-  const sites = hits
-    .filter((hit) => hit.frame === frame && hit.file === file)
+  const outermost = outermostHits(hits);
+  const file = outermost[0]?.file;
+  if (file === undefined) return undefined;
+  const sites = outermost
+    .filter((hit) => hit.file === file)
     .map(({ site }) => file.binary.sites.addresses[site]!);
   return { binary: file.binary.id, sites: sites.sort((a, b) => a - b) };
+}
+
+/** Where a call pushes nothing, a callee starts with its caller's stack pointer. Its link register then tells the two apart. */
+function outermostHits(hits: readonly LoopHit[]): readonly LoopHit[] {
+  const top = hits.reduce((highest, { sp }) => Math.max(highest, sp), 0);
+  const atTop = hits.filter(({ sp }) => sp === top);
+  if (atTop.every(({ link }) => link === undefined)) return atTop;
+  const functions = [...new Set(atTop.map(({ file }) => file))]
+    .sort((one, other) => one.base - other.base)
+    .flatMap(({ source, base }) => readFunctions(source).map(({ start, end }) => ({ start: start + base, end: end + base })));
+  const running = new Set(atTop.map(({ pc }) => findRangeIndex(functions, pc)));
+  return atTop.filter(({ pc, link = 0 }) => {
+    const caller = findRangeIndex(functions, link - 1);
+    return caller === findRangeIndex(functions, pc) || !running.has(caller);
+  });
 }
 
 function programFiles(space: AddressSpace): readonly LoadedFile[] {

@@ -3,7 +3,7 @@ import { closeSync, openSync } from 'node:fs';
 import type { StackCopy } from '../../binaries/callers.ts';
 import { resolveSourceLocations, type Location } from '../../binaries/locate.ts';
 import type { HeldThread } from '../../client/holds/hold.ts';
-import { REGISTER } from '../../kernel/tracee.ts';
+import { frameRegisters } from '../../kernel/registers.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import { JavaLibrary } from '../../java/classes/library.ts';
@@ -36,8 +36,8 @@ export class HoldLog {
     const { binary, source, base } = held.file;
     if (binary instanceof JavaLibrary) return;
     if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
-      const [sp, fp] = [thread.register(REGISTER.sp), thread.register(REGISTER.fp)];
-      this.#stacks.set(held, { sp, fp, base, bytes: thread.memory.read(sp, STACK_SIZE) });
+      const registers = frameRegisters((index) => thread.register(index));
+      this.#stacks.set(held, { ...registers, base, bytes: thread.memory.read(registers.sp, STACK_SIZE) });
     }
     try {
       if (this.#files?.has(binary.id) === false) this.#files.set(binary.id, openSync(source, 'r'));

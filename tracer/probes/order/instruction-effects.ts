@@ -1,5 +1,6 @@
 /** Tells what a thread that stands at a site is about to do. */
 import { arch, operands } from '../../arch/index.ts';
+import type { Access } from '../../arch/operand-reader.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { Effect, SharedObject } from '../../client/order/protocol.ts';
 import { mappingsOf, type Mapping } from '../../kernel/maps.ts';
@@ -25,7 +26,7 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   const bytes = thread.memory.readStruct(pc, INSTRUCTION_BYTES);
   const { length } = arch.breakpoint.instruction;
   bytes.set(binary.sites.bytes.subarray(site * length, (site + 1) * length));
-  const access = operands.accessOf(bytes, pc, (index) => thread.register(index));
+  const access = accessAt(thread, bytes, pc);
   if (access === undefined) return NO_EFFECT;
   const { instruction, address, isWrite } = access;
   const isVariable = (at: number): boolean =>
@@ -56,6 +57,17 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   if (address === undefined || !(instruction.isAtomic || (flags & SITE_FLAGS.memory) !== 0)) return NO_EFFECT;
   const kind = instruction.isAtomic ? 'atomic' : isWrite ? 'write' : 'read';
   return { kind, objects: objectsAt([address]), isReadOnly: kind === 'read' };
+}
+
+/** The call of a helper for an atomic operation counts as the helper's instruction, which uses the same registers. */
+function accessAt(thread: Thread, bytes: Buffer, pc: number): Access | undefined {
+  const register = (index: number): number => thread.register(index);
+  const access = operands.accessOf(bytes, pc, register);
+  const target = access?.instruction.target;
+  if (target === undefined || arch.code.findOutlinedAtomic === undefined) return access;
+  const callee = thread.memory.readStruct(target, INSTRUCTION_BYTES);
+  const offset = arch.code.findOutlinedAtomic(callee);
+  return offset === undefined ? access : operands.accessOf(callee.subarray(offset), target + offset, register);
 }
 
 function memoryObject({ tid, process }: Thread, space: AddressSpace, address: number): SharedObject {

@@ -3,7 +3,7 @@ import { processor } from '../../arch/processor.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { CodePlace, Effect, Operation } from '../../client/order/protocol.ts';
 import { isStop, stopSignal, SYSCALL_STOP } from '../../kernel/stops.ts';
-import { errno } from '../../kernel/libc.ts';
+import { isAtCallEntry } from '../../kernel/registers.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { BusyThreadHandler, ThreadResumingTool } from '../../schedule/tool.ts';
 import { MILLISECOND } from '../../world/clock.ts';
@@ -75,8 +75,7 @@ export class OperationLog implements ThreadResumingTool {
         processor.readRegister(thread.tid, REGISTER.call),
         processor.readRegister(thread.tid, REGISTER.result),
       ];
-      // The kernel presets this result at the entry of a call.
-      if (result !== -errno.ENOSYS) this.#onReturn(thread, result);
+      if (!isAtCallEntry(thread.tid)) this.#onReturn(thread, result);
       else if (isOrderedCall(syscall)) this.#calls.set(thread, { effect: callEffect(thread, syscall) });
       else this.#calls.delete(thread);
     }

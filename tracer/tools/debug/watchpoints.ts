@@ -12,13 +12,13 @@ export class Watchpoints {
     const armed = this.#armedWatches.get(thread) ?? NO_WATCHES;
     if (armed === wantedRanges || armed.length + wantedRanges.length === 0) return;
     this.#armedWatches.set(thread, wantedRanges);
-    processor.setWatches(thread.tid, wantedRanges);
+    processor.debugRegisters!.setWatches(thread.tid, wantedRanges);
   }
 
   /** Returns the watches that the thread's last instruction has hit, once. */
   takeHits(thread: Thread): readonly WatchedRange[] {
     const armed = this.#armedWatches.get(thread) ?? NO_WATCHES;
-    return armed.length === 0 ? NO_WATCHES : processor.takeWatchHits(thread.tid, armed);
+    return armed.length === 0 ? NO_WATCHES : processor.debugRegisters!.takeWatchHits(thread.tid, armed);
   }
 
   /** The kernel clears the registers in `exec`. */

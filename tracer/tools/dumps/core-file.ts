@@ -6,10 +6,11 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { arch } from '../../arch/index.ts';
 import type { Mapping } from '../../kernel/maps.ts';
 import { encodeInts, encodeLongs, readLong, type Memory } from '../../kernel/memory.ts';
+import { PAGE_BYTES } from '../../kernel/pages.ts';
 import { floatRegisters, generalRegisters, signalInfo } from '../../kernel/registers.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { Thread } from '../../world/thread.ts';
-import { PAGE_BYTES, segmentsOf, type Segment } from './segments.ts';
+import { segmentsOf, type Segment } from './segments.ts';
 import { StackImage } from './stack-image.ts';
 
 const NOTE_TYPES = {

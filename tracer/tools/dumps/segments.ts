@@ -1,8 +1,8 @@
 /** Selects the memory that a core file holds: what cannot be read from the program's files afterwards. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Mapping } from '../../kernel/maps.ts';
+import { PAGE_BYTES } from '../../kernel/pages.ts';
 
-export const PAGE_BYTES = 4096;
 /** Bits in the last byte of an entry of `pagemap`. */
 const [PRESENT, SWAPPED, OF_FILE] = [0x80, 0x40, 0x20];
 /** Larger mappings are reserved address space, such as the shadow memory of a sanitizer. */

@@ -6,12 +6,14 @@ import { arch } from '../../arch/index.ts';
 import { findRangeIndex, type Range } from '../../binaries/elf.ts';
 import { isCode, type Mapping } from '../../kernel/maps.ts';
 import { readLong, type Memory } from '../../kernel/memory.ts';
+import { PAGE_BYTES } from '../../kernel/pages.ts';
 import { libraryListRanges } from './library-list.ts';
-import { PAGE_BYTES, type Segment } from './segments.ts';
+import type { Segment } from './segments.ts';
 
 const WORD_BYTES = 8;
 /** Goroutines have their stacks in the heap, so the end of a mapping may be far away. */
 const MAX_STACK_BYTES = 8 * 2 ** 20;
+const HEADER_BYTES = 4096;
 const EMPTY_PAGE = Buffer.alloc(PAGE_BYTES);
 
 export class StackImage {
@@ -32,7 +34,7 @@ export class StackImage {
       if (path === '[vdso]') this.#add(start, memory.read(start, end - start));
       // The first page of a binary has its build id.
       else if (binaries.has(path) && offset === 0 && permissions[1] !== 'w')
-        this.#add(start, memory.read(start, PAGE_BYTES));
+        this.#add(start, memory.read(start, HEADER_BYTES));
     for (const [start, length] of libraryListRanges(memory, binaries))
       this.#add(start, memory.read(start, length));
   }

@@ -160,7 +160,7 @@ export class Timeline implements ThreadResumingTool {
   #recordReturn(thread: Thread, instruction: number, result: number | null): void {
     const call = this.#calls.get(thread);
     const isRestarted =
-      instruction + arch.syscallInstruction.length === call?.instruction && result === call.syscall;
+      instruction + arch.syscallInstruction.length === call?.instruction;
     if (call === undefined || isRestarted) return;
     this.#calls.delete(thread);
     const { from = 0, until = Infinity } = this.#options;

@@ -237,7 +237,7 @@ function applyIdentity(
 ): void {
   writeLong(stat, STAT.device, device);
   stat.writeBigUInt64LE(number, STAT.inode);
-  writeLong(stat, STAT.links, links ?? readLong(stat, STAT.links) + addedLinks);
+  stat.writeInt32LE(links ?? stat.readInt32LE(STAT.links) + addedLinks, STAT.links);
   if (owner !== undefined) encodeInts(...owner).copy(stat, STAT.user);
   // The size of a folder depends on the file system of the store.
   if (type === constants.S_IFDIR) writeLong(stat, STAT.length, 4096);

@@ -6,13 +6,16 @@ import { bootTimeOf, firstUptimeOf } from '../clock.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
 import { withReplacedFiles } from '../../kernel/file-names.ts';
+import { hasHiddenBits, withoutHiddenBits } from '../../kernel/hidden-features.ts';
+import { PAGE_BYTES } from '../../kernel/pages.ts';
 import { linkLocalOf, LOOPBACK_IPV6 } from '../network/endpoints.ts';
 import type { Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 
 /** The memory that programs are told of, in bytes. */
 export const MEMORY_BYTES = 4 * 1024 ** 3;
-const RESIDENT_PAGES = 16_384;
+const RESIDENT_BYTES = 64 * 1024 ** 2;
+const RESIDENT_PAGES = RESIDENT_BYTES / PAGE_BYTES;
 
 /** Open the real file. */
 export const USE_REAL_FILE = 0;
@@ -45,6 +48,7 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   [`${PROCESS_FOLDER}/status`, processStatus],
   [`${PROCESS_FOLDER}/children`, (request) => showIds(request, readRealFile(request.path))],
   [`${PROCESS_FOLDER}/maps`, processMaps],
+  [`${PROCESS_FOLDER}/auxv`, ({ path }) => hasHiddenBits ? withoutHiddenBits(readFileSync(path)).toString('latin1') : USE_REAL_FILE],
   // The arguments of the sandbox's own processes differ in every run.
   [
     `${PROCESS_FOLDER}/cmdline`,
@@ -158,7 +162,7 @@ function processStat(request: SystemFileRequest): string {
     19,
     3,
     `${firstUptimeOf(request.thread.process.group)}00`,
-    String(RESIDENT_PAGES * 16_384),
+    String(RESIDENT_BYTES * 4),
     String(RESIDENT_PAGES),
   );
   fields.fill('0', 36, 42);
@@ -180,7 +184,7 @@ function processStatus(request: SystemFileRequest): string {
   const allowed = request.world.processors.getAllowedCpus(threadOfProcPath(request));
   return readRealFile(request.path)
     .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateLetterOf(request, shown)} (traced)`)
-    .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
+    .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_BYTES / 1024} kB`)
     .replace(/^(TracerPid:|\w*ctxt_switches:).*$/gm, '$1\t0')
     .replace(/^Cpus_allowed:.*$/m, `Cpus_allowed:\t${cpuMask(allowed)}`)
     .replace(/^Cpus_allowed_list:.*$/m, `Cpus_allowed_list:\t${cpuList(allowed)}`)

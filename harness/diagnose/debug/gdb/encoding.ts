@@ -2,12 +2,16 @@
 import { constants } from 'node:os';
 import { arch, type ThreadInfo } from '../../../../tracer/index.ts';
 
-export const TARGET_DESCRIPTION = `<?xml version="1.0"?><target><architecture>${arch.gdb.architecture}</architecture><osabi>GNU/Linux</osabi></target>`;
+/** `debug` is refused on an architecture that lacks this. */
+const target = (): NonNullable<typeof arch.gdb> => arch.gdb!;
 
-export const THREAD_POINTER_OFFSET = arch.registers.threadPointer * 8;
+export const targetDescription = (): string =>
+  `<?xml version="1.0"?><target><architecture>${target().architecture}</architecture><osabi>GNU/Linux</osabi></target>`;
+
+export const threadPointerOffset = (): number => target().threadPointer * 8;
 
 /** Converts the answer to the query `registers` into the answer to `g`. */
-export const encodeRegisters = (registers: Buffer): Buffer => arch.gdb.encodeRegisters(registers);
+export const encodeRegisters = (registers: Buffer): Buffer => target().encodeRegisters(registers);
 
 /** gdb's own numbers. Up to SIGTERM, the others are those of Linux. */
 const SIGNALS: Readonly<Record<string, number>> = {

@@ -1,7 +1,7 @@
 /** Answers the packets with which gdb reads a stopped program. Writing is refused, because it would change the run. */
 import type { Session } from '../session.ts';
 import { escapeBinary, hexNumbers, toHex } from './connection.ts';
-import { THREAD_POINTER_OFFSET, encodeRegisters, TARGET_DESCRIPTION, threadList } from './encoding.ts';
+import { threadPointerOffset, encodeRegisters, targetDescription, threadList } from './encoding.ts';
 import { RemoteFiles } from './files.ts';
 
 export const ERROR_REPLY = 'E01';
@@ -94,7 +94,7 @@ export class Inspection {
 
   async #readObject(name: string): Promise<Buffer | undefined> {
     const { replay, stop } = this.#session;
-    if (name === 'features') return Buffer.from(TARGET_DESCRIPTION);
+    if (name === 'features') return Buffer.from(targetDescription());
     if (name === 'exec-file') return Buffer.from(stop.executable);
     if (name === 'threads')
       return Buffer.from(threadList(await replay.query('threads'), (tid) => this.formatThreadId(tid)));
@@ -120,7 +120,7 @@ export class Inspection {
     // The executable's block is the first.
     const module = linkMap === 0 ? 1 : await word(linkMap + (await word((this.#moduleField ?? NaN) + 8, 4)));
     const blocks = await word(
-      ((await this.#readRegisters(tid))?.readUIntLE(THREAD_POINTER_OFFSET, 6) ?? NaN) + 8,
+      ((await this.#readRegisters(tid))?.readUIntLE(threadPointerOffset(), 6) ?? NaN) + 8,
     );
     const block = await word(blocks + module * 16);
     // All bits are set until the thread has used the block.
