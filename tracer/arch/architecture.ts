@@ -91,7 +91,9 @@ export interface Architecture {
    * Indices of the words that `Processor.readRegisters` reads. `call` has the number of the current system call, and `nextCall`
    * that of one to be made. `result` may be the register of the first argument. `link` receives the return address of a call.
    */
-  readonly registers: Offsets<'pc' | 'sp' | 'fp' | 'call' | 'nextCall' | 'result'> & { readonly link?: number };
+  readonly registers: Offsets<'pc' | 'sp' | 'fp' | 'call' | 'nextCall' | 'result'> & {
+    readonly link?: number;
+  };
   readonly argumentRegisters: readonly number[];
   /** The sizes of `user_regs_struct`, of that with the further words that `readRegisters` appends, and of `user_fpregs_struct`. */
   readonly registerBytes: Offsets<'general' | 'all' | 'float'>;
@@ -173,8 +175,9 @@ export interface Architecture {
 /** The part of a `Thread` that a `Processor` works on. */
 export interface StoppedThread {
   readonly memory: {
- read(address: number, length: number): Buffer;
- store(address: number, bytes: Buffer): void };
+    read(address: number, length: number): Buffer;
+    store(address: number, bytes: Buffer): void;
+  };
   loadRegisters(): void;
   storeRegisters(): void;
   register(index: number): number;

@@ -79,7 +79,11 @@ export function createCallerUnwinder(file: ElfFile): (address: number, stack: St
   };
 }
 
-function findCfaRule({ start, common, rules, hasAugmentation }: Frame, address: number, { dwarf, pushedBytes }: Architecture['stacks']): CfaRule | undefined {
+function findCfaRule(
+  { start, common, rules, hasAugmentation }: Frame,
+  address: number,
+  { dwarf, pushedBytes }: Architecture['stacks'],
+): CfaRule | undefined {
   const cursor = new Cursor(rules);
   if (hasAugmentation) cursor.offset = cursor.varint() + cursor.offset;
   const rememberedRules: CfaRule[] = [];

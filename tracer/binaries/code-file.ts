@@ -94,8 +94,7 @@ export class CodeFile {
 
   /** Returns the name of the function that the instruction at `address` calls. */
   calleeAt(address: number): string | undefined {
-    const { flow, target, operand } =
-      this.#findInstruction(address, () => true) ?? {};
+    const { flow, target, operand } = this.#findInstruction(address, () => true) ?? {};
     if (flow !== 'call' && flow !== 'jump') return undefined;
     if (target !== undefined && isOutlinedAtomic(this.elf, target)) return undefined;
     const func = target === undefined ? undefined : this.#functionAt(target);
@@ -126,7 +125,10 @@ export class CodeFile {
   }
 
   /** Returns the first wanted instruction among the few from `address` on. */
-  #findInstruction(address: number, isWanted: (instruction: Instruction) => boolean): Instruction | undefined {
+  #findInstruction(
+    address: number,
+    isWanted: (instruction: Instruction) => boolean,
+  ): Instruction | undefined {
     const bytes = this.elf.bytesAt(address);
     for (let size = 1; size <= MAX_DECODED_BYTES; size++) {
       const last = this.elf.arch.code.decode(bytes, address, size, false)?.at(-1);

@@ -190,7 +190,12 @@ export class GoTable {
 
 function isHeader(bytes: Buffer, at: number): boolean {
   const isKnown = Object.values(FORMAT_BY_RELEASE).some((format) => format === bytes[at]);
-  return isKnown && bytes.subarray(at + 1, at + HEADER_OFFSETS.alignment).equals(HEADER_SIGNATURE_SUFFIX) && [1, 4].includes(bytes[at + HEADER_OFFSETS.alignment]!) && bytes[at + HEADER_OFFSETS.pointerSize] === 8;
+  return (
+    isKnown &&
+    bytes.subarray(at + 1, at + HEADER_OFFSETS.alignment).equals(HEADER_SIGNATURE_SUFFIX) &&
+    [1, 4].includes(bytes[at + HEADER_OFFSETS.alignment]!) &&
+    bytes[at + HEADER_OFFSETS.pointerSize] === 8
+  );
 }
 
 /**

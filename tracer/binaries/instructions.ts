@@ -5,7 +5,12 @@ import type { ElfFile, Range } from './elf.ts';
 /** Returns undefined if the function does not decode to its exact end, or if it branches into an instruction. */
 export function decodeFunctionInstructions(file: ElfFile, func: Range): Instruction[] | undefined {
   const { start, end } = func;
-  const instructions = file.arch.code.decode(file.bytesAt(start), start, end - start, file.hasFixedLoadAddress);
+  const instructions = file.arch.code.decode(
+    file.bytesAt(start),
+    start,
+    end - start,
+    file.hasFixedLoadAddress,
+  );
   return instructions && markReachableInstructions(instructions, func) ? instructions : undefined;
 }
 

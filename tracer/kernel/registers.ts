@@ -14,7 +14,10 @@ function readStruct(size: number, read: (into: Buffer) => number): Buffer | unde
 
 /** Returns `user_regs_struct`, or undefined if the thread is not stopped. */
 export const generalRegisters = (tid: number): Buffer | undefined =>
-  readStruct(arch.registerBytes.all, (into) => processor.readRegisters(tid, into))?.subarray(0, arch.registerBytes.general);
+  readStruct(arch.registerBytes.all, (into) => processor.readRegisters(tid, into))?.subarray(
+    0,
+    arch.registerBytes.general,
+  );
 /** Returns `user_fpregs_struct`. */
 export const floatRegisters = (tid: number): Buffer | undefined =>
   readStruct(arch.registerBytes.float, (into) => processor.readFloatRegisters(tid, into));
@@ -24,10 +27,16 @@ export const signalInfo = (tid: number): Buffer | undefined =>
 
 /** Returns whether a thread that has stopped for a system call is at its entry, and not at its exit. */
 export const isAtCallEntry = (tid: number): boolean =>
-  readStruct(1, (into) => sys.ptraceData(SYSCALL_INFO.request, tid, into.length, into))?.[0] === SYSCALL_INFO.entry;
+  readStruct(1, (into) => sys.ptraceData(SYSCALL_INFO.request, tid, into.length, into))?.[0] ===
+  SYSCALL_INFO.entry;
 
 /** Selects the registers from which a stack is unwound. */
 export function frameRegisters(register: (index: number) => number): FrameRegisters {
   const { pc, sp, fp, link } = arch.registers;
-  return { pc: register(pc), sp: register(sp), fp: register(fp), link: link === undefined ? undefined : register(link) };
+  return {
+    pc: register(pc),
+    sp: register(sp),
+    fp: register(fp),
+    link: link === undefined ? undefined : register(link),
+  };
 }

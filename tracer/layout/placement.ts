@@ -74,7 +74,10 @@ function isFree(mappings: readonly Mapping[], address: number, length: number): 
 }
 
 /** `mappings` must be in order of addresses. */
-export function highestGap(mappings: readonly Pick<Mapping, 'start' | 'end'>[], length: number): number | undefined {
+export function highestGap(
+  mappings: readonly Pick<Mapping, 'start' | 'end'>[],
+  length: number,
+): number | undefined {
   let top = LAYOUT.mappingsTop;
   for (const { start, end } of mappings.toReversed()) {
     if (end <= top - length) return top - length;

@@ -72,8 +72,9 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
   const tablesEnd = platform + memory.readString(platform).length + 1;
   const gap = alignDown(strings, 16) - tablesEnd;
   const moved = (address: number): number => {
-    const block = blocks.find(({ mappings }) => mappings.some(({ start, end }) => address >= start && address < end)) ??
- blocks.find(({ start, end }) => address >= start && address <= end);
+    const block =
+      blocks.find(({ mappings }) => mappings.some(({ start, end }) => address >= start && address < end)) ??
+      blocks.find(({ start, end }) => address >= start && address <= end);
     const shift = block === undefined ? 0 : block.target - block.start;
     return address + shift + (block === stack && address < tablesEnd ? gap : 0);
   };

@@ -86,17 +86,21 @@ function stopInCycle(thread: Thread, only?: ReadonlySet<number>): number | undef
 }
 
 /** Steps through the loop in which a thread has been interrupted. Returns what `stopInCycle` does. */
-function followCycle(thread: Thread, emulateStep: (() => boolean) | undefined, hasEmulated = false): number | undefined {
+function followCycle(
+  thread: Thread,
+  emulateStep: (() => boolean) | undefined,
+  hasEmulated = false,
+): number | undefined {
   const cycle: string[] = [];
   const addresses = new Set<number>();
   let length: number | undefined;
   let last = Infinity;
   for (let steps = 0; steps <= last; steps++) {
     if (emulateStep?.() !== true) {
- const status = thread.singleStep();
-    if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
-    if (!thread.hasStepped()) return status;
-    processor.hideSingleStep(thread);
+      const status = thread.singleStep();
+      if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
+      if (!thread.hasStepped()) return status;
+      processor.hideSingleStep(thread);
     } else if (!hasEmulated) {
       // The interruption may have made this instruction fail once, so the states before it need not recur.
       return followCycle(thread, emulateStep, true);

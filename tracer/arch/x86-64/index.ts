@@ -32,7 +32,11 @@ export const x86_64: Architecture = {
   },
   argumentRegisters: ARGUMENT_REGISTERS,
   registerBytes: { general: 216, all: 216, float: 512 },
-  layout: () => ({ stackTop: 0x7fff_ffff_f000, mappingsTop: 0x7fff_f7ff_f000, programBase: 0x5555_5555_4000 }),
+  layout: () => ({
+    stackTop: 0x7fff_ffff_f000,
+    mappingsTop: 0x7fff_f7ff_f000,
+    programBase: 0x5555_5555_4000,
+  }),
   hasCoherentCode: true,
   stepSignalCodes: [2, 1],
   syscallInstruction: Buffer.from('0f05', 'hex'),

@@ -24,7 +24,14 @@ const LINE_OPCODES = {
 /** The sizes of instructions and lines, and the number of arguments of each standard opcode. */
 const LINE_PARAMETERS = [1, 1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1];
 const { dwarf, pushedBytes, goReturnOffset } = arch.stacks;
-const FRAME_OPCODES = { advance: 0x04, undefined: 0x07, unchanged: 0x08, define: 0x0c, setSize: 0x0e, saved: 0x80 } as const;
+const FRAME_OPCODES = {
+  advance: 0x04,
+  undefined: 0x07,
+  unchanged: 0x08,
+  define: 0x0c,
+  setSize: 0x0e,
+  saved: 0x80,
+} as const;
 /** Version 3, which counts code in bytes and the stack in words, downwards. */
 const COMMON_INFORMATION_ENTRY = [
   ...[0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, dwarf.returnAddress],

@@ -165,7 +165,10 @@ function* syncMappings(thread: Thread, world: World): Task {
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });
   if (result < 0 && result !== -errno.ENOMEM) return result;
-  for (const mapping of readSharedMappings(thread.tid, { from, to: from + alignUp(thread.arg(1), PAGE_BYTES) })) {
+  for (const mapping of readSharedMappings(thread.tid, {
+    from,
+    to: from + alignUp(thread.arg(1), PAGE_BYTES),
+  })) {
     const file = world.disks.openInode(mapping.device, mapping.inode);
     try {
       const error = yield* syncFile(world, file, mapping);

@@ -51,9 +51,7 @@ export function addDetour({ tid, process, memory, callSite }: Thread, breakpoint
 }
 
 export function isInDetour({ memory }: Thread, address: number): boolean {
-  return (
-    (address >= CALL_CODE_ADDRESS && address < CALL_CODE_END) || memory.code.isCopy(address)
-  );
+  return (address >= CALL_CODE_ADDRESS && address < CALL_CODE_END) || memory.code.isCopy(address);
 }
 
 /**

@@ -166,7 +166,9 @@ export class AddressSpace {
 
   #isInMemory(file: LoadedFile): boolean {
     const { length } = file.binary.sites.addresses;
-    const sample = Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) => Math.floor((index * length) / SITE_SAMPLE_SIZE));
+    const sample = Array.from({ length: SITE_SAMPLE_SIZE }, (_, index) =>
+      Math.floor((index * length) / SITE_SAMPLE_SIZE),
+    );
     const isUnchanged = (site: number): boolean => {
       const original = file.originalBytes(site);
       return this.#process.memory.read(file.addressOf(site), original.length).equals(original);

@@ -125,7 +125,9 @@ function outermostHits(hits: readonly LoopHit[]): readonly LoopHit[] {
   if (atTop.every(({ link }) => link === undefined)) return atTop;
   const functions = [...new Set(atTop.map(({ file }) => file))]
     .sort((one, other) => one.base - other.base)
-    .flatMap(({ source, base }) => readFunctions(source).map(({ start, end }) => ({ start: start + base, end: end + base })));
+    .flatMap(({ source, base }) =>
+      readFunctions(source).map(({ start, end }) => ({ start: start + base, end: end + base })),
+    );
   const running = new Set(atTop.map(({ pc }) => findRangeIndex(functions, pc)));
   return atTop.filter(({ pc, link = 0 }) => {
     const caller = findRangeIndex(functions, link - 1);

@@ -67,7 +67,9 @@ function accessAt(thread: Thread, bytes: Buffer, pc: number): Access | undefined
   if (target === undefined || arch.code.findOutlinedAtomic === undefined) return access;
   const callee = thread.memory.readStruct(target, INSTRUCTION_BYTES);
   const offset = arch.code.findOutlinedAtomic(callee);
-  return offset === undefined ? access : operands.accessOf(callee.subarray(offset), target + offset, register);
+  return offset === undefined
+    ? access
+    : operands.accessOf(callee.subarray(offset), target + offset, register);
 }
 
 function memoryObject({ tid, process }: Thread, space: AddressSpace, address: number): SharedObject {

@@ -159,8 +159,7 @@ export class Timeline implements ThreadResumingTool {
 
   #recordReturn(thread: Thread, instruction: number, result: number | null): void {
     const call = this.#calls.get(thread);
-    const isRestarted =
-      instruction + arch.syscallInstruction.length === call?.instruction;
+    const isRestarted = instruction + arch.syscallInstruction.length === call?.instruction;
     if (call === undefined || isRestarted) return;
     this.#calls.delete(thread);
     const { from = 0, until = Infinity } = this.#options;

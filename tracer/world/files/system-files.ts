@@ -48,7 +48,10 @@ const CONTENTS_BY_PATH_PATTERN: readonly (readonly [
   [`${PROCESS_FOLDER}/status`, processStatus],
   [`${PROCESS_FOLDER}/children`, (request) => showIds(request, readRealFile(request.path))],
   [`${PROCESS_FOLDER}/maps`, processMaps],
-  [`${PROCESS_FOLDER}/auxv`, ({ path }) => hasHiddenBits ? withoutHiddenBits(readFileSync(path)).toString('latin1') : USE_REAL_FILE],
+  [
+    `${PROCESS_FOLDER}/auxv`,
+    ({ path }) => (hasHiddenBits ? withoutHiddenBits(readFileSync(path)).toString('latin1') : USE_REAL_FILE),
+  ],
   // The arguments of the sandbox's own processes differ in every run.
   [
     `${PROCESS_FOLDER}/cmdline`,
