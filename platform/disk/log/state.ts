@@ -1,0 +1,139 @@
+/**
+ * Computes the files that a stop leaves.
+ *
+ * Changes to names and sizes are kept up to the cut. Each page has the last of its versions that was not lost. An append
+ * grows the file only as far as its pages have reached the disk, and only if it precedes the cut. A resize or a hole that
+ * is undone takes the later writes to its file with it.
+ */
+import { PAGE_BYTES } from '../pages.ts';
+import { addDigests, createContents, digestOf, erasePages, type Contents } from './contents.ts';
+import type { DiskHistory, PageVersion } from './disk-history.ts';
+import { ROOT_NODE, type LoggedNode, type LostWrites, type Name, type NodeAttributes, type NodeId, type Stop } from './operations.ts';
+
+export interface StateFile extends Pick<LoggedNode, 'kind' | 'target'> {
+  readonly node: NodeId;
+  readonly contents: Contents;
+  readonly attributes: NodeAttributes;
+}
+
+/** The files that the log knows, by absolute path. A folder precedes its entries. */
+export type DiskState = ReadonlyMap<string, StateFile>;
+
+/** Most states share most files, so each node keeps its last result. */
+const lastFiles = new WeakMap<object, { readonly changeCount: number; readonly file: StateFile }>();
+const fileDigests = new WeakMap<StateFile, { readonly path: string; readonly digest: number }>();
+
+export function isUndone({ commits }: DiskHistory, { moment, cut = moment, isByFolder }: Stop, index: number): boolean {
+  return index >= cut && !(isByFolder === true && commits.btrfs[index]! <= moment);
+}
+
+/** Returns a test for the versions that do not reach the disk. */
+export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (version: PageVersion) => boolean {
+  const isSinglePage = ({ firstPage, lastPage }: LostWrites): boolean => firstPage !== undefined && firstPage === lastPage;
+  const wide = lost.filter((writes) => !isSinglePage(writes));
+  const byPage = new Map<number | undefined, LostWrites[]>();
+  for (const writes of lost.filter(isSinglePage)) {
+    if (!byPage.has(writes.firstPage)) byPage.set(writes.firstPage, []);
+    byPage.get(writes.firstPage)!.push(writes);
+  }
+  return (version) => {
+    const { operation, number, durableAt } = version;
+    if (operation === moment - 1 && number >= endPage) return true;
+    if (durableAt <= moment) return false;
+    const selects = ({ from, node = version.node, firstPage = 0, lastPage = Infinity }: LostWrites): boolean =>
+      operation >= from && node === version.node && firstPage <= number && number <= lastPage;
+    return wide.some(selects) || byPage.get(number)?.some(selects) === true;
+  };
+}
+
+export function stateAt(history: DiskHistory, stop: Stop): DiskState {
+  const folders = foldersAt(history, stop);
+  const isLost = lossTest(stop);
+  const state = new Map<string, StateFile>();
+  const addEntries = (folder: NodeId, path: string): void => {
+    for (const [name, node] of folders.get(folder) ?? []) {
+      state.set(`${path}/${name}`, fileAt(history, node, stop, isLost));
+      if (folders.has(node)) addEntries(node, `${path}/${name}`);
+    }
+  };
+  addEntries(ROOT_NODE, '');
+  return state;
+}
+
+/** Covers the names, contents and modes. */
+export function digestOfState(state: DiskState): number {
+  let sum = 0;
+  for (const [path, file] of state) {
+    if (fileDigests.get(file)?.path !== path) fileDigests.set(file, { path, digest: digestOf(path, identityOf(file)) });
+    sum = addDigests(sum, fileDigests.get(file)!.digest);
+  }
+  return sum;
+}
+
+export const identityOf = ({ kind, attributes, contents, target }: StateFile): string =>
+  `${kind} ${attributes.mode} ${target ?? contents.digest}`;
+
+function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, ReadonlyMap<string, NodeId>> {
+  const folders = new Map<NodeId, Map<string, NodeId>>();
+  const bind = ({ folder, name }: Name, node: NodeId | undefined): void => {
+    if (!folders.has(folder)) folders.set(folder, new Map());
+    if (node === undefined) folders.get(folder)!.delete(name);
+    else folders.get(folder)!.set(name, node);
+  };
+  for (const [name, node] of history.log.names) bind(name, node);
+  for (const index of history.journal) {
+    if (index >= stop.moment) break;
+    const operation = history.operations[index]!;
+    if (!('at' in operation) || isUndone(history, stop, index)) continue;
+    if (operation.kind === 'rename') {
+      bind(operation.at, operation.isExchange ? operation.replaced : undefined);
+      bind(operation.to, operation.node);
+    } else bind(operation.at, operation.kind === 'link' ? operation.node : undefined);
+  }
+  return folders;
+}
+
+export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = lossTest(stop)): StateFile {
+  const fileHistory = history.files[node]!;
+  const changes = fileHistory.changes.filter(({ index }) => index < stop.moment);
+  const isWhole = !changes.some(({ index, versions }) => isUndone(history, stop, index) || versions.some(isLost));
+  const last = lastFiles.get(fileHistory);
+  if (isWhole && last?.changeCount === changes.length) return last.file;
+
+  const logged = history.log.nodes[node]!;
+  const pages = new Map(fileHistory.initial.pages);
+  let attributes: NodeAttributes = logged;
+  let { size, modified } = logged;
+  let journaledSize = size;
+  // What precedes the last truncation to nothing leaves no page.
+  const emptiedBy = changes.findLast((one) => one.sizeAfter === 0 && one.sizeBefore > 0 && !isUndone(history, stop, one.index));
+  for (const { index, sizeBefore, sizeAfter, versions } of changes) {
+    const operation = history.operations[index]!;
+    const isKept = !isUndone(history, stop, index);
+    if (operation.kind === 'attributes') {
+      if (isKept) attributes = operation.attributes;
+      if (isKept) modified = attributes.modified ?? modified;
+      continue;
+    }
+    if (index < (emptiedBy?.index ?? 0)) continue;
+    if (!isKept && operation.kind !== 'write') break;
+    if (isKept) {
+      journaledSize = sizeAfter;
+      modified = undefined;
+    }
+    if (operation.kind === 'hole') erasePages(pages, operation.range);
+    if (operation.kind === 'resize') size = sizeAfter;
+    if (sizeAfter < sizeBefore) erasePages(pages, { from: sizeAfter, to: Infinity });
+    for (const version of versions) {
+      if (isLost(version)) continue;
+      pages.set(version.number, version.page);
+      if (version.number * PAGE_BYTES < journaledSize)
+        size = Math.max(size, Math.min(version.end, journaledSize));
+    }
+  }
+  const { mode, user, group } = attributes;
+  const { kind, target } = logged;
+  const file = { node, kind, target, contents: createContents(size, pages), attributes: { mode, user, group, modified } };
+  if (isWhole) lastFiles.set(fileHistory, { changeCount: changes.length, file });
+  return file;
+}
