@@ -35,6 +35,7 @@ import { withTranslation } from './translation/translation.ts';
 import { userCalls, userTranslators } from './users.ts';
 import { INTERCEPTORS, withView } from './view/index.ts';
 import { writeCalls } from './files/write.ts';
+import { LOGGERS, withFileLog } from './files/logged-calls.ts';
 
 const HANDLER_TABLES = [
   { [NAMING_CALLS]: quietHandler(() => PASS_THROUGH) },
@@ -86,6 +87,10 @@ for (const table of [
 
 for (const [syscall, interceptor] of INTERCEPTORS)
   HANDLERS.set(syscall, withView(HANDLERS.get(syscall)!, interceptor));
+
+for (const [names, logger] of Object.entries(LOGGERS))
+  for (const syscall of splitWords(names).map(syscallNumber))
+    HANDLERS.set(syscall, withFileLog(HANDLERS.get(syscall)!, logger));
 
 const HANDLERS_BY_NUMBER = Array.from({ length: Math.max(...HANDLERS.keys()) + 1 }, (_, number) =>
   HANDLERS.get(number),

@@ -103,6 +103,8 @@ export const TERMINAL_GROUP_IOCTLS = { get: 0x540f, set: 0x5410, getSession: 0x5
 export const TIMESTAMP_UNITS_BY_IOCTL: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8907: 1 };
 /** FS_IOC_SETFLAGS, FS_IOC_FSSETXATTR, FS_IOC_SETVERSION and FS_IOC_ENABLE_VERITY, which need no write access. */
 export const SET_ATTRIBUTE_IOCTLS = [0x40086602, 0x401c5820, 0x40087602, 0x40806685];
+/** FICLONE and FICLONERANGE, which change a file without a write. */
+export const CLONE_IOCTLS = [0x40049409, 0x4020940d];
 export const FIONREAD = 0x541b;
 export const FIONBIO = 0x5421;
 /** Stops a thread only if it makes the descriptor blocking. */
@@ -122,6 +124,7 @@ export const CONDITIONAL_STOPS: readonly (readonly [
       ...SET_OWNER_IOCTLS,
       ...GET_OWNER_IOCTLS,
       ...SET_ATTRIBUTE_IOCTLS,
+      ...CLONE_IOCTLS,
       ...Object.values(TERMINAL_GROUP_IOCTLS),
       ...Object.values(INTERFACE_IOCTLS),
       FIONREAD,

@@ -1,5 +1,5 @@
 /** One run: a command or the driver, and its descendants, in a world of their own. */
-import { fstatSync, openSync, writeFileSync } from 'node:fs';
+import { constants, fstatSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { processor } from '../arch/processor.ts';
@@ -43,6 +43,7 @@ import { MILLISECOND } from '../world/clock.ts';
 import { Descriptor } from '../world/descriptors.ts';
 import { MemoryFolders } from '../world/files/memory-folders.ts';
 import { UnsupportedError, World } from '../world/world.ts';
+import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
@@ -71,8 +72,12 @@ export class Run {
     this.#startCpu = cpuTime(driver);
     // A command's output is always a file, because a program behaves differently on a terminal or a pipe.
     const output = isDriver ? undefined : openSync(join(folder, OUTPUT_FILE), 'a');
-    const outputs = output === undefined ? [1, 2, CHANNEL_FD] : [output, output];
-    this.#stdio = [openSync('/dev/null', 'r'), ...outputs];
+    const { fileLog, restart } = options.tools ?? {};
+    const errorOutput =
+      fileLog &&
+      openSync(join(folder, OUTPUT_FILE), constants.O_WRONLY | constants.O_APPEND | ERROR_OUTPUT_FLAG);
+    const outputs = output === undefined ? [1, 2, CHANNEL_FD] : [output, errorOutput ?? output];
+    this.#stdio = [openSync(restart?.input ?? '/dev/null', 'r'), ...outputs];
     const queue = new RunQueue();
     this.#stopWaiter = new ThreadStopWaiter(spinLimit);
     this.#world = new World({
@@ -87,7 +92,7 @@ export class Run {
       ...isolateRun(
         start,
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
-        driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
+        driver === undefined ? (restart?.firstPid ?? FIRST_PID.root) : FIRST_PID.besideDriver,
         options.view !== undefined,
       ),
       externalInodes: new Set(
@@ -99,6 +104,9 @@ export class Run {
     this.#argv = options.view ? locateCommand(argv, start) : argv;
     this.#world.view = options.view && createView(options.view, options, start, this.#world);
     useFileNames(this.#world.view && fileNamesOf(this.#world.view));
+    this.#world.fileLog =
+      fileLog && this.#world.view && new FileLog(this.#world, this.#world.view, fileLog, folder);
+    if (restart !== undefined) this.#world.clock.now = restart.time * MILLISECOND;
     this.#inputs = new InputLog(startedAt, this.#world.view);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
@@ -138,6 +146,7 @@ export class Run {
     this.#inputs.close(folder);
     coverage?.close(folder);
     this.#memoryFolders.writeBack();
+    world.fileLog?.close();
     if (world.view !== undefined) writeReport(world.view);
     if (!isDriver) saveSdkOutput(world.folder, folder);
     if (!isDriver) saveTestReport(world.folder, folder);

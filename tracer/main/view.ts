@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts';
 
 export function createView(
   options: ViewOptions,
-  { folder, argv }: TracerOptions,
+  { folder, argv, tools }: TracerOptions,
   { isolation, alias }: TracerStart,
   world: World,
 ): FileView {
@@ -19,6 +19,7 @@ export function createView(
   for (const path of options.unlisted ?? []) tree.unlist(path);
   for (const [path, real] of options.substitutes ?? []) tree.substitute(path, real ?? undefined);
   view.backdate(options.times ?? []);
+  for (const [path, real] of tools?.restart?.substitutes ?? []) tree.substitute(path, real ?? undefined);
   const cwd = process.cwd();
   const isMoved = !isolation.mounts && alias !== undefined && `${cwd}/`.startsWith(`${alias.path}/`);
   // The command inherits its working directory, which the view knows by its last lookup.

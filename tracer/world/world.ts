@@ -15,6 +15,7 @@ import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './files/disks.ts';
 import { FileStatus } from './files/file-status.ts';
+import type { FileLog } from './files/log/file-log.ts';
 import { Outputs } from './files/outputs.ts';
 import { Futexes } from './futexes.ts';
 import { IpcNames } from './ipc-names.ts';
@@ -89,6 +90,8 @@ export class World {
   readonly jvms: Jvms;
   /** Undefined if programs work on the machine's own files. */
   view: FileView | undefined;
+  /** Undefined unless the run is part of a search of crashes. */
+  fileLog: FileLog | undefined;
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
   /** Undefined if the run takes no dumps. */

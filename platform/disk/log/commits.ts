@@ -69,7 +69,10 @@ export function commitMoments(log: OperationLog, isOverwrite: (index: number) =>
     }
     const { all, structural } = changes[node]!;
     const lastOf = (list: readonly number[]): number => list.findLast((change) => change < covers) ?? -1;
-    ext4.commit(log.nodes[node]!.kind === 'folder' ? covers - 1 : lastOf(isDataOnly ? structural : all), moment);
+    ext4.commit(
+      log.nodes[node]!.kind === 'folder' ? covers - 1 : lastOf(isDataOnly ? structural : all),
+      moment,
+    );
     xfs.commit(lastOf(all), moment);
     syncedNodes.add(node);
     if (!btrfs[node]!.commit(lastOf(all), moment)) continue;

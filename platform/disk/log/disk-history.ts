@@ -7,7 +7,16 @@
 import { overlapsPage, PAGE_BYTES, pagesInRange } from '../pages.ts';
 import { commitMoments, FILE_SYSTEMS, type CommitMoments } from './commits.ts';
 import { createContents, erasePages, writtenPage, type Contents, type Page } from './contents.ts';
-import { isChange, type Call, type Extent, type LoggedNode, type NodeId, type Operation, type OperationLog, type Sync } from './operations.ts';
+import {
+  isChange,
+  type Call,
+  type Extent,
+  type LoggedNode,
+  type NodeId,
+  type Operation,
+  type OperationLog,
+  type Sync,
+} from './operations.ts';
 
 /** A page as one write left it in memory. */
 export interface PageVersion {
@@ -63,19 +72,29 @@ export class DiskHistory {
     this.operations = log.operations;
     this.#data = data;
     this.files = log.nodes.map((node) => ({ initial: this.#initialContents(node), changes: [] }));
-    const cache = this.files.map(
-      ({ initial }): CachedFile => ({ size: initial.size, pages: new Map(initial.pages), unsynced: new Map(), dirty: new Set() }),
-    );
+    const cache = this.files.map(({ initial }): CachedFile => ({
+      size: initial.size,
+      pages: new Map(initial.pages),
+      unsynced: new Map(),
+      dirty: new Set(),
+    }));
     for (const [index, operation] of log.operations.entries()) {
-      this.#printedBytes.push(this.#printedBytes[index]! + (operation.kind === 'print' ? operation.length : 0));
+      this.#printedBytes.push(
+        this.#printedBytes[index]! + (operation.kind === 'print' ? operation.length : 0),
+      );
       if (operation.kind === 'sync')
         for (const file of operation.node === undefined ? cache : [cache[operation.node]!])
           syncPages(file, operation, index + 1);
-      else if (isChange(operation) && !('at' in operation)) this.#addChange(index, operation.node, cache[operation.node]!);
+      else if (isChange(operation) && !('at' in operation))
+        this.#addChange(index, operation.node, cache[operation.node]!);
     }
-    this.#output = Buffer.concat(log.operations.flatMap((one) => (one.kind === 'print' ? [this.#bytesOf(one)] : [])));
+    this.#output = Buffer.concat(
+      log.operations.flatMap((one) => (one.kind === 'print' ? [this.#bytesOf(one)] : [])),
+    );
     this.commits = commitMoments(log, (index) => this.isOverwrite(index));
-    this.journal = log.operations.flatMap((one, index) => (isChange(one) && !this.isOverwrite(index) ? index : []));
+    this.journal = log.operations.flatMap((one, index) =>
+      isChange(one) && !this.isOverwrite(index) ? index : [],
+    );
     this.#goneAt = this.#findRemovals();
   }
 
@@ -120,7 +139,8 @@ export class DiskHistory {
   #write(pages: Map<number, Page>, extent: Extent): readonly number[] {
     const { offset, length } = extent;
     const numbers = [...pagesInRange({ from: offset, to: offset + length })];
-    for (const number of numbers) pages.set(number, writtenPage(pages.get(number), number, offset, this.#bytesOf(extent)));
+    for (const number of numbers)
+      pages.set(number, writtenPage(pages.get(number), number, offset, this.#bytesOf(extent)));
     return numbers;
   }
 
@@ -142,7 +162,14 @@ export class DiskHistory {
       file.size = Math.max(file.size, operation.offset + operation.length);
       for (const number of this.#write(file.pages, operation)) {
         const end = Math.min(file.size, (number + 1) * PAGE_BYTES);
-        const version = { operation: index, node, number, page: file.pages.get(number)!, end, durableAt: Infinity };
+        const version = {
+          operation: index,
+          node,
+          number,
+          page: file.pages.get(number)!,
+          end,
+          durableAt: Infinity,
+        };
         if (!file.unsynced.has(number)) file.unsynced.set(number, []);
         for (const list of [versions, this.versions, file.unsynced.get(number)!]) list.push(version);
         file.dirty.add(number);
@@ -168,7 +195,11 @@ export class DiskHistory {
   }
 }
 
-function syncPages({ unsynced, dirty }: CachedFile, { covers, range, error }: Sync & Call, moment: number): void {
+function syncPages(
+  { unsynced, dirty }: CachedFile,
+  { covers, range, error }: Sync & Call,
+  moment: number,
+): void {
   for (const number of dirty) {
     if (range !== undefined && !overlapsPage(number, range)) continue;
     const versions = unsynced.get(number)!;

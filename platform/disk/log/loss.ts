@@ -28,19 +28,26 @@ export function lossAt(history: DiskHistory, stop: Stop): Loss {
   let isOutOfOrder = false;
   for (const version of unsynced) {
     const { node, operation } = version;
-    if (!isLost(version)) isOutOfOrder ||= firstLost.has(node) || (operation > cut && history.isOverwrite(operation));
+    if (!isLost(version))
+      isOutOfOrder ||= firstLost.has(node) || (operation > cut && history.isOverwrite(operation));
     else if (!firstLost.has(node)) firstLost.set(node, operation);
   }
   const done = history.operations.slice(0, moment);
   const hasFailedSync = done.some(({ kind, error }) => kind === 'sync' && error !== undefined);
   const replacesEarly = done.some(
     (one, index) =>
-      one.kind === 'rename' && one.replaced !== undefined && !one.isExchange && index < cut && (firstLost.get(one.node) ?? Infinity) < index,
+      one.kind === 'rename' &&
+      one.replaced !== undefined &&
+      !one.isExchange &&
+      index < cut &&
+      (firstLost.get(one.node) ?? Infinity) < index,
   );
-  const byNames = FILE_SYSTEMS.filter((name) => undone.every((index) => moment < history.commits[name][index]!)).filter(
-    (name) => name === 'btrfs' || stop.isByFolder !== true || undone.length === 0,
-  );
+  const byNames = FILE_SYSTEMS.filter((name) =>
+    undone.every((index) => moment < history.commits[name][index]!),
+  ).filter((name) => name === 'btrfs' || stop.isByFolder !== true || undone.length === 0);
   const isPreventedByExt4 = byNames.includes('ext4') && replacesEarly && !hasFailedSync;
-  const fileSystems = byNames.filter((name) => (name === 'ext4' ? !isPreventedByExt4 : name === 'XFS' || !isOutOfOrder));
+  const fileSystems = byNames.filter((name) =>
+    name === 'ext4' ? !isPreventedByExt4 : name === 'XFS' || !isOutOfOrder,
+  );
   return { undone, versions, fileSystems, isPreventedByExt4 };
 }

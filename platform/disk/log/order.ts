@@ -31,7 +31,10 @@ export function* firstOf<Item>(items: Iterator<Item>, count: number): Generator<
   }
 }
 
-export function groupBy<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): readonly (readonly [Item, ...Item[]])[] {
+export function groupBy<Item>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => unknown,
+): readonly (readonly [Item, ...Item[]])[] {
   const groups = new Map<unknown, [Item, ...Item[]]>();
   for (const item of items) {
     const key = keyOf(item);
@@ -44,8 +47,13 @@ export function groupBy<Item>(items: Iterable<Item>, keyOf: (item: Item) => unkn
 /** Takes the moments between each sequence of calls in turn, so that 10,000 appends do not hide the one rename among them. */
 export function byVariety(operations: readonly Operation[], moments: readonly number[]): readonly number[] {
   const callsAround = (moment: number): string =>
-    operations.slice(Math.max(0, moment - 2), moment + 1).map(({ kind, call }) => kind + call).join();
-  const fileBefore = (moment: number): string | undefined => operations[moment - 1]?.path.replaceAll(/\d+/g, '');
-  const byFile = (alike: readonly number[]): Iterable<number> => inTurns([...spread(groupBy(alike, fileBefore))].map(spread));
+    operations
+      .slice(Math.max(0, moment - 2), moment + 1)
+      .map(({ kind, call }) => kind + call)
+      .join();
+  const fileBefore = (moment: number): string | undefined =>
+    operations[moment - 1]?.path.replaceAll(/\d+/g, '');
+  const byFile = (alike: readonly number[]): Iterable<number> =>
+    inTurns([...spread(groupBy(alike, fileBefore))].map(spread));
   return [...inTurns(groupBy(moments, callsAround).map(byFile))];
 }

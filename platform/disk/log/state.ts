@@ -8,7 +8,15 @@
 import { PAGE_BYTES } from '../pages.ts';
 import { addDigests, createContents, digestOf, erasePages, type Contents } from './contents.ts';
 import type { DiskHistory, PageVersion } from './disk-history.ts';
-import { ROOT_NODE, type LoggedNode, type LostWrites, type Name, type NodeAttributes, type NodeId, type Stop } from './operations.ts';
+import {
+  ROOT_NODE,
+  type LoggedNode,
+  type LostWrites,
+  type Name,
+  type NodeAttributes,
+  type NodeId,
+  type Stop,
+} from './operations.ts';
 
 export interface StateFile extends Pick<LoggedNode, 'kind' | 'target'> {
   readonly node: NodeId;
@@ -23,13 +31,18 @@ export type DiskState = ReadonlyMap<string, StateFile>;
 const lastFiles = new WeakMap<object, { readonly changeCount: number; readonly file: StateFile }>();
 const fileDigests = new WeakMap<StateFile, { readonly path: string; readonly digest: number }>();
 
-export function isUndone({ commits }: DiskHistory, { moment, cut = moment, isByFolder }: Stop, index: number): boolean {
+export function isUndone(
+  { commits }: DiskHistory,
+  { moment, cut = moment, isByFolder }: Stop,
+  index: number,
+): boolean {
   return index >= cut && !(isByFolder === true && commits.btrfs[index]! <= moment);
 }
 
 /** Returns a test for the versions that do not reach the disk. */
 export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (version: PageVersion) => boolean {
-  const isSinglePage = ({ firstPage, lastPage }: LostWrites): boolean => firstPage !== undefined && firstPage === lastPage;
+  const isSinglePage = ({ firstPage, lastPage }: LostWrites): boolean =>
+    firstPage !== undefined && firstPage === lastPage;
   const wide = lost.filter((writes) => !isSinglePage(writes));
   const byPage = new Map<number | undefined, LostWrites[]>();
   for (const writes of lost.filter(isSinglePage)) {
@@ -40,7 +53,12 @@ export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (vers
     const { operation, number, durableAt } = version;
     if (operation === moment - 1 && number >= endPage) return true;
     if (durableAt <= moment) return false;
-    const selects = ({ from, node = version.node, firstPage = 0, lastPage = Infinity }: LostWrites): boolean =>
+    const selects = ({
+      from,
+      node = version.node,
+      firstPage = 0,
+      lastPage = Infinity,
+    }: LostWrites): boolean =>
       operation >= from && node === version.node && firstPage <= number && number <= lastPage;
     return wide.some(selects) || byPage.get(number)?.some(selects) === true;
   };
@@ -64,7 +82,8 @@ export function stateAt(history: DiskHistory, stop: Stop): DiskState {
 export function digestOfState(state: DiskState): number {
   let sum = 0;
   for (const [path, file] of state) {
-    if (fileDigests.get(file)?.path !== path) fileDigests.set(file, { path, digest: digestOf(path, identityOf(file)) });
+    if (fileDigests.get(file)?.path !== path)
+      fileDigests.set(file, { path, digest: digestOf(path, identityOf(file)) });
     sum = addDigests(sum, fileDigests.get(file)!.digest);
   }
   return sum;
@@ -96,7 +115,9 @@ function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, Readon
 export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = lossTest(stop)): StateFile {
   const fileHistory = history.files[node]!;
   const changes = fileHistory.changes.filter(({ index }) => index < stop.moment);
-  const isWhole = !changes.some(({ index, versions }) => isUndone(history, stop, index) || versions.some(isLost));
+  const isWhole = !changes.some(
+    ({ index, versions }) => isUndone(history, stop, index) || versions.some(isLost),
+  );
   const last = lastFiles.get(fileHistory);
   if (isWhole && last?.changeCount === changes.length) return last.file;
 
@@ -106,7 +127,9 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   let { size, modified } = logged;
   let journaledSize = size;
   // What precedes the last truncation to nothing leaves no page.
-  const emptiedBy = changes.findLast((one) => one.sizeAfter === 0 && one.sizeBefore > 0 && !isUndone(history, stop, one.index));
+  const emptiedBy = changes.findLast(
+    (one) => one.sizeAfter === 0 && one.sizeBefore > 0 && !isUndone(history, stop, one.index),
+  );
   for (const { index, sizeBefore, sizeAfter, versions } of changes) {
     const operation = history.operations[index]!;
     const isKept = !isUndone(history, stop, index);
@@ -133,7 +156,13 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   }
   const { mode, user, group } = attributes;
   const { kind, target } = logged;
-  const file = { node, kind, target, contents: createContents(size, pages), attributes: { mode, user, group, modified } };
+  const file = {
+    node,
+    kind,
+    target,
+    contents: createContents(size, pages),
+    attributes: { mode, user, group, modified },
+  };
   if (isWhole) lastFiles.set(fileHistory, { changeCount: changes.length, file });
   return file;
 }

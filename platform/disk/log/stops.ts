@@ -13,7 +13,13 @@ import type { LostWrites, Stop } from './operations.ts';
 import { byVariety, firstOf, groupBy, inTurns, spread } from './order.ts';
 
 /** How many stops of one sort the tiers have at one moment. */
-const PER_MOMENT = { endsOfWrite: 3, singleLosses: 96, pageLosses: 24, allCombinations: 64, drawnCombinations: 8 } as const;
+const PER_MOMENT = {
+  endsOfWrite: 3,
+  singleLosses: 96,
+  pageLosses: 24,
+  allCombinations: 64,
+  drawnCombinations: 8,
+} as const;
 /** Above this number, combinations are drawn without end, because no search could finish their list. */
 const MAX_LISTED_COMBINATIONS = 2 ** 16;
 /** An open peak holds its unsynced pages in memory, so only this many take turns. */
@@ -34,7 +40,10 @@ export function crashStops(history: DiskHistory, first = 0): StopList {
   const withinWrites = moments.map((moment): readonly Stop[] => {
     const last = history.operations[moment - 1];
     if (last?.kind !== 'write' || last.store !== undefined) return [];
-    return history.fileChanges.get(moment - 1)!.versions.slice(1).map(({ number }) => ({ moment, endPage: number }));
+    return history.fileChanges
+      .get(moment - 1)!
+      .versions.slice(1)
+      .map(({ number }) => ({ moment, endPage: number }));
   });
   let remaining = moments.length + withinWrites.flat().length;
   function* counted(stops: Iterable<Stop>): Generator<Stop> {
@@ -57,7 +66,9 @@ export function crashStops(history: DiskHistory, first = 0): StopList {
 /** The stops at which something is lost, from moment `first` on. */
 export function lossStops(history: DiskHistory, first = 0): StopList {
   const moments = momentsOf(history, first);
-  const peaks = moments.filter((moment) => ['sync', 'print', undefined].includes(history.operations[moment]?.kind));
+  const peaks = moments.filter((moment) =>
+    ['sync', 'print', undefined].includes(history.operations[moment]?.kind),
+  );
   const counts = combinationCounts(history);
   const remaining = new Map(peaks.map((moment) => [moment, counts[moment]!]));
   const hasFew = (moment: number): boolean => counts[moment]! <= PER_MOMENT.allCombinations;
@@ -80,7 +91,10 @@ export function lossStops(history: DiskHistory, first = 0): StopList {
   const isListed = (moment: number): boolean => counts[moment]! <= MAX_LISTED_COMBINATIONS;
   return {
     tiers: [
-      wholeLosses(history, moments.filter((moment) => counts[moment]! > 1)),
+      wholeLosses(
+        history,
+        moments.filter((moment) => counts[moment]! > 1),
+      ),
       atPeaks((moment) => firstOf(singleLosses(history, moment), PER_MOMENT.singleLosses)),
       atPeaks((moment) => firstOf(pageLosses(history, moment), PER_MOMENT.pageLosses)),
       atPeaks((moment) => (hasFew(moment) ? listed(moment) : drawnCombinations(history, moment, 0))),
@@ -100,7 +114,10 @@ function momentsOf(history: DiskHistory, first: number): readonly number[] {
   const isWithinOutput = (moment: number): boolean =>
     operations[moment - 1]?.kind === 'print' && operations[moment]?.kind === 'print';
   const moments = Array.from({ length: history.end + 1 - first }, (_, index) => first + index);
-  return byVariety(operations, moments.filter((moment) => history.isMoment(moment) && !isWithinOutput(moment)));
+  return byVariety(
+    operations,
+    moments.filter((moment) => history.isMoment(moment) && !isWithinOutput(moment)),
+  );
 }
 
 const cutsAt = (history: DiskHistory, moment: number): readonly number[] =>
@@ -115,7 +132,12 @@ function lossesByFolder({ journal, commits }: DiskHistory, moment: number): read
 
 const pageKey = ({ node, number }: PageVersion): string => `${node} ${number}`;
 
-export const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({ from: operation, node, firstPage: number, lastPage: number });
+export const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({
+  from: operation,
+  node,
+  firstPage: number,
+  lastPage: number,
+});
 
 /** Loses the pages of one file, except those from `first` to `last`. */
 const lossAround = ({ node, number }: PageVersion, last = number): readonly LostWrites[] => [
@@ -149,7 +171,9 @@ function* singleLosses(history: DiskHistory, moment: number): Generator<Stop> {
       moment,
       lost: [{ ...lossOfPage(versions[0]), lastPage: versions.at(-1)!.number }],
     })),
-    cuts.filter((cut) => history.operations[cut]!.kind !== 'write').map((cut) => ({ moment, cut, lost: ALL_WRITES })),
+    cuts
+      .filter((cut) => history.operations[cut]!.kind !== 'write')
+      .map((cut) => ({ moment, cut, lost: ALL_WRITES })),
     lossesByFolder(history, moment),
   ];
   yield* inTurns(sorts.map(spread));
@@ -169,7 +193,8 @@ function combinationsAt(history: DiskHistory, moment: number): (choose: (count: 
   const cuts = cutsAt(history, moment);
   const pages = groupBy(history.unsyncedAt(moment), pageKey);
   return (choose) => {
-    const firstLost = <Item>(items: readonly Item[]): Item | undefined => items[items.length - choose(items.length + 1)];
+    const firstLost = <Item>(items: readonly Item[]): Item | undefined =>
+      items[items.length - choose(items.length + 1)];
     const lost = pages.flatMap((versions) => firstLost(versions) ?? []).map(lossOfPage);
     return { moment, lost, cut: firstLost(cuts) };
   };
@@ -203,13 +228,17 @@ function* drawnCombinations(history: DiskHistory, moment: number, round: number)
 
 /** Returns the length of `allCombinations` for every moment, in one pass. */
 function combinationCounts(history: DiskHistory): readonly number[] {
-  const events = Array.from({ length: history.end + 1 }, (): (readonly [choice: string, change: number])[] => []);
+  const events = Array.from(
+    { length: history.end + 1 },
+    (): (readonly [choice: string, change: number])[] => [],
+  );
   const addSpan = (choice: string, from: number, to: number): void => {
     if (from >= to) return;
     events[from]?.push([choice, 1]);
     events[to]?.push([choice, -1]);
   };
-  for (const version of history.versions) addSpan(pageKey(version), version.operation + 1, history.settledAt(version));
+  for (const version of history.versions)
+    addSpan(pageKey(version), version.operation + 1, history.settledAt(version));
   for (const index of history.journal) {
     addSpan('cut', index + 1, history.committedAt(index));
     addSpan('by folder', history.commits.XFS[index]!, history.commits.btrfs[index]!);

@@ -1,5 +1,16 @@
 /** Writes the files in which a state differs from the initial one into a scratch folder. */
-import { chmodSync, closeSync, ftruncateSync, lchownSync, linkSync, lutimesSync, mkdirSync, openSync, symlinkSync, writevSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  ftruncateSync,
+  lchownSync,
+  linkSync,
+  lutimesSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writevSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { PAGE_BYTES } from '../pages.ts';
 import type { Contents } from './contents.ts';
@@ -23,14 +34,20 @@ export function writeState(initial: DiskState, state: DiskState, folder: string)
   const isChanged = (path: string, file: StateFile): boolean => {
     const old = initial.get(path);
     if (old?.node !== file.node) return true;
-    return file.kind !== 'folder' && (identityOf(old) !== identityOf(file) || old.attributes.modified !== file.attributes.modified);
+    return (
+      file.kind !== 'folder' &&
+      (identityOf(old) !== identityOf(file) || old.attributes.modified !== file.attributes.modified)
+    );
   };
   // The other names of a changed file must remain hard links to it.
-  const changed = new Set([...state].filter(([path, file]) => isChanged(path, file)).map(([, { node }]) => node));
+  const changed = new Set(
+    [...state].filter(([path, file]) => isChanged(path, file)).map(([, { node }]) => node),
+  );
   for (const [path, file] of state) {
     const parent = realPaths.get(dirname(path));
     if (parent === undefined && !changed.has(file.node)) continue;
-    const real = parent === undefined ? `${folder}/${substitutes.length}` : parent + path.slice(path.lastIndexOf('/'));
+    const real =
+      parent === undefined ? `${folder}/${substitutes.length}` : parent + path.slice(path.lastIndexOf('/'));
     if (parent === undefined) substitutes.push([path, real]);
     realPaths.set(path, real);
     const firstName = firstNames.get(file.node);
@@ -45,7 +62,8 @@ export function writeState(initial: DiskState, state: DiskState, folder: string)
   for (const [path, real] of [...realPaths].reverse()) setAttributes(bytesOf(real), state.get(path)!, now);
   for (const path of initial.keys()) {
     const parent = dirname(path);
-    if (!state.has(path) && !realPaths.has(parent) && (parent === '/' || state.has(parent))) substitutes.push([path, null]);
+    if (!state.has(path) && !realPaths.has(parent) && (parent === '/' || state.has(parent)))
+      substitutes.push([path, null]);
   }
   return substitutes;
 }
@@ -54,13 +72,17 @@ function writeContents(path: Buffer, { size, pages }: Contents): void {
   const file = openSync(path, 'wx', 0o600);
   try {
     const numbers = [...pages.keys()].sort((a, b) => a - b);
-    for (let index = 0; index < numbers.length; ) {
+    for (let index = 0; index < numbers.length;) {
       const first = numbers[index]!;
       const run: Buffer[] = [];
-      while (numbers[index] === first + run.length && run.length < MAX_VECTORS) run.push(pages.get(numbers[index++]!)!.bytes);
+      while (numbers[index] === first + run.length && run.length < MAX_VECTORS)
+        run.push(pages.get(numbers[index++]!)!.bytes);
       // A state that the machine's own disk has cut short would be blamed on the program.
       if (writevSync(file, run, first * PAGE_BYTES) < run.length * PAGE_BYTES)
-        throw Object.assign(new Error('ENOSPC: no space left in the temporary folder'), { code: 'ENOSPC', path: String(path) });
+        throw Object.assign(new Error('ENOSPC: no space left in the temporary folder'), {
+          code: 'ENOSPC',
+          path: String(path),
+        });
     }
     ftruncateSync(file, size);
   } finally {

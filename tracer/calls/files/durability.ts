@@ -23,16 +23,22 @@ import {
   type Handler,
 } from '../handler.ts';
 import { resolvePath, diskPathOf, statLocation } from './paths.ts';
+import type { NodeId, Sync } from '../../../platform/disk/log/operations.ts';
+import type { FileLog } from '../../world/files/log/file-log.ts';
+import { F_SETFL } from '../lists.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC_DURATION_NS = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const O_PATH = 0x200000;
 const SYNCFS = syscallNumber('syncfs');
+const SYNC = syscallNumber('sync');
+const FDATASYNC = syscallNumber('fdatasync');
 const [MS_ASYNC, MS_SYNC] = [1, 4];
 /** The flags of `sync_file_range`. Without them, the call only checks its arguments. */
 const WRITEBACK_FLAGS = 7;
 const MAP_SHARED = 1;
+const PROT_READ = 1;
 const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
@@ -54,10 +60,14 @@ export const durabilityCalls: HandlerTable = {
     if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder'))
       return PASS_THROUGH;
     if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS_THROUGH;
+    const node = world.fileLog?.nodes.ofDescriptor(descriptor);
+    if (node !== undefined)
+      return syncLoggedFile(thread, world, { node, isDataOnly: thread.syscall === FDATASYNC });
     return syncFile(world, world.disks.openFileOf(descriptor));
   }),
   'sync syncfs': stepHandler((thread, world) => {
     if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
+    if (world.fileLog !== undefined) return syncLoggedFile(thread, world, {});
     const disk = world.disks.find(thread.process.group.name);
     return (
       disk?.runOperation({ operation: 'sync', file: '.' }, () =>
@@ -69,8 +79,10 @@ export const durabilityCalls: HandlerTable = {
   sync_file_range: stepHandler((thread) => thread.execute({ 3: thread.intArg(3) & ~WRITEBACK_FLAGS })),
   msync: stepHandler(syncMappings),
   // The seccomp filter stops `mmap` only for shared mappings and for code.
-  mmap: quietHandler((thread, { disks }) => {
+  mmap: quietHandler((thread, { disks, fileLog }) => {
     forgetSharedFutexes(thread.process);
+    if ((thread.intArg(3) & MAP_SHARED) !== 0)
+      fileLog?.noteMapping(thread.descriptor(4), thread.intArg(2) === PROT_READ);
     const descriptor =
       (thread.intArg(2) & PROT_WRITE) === 0 || (thread.intArg(3) & MAP_SHARED) === 0 || thread.isDriver
         ? undefined
@@ -91,36 +103,121 @@ export const durabilityCalls: HandlerTable = {
   fallocate: resizeHandler(inodeOfDescriptorArgument, allocateAsHole),
 };
 
+interface FileWrite {
+  /** Defaults to the position of the descriptor. */
+  readonly offset?: number;
+  readonly isSynced?: boolean;
+  /** For a call that takes its bytes from another descriptor: the position of the argument that limits them. */
+  readonly lengthArgument?: number;
+}
+
 export function writeFile(
   thread: Thread,
   world: World,
   descriptor: Descriptor,
-  length: number,
-  { offset, isSynced = false }: { readonly offset?: number; readonly isSynced?: boolean },
-  bytes?: Buffer,
+  bytes: Buffer,
+  write: FileWrite,
 ): Outcome | Task {
+  const { fileLog } = world;
+  const { length } = bytes;
   world.fileStatus.onWrite(descriptor.inode);
-  world.outputs.beforeWrite(descriptor, bytes);
+  world.outputs.beforeWrite(descriptor, write.lengthArgument === undefined ? bytes : undefined);
+  const node = fileLog?.nodes.ofDescriptor(descriptor);
+  if (fileLog !== undefined && node !== undefined)
+    return writeLoggedFile(thread, world, { fileLog, node }, pendingWrite(thread, descriptor, bytes, write));
+  fileLog?.noteOutput(thread, descriptor, bytes);
   const file = world.disks.openFileOf(descriptor);
   const handle = file?.handle;
-  if (file === undefined || handle === undefined || length === 0)
+  if (file === undefined || handle === undefined)
     return mayRunOutOfSpace(descriptor, length) ? thread.execute() : PASS_THROUGH;
   const { disk } = file;
   return (function* (): Task {
-    const { flags } = descriptor;
-    let from = 0;
+    let pending: PendingWrite | undefined;
     const written = yield* disk.runOperation(toFileOperation(file, 'write'), () => {
-      const { size } = fstatSync(handle);
-      from = (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
-      if (from + length > size) disk.diskHealth.checkSpace();
+      pending = pendingWrite(thread, descriptor, bytes, write);
+      if (pending.to > pending.size) disk.diskHealth.checkSpace();
       disk.files.noteWriter(file.id, thread.process.pid);
-      disk.files.beforeWrite(handle, from, from + length);
-      return thread.execute();
+      disk.files.beforeWrite(handle, pending.from, pending.to);
+      return pending.execute(length);
     });
-    if (written < 0 || !(isSynced || (flags & constants.O_DSYNC) !== 0)) return written;
+    if (written < 0 || pending?.isSynced !== true) return written;
     // A synchronous write makes only its own pages durable.
-    return (yield* syncFile(world, file, { from, to: from + written })) || written;
+    return (yield* syncFile(world, file, { from: pending.from, to: pending.from + written })) || written;
   })();
+}
+
+interface PendingWrite extends Range {
+  readonly bytes: Buffer;
+  /** Of the file, before the write. */
+  readonly size: number;
+  readonly isSynced: boolean;
+  /** Writes the first `count` bytes, and returns the result of the call. */
+  execute(count: number): number;
+}
+
+function pendingWrite(
+  thread: Thread,
+  { fd, flags }: Descriptor,
+  bytes: Buffer,
+  { offset, isSynced, lengthArgument }: FileWrite,
+): PendingWrite {
+  const { size } = fstatSync(fd);
+  const from = (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(fd, 0, SEEK_CUR)) : size;
+  return {
+    bytes,
+    size,
+    from,
+    to: from + bytes.length,
+    isSynced: isSynced === true || (flags & constants.O_DSYNC) !== 0,
+    execute(count) {
+      if (count === bytes.length) return thread.execute();
+      if (lengthArgument !== undefined) return thread.execute({ [lengthArgument]: count });
+      // The tracer's buffer is not aligned for direct I/O.
+      sys.fcntl(fd, F_SETFL, flags & ~constants.O_DIRECT);
+      const written =
+        offset === undefined ? sys.write(fd, bytes, count) : sys.pwrite(fd, bytes, count, offset);
+      sys.fcntl(fd, F_SETFL, flags);
+      return written;
+    },
+  };
+}
+
+function* writeLoggedFile(
+  thread: Thread,
+  world: World,
+  { fileLog, node }: { readonly fileLog: FileLog; readonly node: NodeId },
+  write: PendingWrite,
+): Task {
+  const { from, bytes } = write;
+  const attempt = fileLog.attempt(thread);
+  if (attempt.error !== undefined) return fileLog.refuse(attempt, node);
+  const count = fileLog.takeSpace(write.size, write);
+  if (count === 0) return fileLog.refuse({ ...attempt, error: 'ENOSPC' }, node);
+  const written = write.execute(count);
+  if (written === -errno.ENOSPC)
+    fileLog.giveUp('has filled the temporary folder; set TMPDIR to a larger one');
+  if (written <= 0) return written;
+  fileLog.addWrite(
+    { ...attempt, error: count < bytes.length ? 'short' : undefined },
+    node,
+    from,
+    bytes.subarray(0, written),
+  );
+  if (!write.isSynced) return written;
+  return (
+    (yield* syncLoggedFile(thread, world, { node, range: { from, to: from + written }, isDataOnly: true })) ||
+    written
+  );
+}
+
+function* syncLoggedFile(thread: Thread, world: World, sync: Omit<Sync, 'kind' | 'covers'>): Task<number> {
+  const fileLog = world.fileLog!;
+  // `sync` cannot report an error.
+  const attempt = thread.syscall === SYNC ? fileLog.begin(thread) : fileLog.attempt(thread);
+  const covers = fileLog.length;
+  yield* syncFile(world, undefined);
+  fileLog.add(attempt, { kind: 'sync', covers, ...sync });
+  return attempt.error === undefined ? 0 : -errno.EIO;
 }
 
 export function* resizeFile({ disk, file }: DiskPath, size: number, execute: () => number): Task {
@@ -170,8 +267,12 @@ function* syncMappings(thread: Thread, world: World): Task {
     to: from + alignUp(thread.arg(1), PAGE_BYTES),
   })) {
     const file = world.disks.openInode(mapping.device, mapping.inode);
+    const node = world.fileLog?.mappedNodes.get(mapping.inode);
+    const range = { from: mapping.from, to: mapping.to };
     try {
-      const error = yield* syncFile(world, file, mapping);
+      const error = yield* node === undefined
+        ? syncFile(world, file, range)
+        : syncLoggedFile(thread, world, { node, range, isDataOnly: true });
       if (error < 0) return error;
     } finally {
       file?.disk.close(file);

@@ -204,7 +204,7 @@ function runAsFileWrite(
   const offset = offsetOf(thread, target, targetPointer);
   world.log.hashWrittenBytes(bytes);
   return serveNestedCall(thread, thread.syscall, { [lengthArgument]: bytes.length }, () =>
-    offset < 0 ? PASS_THROUGH : writeFile(thread, world, target, bytes.length, { offset }),
+    offset < 0 ? PASS_THROUGH : writeFile(thread, world, target, bytes, { offset, lengthArgument }),
   );
 }
 

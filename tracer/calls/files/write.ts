@@ -166,7 +166,7 @@ function writeRegularFile(
         : fstatSync(file.fd).size;
     if (isMisaligned(message.vectors, offset)) return -errno.EINVAL;
   }
-  return writeFile(thread, world, file, bytes.length, message, bytes);
+  return writeFile(thread, world, file, bytes, message);
 }
 
 function writeSocket(

@@ -1,7 +1,8 @@
 import type { UserFileOptions } from '../files/originals.ts';
 import type { OrderOptions } from '../order/protocol.ts';
+import type { FileLogOptions, RestartOptions } from './crashes.ts';
 
-/** The tools that examine a run under the tracer. Only `order` can change the run. */
+/** The tools that examine a run under the tracer. Only `order`, `fileLog` and `restart` can change the run. */
 export interface ToolOptions {
   /** Takes a dump when a program crashes, deadlocks, spins or stalls. */
   readonly dumps?: boolean | undefined;
@@ -15,6 +16,9 @@ export interface ToolOptions {
   readonly order?: OrderOptions | undefined;
   /** For a plan: writes `ORIGINALS_FILE`, and gives a rerun copies of the user's files. */
   readonly userFiles?: UserFileOptions | undefined;
+  /** For a command with a view: logs its file operations, and may inject a disk error. */
+  readonly fileLog?: FileLogOptions | undefined;
+  readonly restart?: RestartOptions | undefined;
 }
 
 export interface TimelineOptions {
