@@ -80,6 +80,7 @@ export {
 } from './client/order/protocol.ts';
 export { MACHINE_ERRORS_FILE } from './client/machine-errors.ts';
 export { SCRIPTS_FILE, type Script, type ScriptStep } from './client/scripts.ts';
+export { batchOutput } from './client/output-writes.ts';
 export { Lease, enableTracerReuse } from './client/pool.ts';
 export {
   ASSERTIONS_FILE,

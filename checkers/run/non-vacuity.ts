@@ -92,6 +92,7 @@ export class NonVacuityChecker implements Checker {
   #okFinalReads = 0;
   #endedEarly: number | undefined;
   #hasOverrun = false;
+  #isCutOff = false;
   #lastOpTime = 0;
   /** Times of the first and the last client operation before the final reads. */
   #firstOpTime: number | undefined;
@@ -127,6 +128,7 @@ export class NonVacuityChecker implements Checker {
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
+      if (op.process === 'runner' && op.f === 'cut-off') this.#isCutOff = true;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
@@ -160,6 +162,8 @@ export class NonVacuityChecker implements Checker {
       ...faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
     ];
+    if (this.#isCutOff && lacks.length === 0)
+      lacks.push('the run was ended before its final operations had finished');
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
       (this.#isInFinalReads && untested.some(({ error }) => error?.error !== CAS_MISMATCH_ERROR));

@@ -38,8 +38,8 @@ export interface HostOptions {
   /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;
-  /** Called with each status that a node prints. */
-  readonly onStatus?: ((node: NodeId, status: HostStatus) => void) | undefined;
+  /** Called with each status that a node prints, and how many ms ago if it is reported late. */
+  readonly onStatus?: ((node: NodeId, status: HostStatus, age?: number) => void) | undefined;
   /** Called after closing a connection from outside this run to `node` or to one of its links. */
   readonly onForeignConnection?: (node: NodeId) => void;
   /**
@@ -88,6 +88,8 @@ export interface ObservedMessage {
 }
 
 export interface Host extends NemesisHost {
+  /** Calls `onStatus` for the statuses that have been printed and not yet reported. */
+  reportPrintedStatuses?(): void;
   /**
    * Returns the environment of a new logical client. `seed` seeds its randomness, `client` is its zero-based slot, and
    * `process` is its process number in the history.

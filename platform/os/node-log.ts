@@ -15,14 +15,14 @@ export const machineTime = (): number => performance.timeOrigin + performance.no
 export class NodeLog {
   readonly #file: number;
   readonly #incarnation: number;
-  readonly #endOfTurn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn | undefined;
   readonly #now: () => number;
   readonly #flush = () => this.flush();
   #pendingText = '';
   #size: number;
 
-  /** `now` is the clock for the log's timestamps, in ms since the Unix epoch. */
-  constructor(path: string, incarnation: number, endOfTurn: EndOfTurn, now = machineTime) {
+  /** `now` is the clock for the log's timestamps, in ms since the Unix epoch. Without `endOfTurn`, the caller flushes. */
+  constructor(path: string, incarnation: number, endOfTurn: EndOfTurn | undefined, now = machineTime) {
     this.#file = openSync(path, 'a');
     this.#size = fstatSync(this.#file).size;
     this.#incarnation = incarnation;
@@ -36,7 +36,7 @@ export class NodeLog {
     let line = escapeControls(JSON.stringify({ time, incarnation: this.#incarnation, event, data }));
     this.#size += line.length;
     if (this.#size > MAX_LOG_BYTES) line = JSON.stringify({ time, event: 'log-full' });
-    if (this.#pendingText === '') this.#endOfTurn.add(this.#flush);
+    if (this.#pendingText === '') this.#endOfTurn?.add(this.#flush);
     this.#pendingText += `${line}\n`;
   }
 

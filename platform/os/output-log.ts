@@ -34,6 +34,7 @@ export interface OutputBatches {
   readonly bell: string;
   /** Returns the writes since the last call. */
   takeWrites(): readonly OutputWrite[];
+  close(): void;
 }
 
 interface OutputLogOptions {
@@ -47,8 +48,8 @@ interface OutputLogOptions {
   readonly now?: (() => number) | undefined;
 }
 
-/** `isCut` is true if the line is too long, or if the program ended before finishing it. */
-export type LineListener = (line: string, isCut?: boolean) => void;
+/** `isCut` is true if the line is too long, or if the program ended before finishing it. A line of a batch has an `age`, in ms. */
+export type LineListener = (line: string, isCut?: boolean, age?: number) => void;
 
 export class OutputLog {
   readonly #file: string;
@@ -70,6 +71,8 @@ export class OutputLog {
   #isMidLine = false;
   #offset: number;
   #isClosed = false;
+  /** A listener may ask for more output while it is being given a line. */
+  #isReading = false;
 
   /** Starts to follow `file`, which must exist. */
   constructor(
@@ -83,7 +86,12 @@ export class OutputLog {
     this.#onLine = onLine;
     this.#batches = batches;
     this.#now = now;
-    this.#log = new NodeLog(log, incarnation, new EndOfTurn(), () => this.#timeOfWrite ?? now());
+    this.#log = new NodeLog(
+      log,
+      incarnation,
+      batches ? undefined : new EndOfTurn(),
+      () => this.#timeOfWrite ?? now(),
+    );
     this.#timer = setTimeout(() => this.#followFile(), 0);
   }
 
@@ -116,6 +124,7 @@ export class OutputLog {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#watcher?.close();
+    this.#batches?.close();
     this.#log.close();
     closeSync(this.#fd);
   }
@@ -126,6 +135,7 @@ export class OutputLog {
     this.#watcher ??= watch(this.#batches?.bell ?? this.#file, () => this.#followFile());
     const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#truncateIfTooLarge();
+    if (this.#batches !== undefined) this.#log.flush();
     if (!isBehind) return;
     this.#watcher.close();
     this.#watcher = undefined;
@@ -161,6 +171,16 @@ export class OutputLog {
 
   /** Returns the number of bytes read. */
   #readChunk(): number {
+    if (this.#isReading) return 0;
+    this.#isReading = true;
+    try {
+      return this.#readLines();
+    } finally {
+      this.#isReading = false;
+    }
+  }
+
+  #readLines(): number {
     const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK_BYTES, this.#offset);
     if (bytes === 0) return 0;
     const start = this.#offset;
@@ -186,13 +206,14 @@ export class OutputLog {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop()!.slice(0, MAX_LINE_LENGTH);
     if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
+    const age = this.#timeOfWrite === undefined ? undefined : this.#now() - this.#timeOfWrite;
     for (const raw of lines) {
       const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE_LENGTH);
       if (line === '') continue;
       this.#log.write(line);
       if (this.#recentLines.push(line) === 2 * MAX_RECENT_LINES)
         this.#recentLines.splice(0, MAX_RECENT_LINES);
-      this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH);
+      this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH, age);
     }
   }
 }

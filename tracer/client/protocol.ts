@@ -1,5 +1,4 @@
 /** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
-import type { OutputWrite } from '../../platform/os/output-log.ts';
 import type { Branch } from '../../nemesis/branching.ts';
 import type {
   DamageOptions,
@@ -179,9 +178,8 @@ export interface TracerControl {
   /** Gives each node its address and host name. */
   setNetwork(layout: NetworkLayout): void;
   processesOf(node: string): readonly number[];
-  /** Notes the writes to the driver's open file `fd`, and changes the file `bell` when they should be read. Returns an id. */
-  followOutput(fd: number, bell: string, patterns: readonly string[]): string;
-  takeOutputWrites(id: string): readonly OutputWrite[];
+  /** Notes the writes to the driver's open file `fd`, and changes the file `bell` when they should be read. */
+  followOutput(fd: number, bell: string, patterns: readonly string[]): void;
   /** Covers a folder with an empty one. */
   mountEmpty(folder: string): void;
   /** Shows a file or folder at a second path. */

@@ -74,7 +74,6 @@ function createControlMethods(
       [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
     followOutput: (fd, bell, patterns) =>
       world.outputs.follow(world.root!.descriptors.get(fd)!, mounts.realPath(bell), patterns),
-    takeOutputWrites: (id) => world.outputs.takeWrites(id),
     mountEmpty: (folder) => void mounts.mountEmpty(folder, 0o755),
     bind: (source, target) => mounts.bind(source, target),
     emptySharedMemory: (node, folder) => void mounts.redirectToEmpty(folder, 0o1777, node),

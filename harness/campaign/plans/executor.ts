@@ -11,7 +11,7 @@ import { localExecutor, type Executor } from '../executor.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import { MAX_SEEDS_IN_FLIGHT } from '../seeds-in-flight.ts';
 import { seedRunner } from '../workers/runners.ts';
-import type { Exploration, ExplorationSettings } from './exploration.ts';
+import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 
 /** The number of seeds on real processes that the workers of a queue run at the same time. */
 const MAX_QUEUED_PROCESS_SEEDS = 32;
@@ -42,7 +42,7 @@ export interface PlanExecutor extends Executor<Plan, JudgedSeed> {
 
 export function localPlanExecutor(
   { trial, limit, fallback }: Exploration,
-  { jobs, out }: { readonly jobs: number; readonly out: string },
+  { jobs, out, onNote }: Pick<ExplorationSettings, 'jobs' | 'out'> & Pick<ExplorationListener, 'onNote'>,
   shrink: ShrinkRun | undefined,
   interruption: AbortSignal,
 ): PlanExecutor {
@@ -51,6 +51,7 @@ export function localPlanExecutor(
     limit,
     fallback,
     interruption,
+    onNote,
     resultsFolder: out,
     reproduce: (folder) => [replayCommandFor(folder)],
   });

@@ -52,7 +52,8 @@ export async function runExploration(
     duration: settings.for,
     examinesOnExecutor: true,
     async openExecutor(): Promise<PlanExecutor> {
-      if (queue === undefined) return localPlanExecutor(exploration, settings, shrink, signal);
+      if (queue === undefined)
+        return localPlanExecutor(exploration, { ...settings, onNote: listener.onNote }, shrink, signal);
       const { queueExecutor } = await import('./queue-executor.ts');
       const shouldShrink = shrink !== undefined;
       return queueExecutor(exploration, {

@@ -25,6 +25,8 @@ export interface ProcessesOptions {
   readonly fallback?: Plan['host'] | undefined;
   /** Aborted when the user ends the campaign. A seed that is then cut short still counts if it has a finding. */
   readonly interruption?: AbortSignal;
+  /** Called with what the user should know before a seed has ended. */
+  readonly onNote?: (line: string) => void;
   /** Where run folders go. */
   readonly resultsFolder: string;
   /** Returns the commands that reproduce the run in `folder`. */
@@ -38,6 +40,7 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
   const closeTracers = enableTracerReuse();
   const covering = createCoverageTrialRunner();
   const newInputs = createNewInputFilter();
+  const failingFunctions = new Set<string>();
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
   const runOnHost = withReducedPlanRetry(withBreakpointFallback(runLimited, discard), discard);
@@ -77,7 +80,11 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await covering(plan, { signal, keepFolder })
+    const onFailingFunction = (name: string, text: string): void => {
+      if (!failingFunctions.has(name)) options.onNote?.(`seed ${plan.seed}: ${text}`);
+      failingFunctions.add(name);
+    };
+    const outcome = await covering(plan, { signal, keepFolder, onFailingFunction })
       .then((run): SeedOutcome => {
         const result = outcomeOf(run, plan.time);
         if (result.kind !== 'judged' || folder === undefined) return result;

@@ -22,8 +22,8 @@ export type RunEvent =
     }
   /** The external programs that the nodes are about to run. */
   | { readonly kind: 'programs'; readonly programs: readonly ProgramVersion[] }
-  /** A slow step before the start, or a limit of this run that the user should know. */
-  | { readonly kind: 'notice'; readonly text: string }
+  /** A slow step before the start, or a limit of this run that the user should know. `failing` names a function that only fails. */
+  | { readonly kind: 'notice'; readonly text: string; readonly failing?: string }
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }

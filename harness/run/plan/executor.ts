@@ -20,6 +20,14 @@ export interface ReplaySettings {
   readonly rerun?: { readonly of: string | undefined } | undefined;
 }
 
+/** Ends a run of programs once it can no longer answer the question for which it was made. Until then, the run is unchanged. */
+export interface CutOff {
+  /** In ms since the start of the run. */
+  readonly at?: number | undefined;
+  /** In ms since the start of the final reads. */
+  readonly afterLoad?: number | undefined;
+}
+
 export interface RunOptions extends ReplaySettings {
   /** Parent directory of run folders. */
   readonly resultsFolder: string;
@@ -34,6 +42,7 @@ export interface RunOptions extends ReplaySettings {
   readonly schedule?: readonly RecordedFault[];
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
   readonly coverage?: CoverageOptions | undefined;
+  readonly cutOff?: CutOff | undefined;
   /** Also writes every event and random value of a simulation to the run folder. */
   readonly trace?: boolean;
   /**

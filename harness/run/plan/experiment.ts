@@ -24,7 +24,9 @@ import type { Entry, Recorder } from '../../../history/recorder.ts';
 import type { Host, HostEvent } from '../../hosts/host.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
+import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
+import type { CutOff } from './executor.ts';
 import { runFinalOperations, untilAborted } from './load/final-phase.ts';
 import type { WriteSource } from './load/final-write.ts';
 import { withSettlingFinalReads } from './load/final-read-waits.ts';
@@ -68,6 +70,7 @@ export interface ExperimentOptions {
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
   readonly liveControl?: LiveControl | undefined;
+  readonly cutOff?: CutOff | undefined;
   /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
@@ -87,14 +90,20 @@ export function hostEventToEntry({ node, state, reason, isRestarting }: HostEven
 /** Runs the experiment. Resolves with the faults that were injected. */
 export async function runExperiment(
   plan: Plan,
-  stage: RunContext,
+  context: RunContext,
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
+  const earlyEnd = watchForEarlyEnd(plan, context, options, {
+    endLoad: () => endEarly(),
+    abort: () => overrun.abort(),
+  });
+  const stage = earlyEnd === undefined ? context : { ...context, history: earlyEnd.history };
   const { host, timeline, history } = stage;
   const { liveControl, onEvent = doNothing } = options;
   const limit = host.steps?.() === undefined ? undefined : plan.maxSteps;
   const overrun = new AbortController();
-  const signal = limit === undefined ? options.signal : AbortSignal.any([options.signal, overrun.signal]);
+  const mayEndEarly = limit !== undefined || earlyEnd !== undefined;
+  const signal = mayEndEarly ? AbortSignal.any([options.signal, overrun.signal]) : options.signal;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences(() => timeline.markSettled());
@@ -123,10 +132,10 @@ export async function runExperiment(
         )
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
-  // Aborted at the step limit, or when the user ends the run from the dashboard.
+  // Aborted at the step limit, in a hopeless run, or when the user ends the run from the dashboard.
   const earlyEndController = new AbortController();
   const stopSignal =
-    liveControl || limit !== undefined ? AbortSignal.any([signal, earlyEndController.signal]) : signal;
+    liveControl || mayEndEarly ? AbortSignal.any([signal, earlyEndController.signal]) : signal;
   const endEarly = (): void => {
     if (earlyEndController.signal.aborted || !load.isRunning) return;
     history.record({ process: 'runner', type: 'info', f: 'ended-early' });
@@ -199,6 +208,7 @@ export async function runExperiment(
     return happened;
   } finally {
     stopWatching();
+    earlyEnd?.close();
     endController.abort('over');
     seconds?.stop();
     load.close();

@@ -3,6 +3,8 @@ import { onlineChecks } from '../../../checkers/online-checks.ts';
 import { createBranching } from '../../../nemesis/branching.ts';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
+import type { Op } from '../../../history/op.ts';
+import type { Entry, Recorder } from '../../../history/recorder.ts';
 import { HistoryWriter } from '../../../history/writer.ts';
 import type { Host, HostOptions } from '../../hosts/host.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
@@ -71,9 +73,11 @@ export async function runInRealTime(
   const ms = (): number => timeline.now();
 
   let seenViolation: SeenViolation | undefined;
+  /** How many ms ago the status that is being recorded was printed. */
+  let statusAge = 0;
   const file = new HistoryWriter(
     folder.history,
-    () => Math.round(timeline.now() * 1e6),
+    () => Math.round((timeline.now() - statusAge) * 1e6),
     fail,
     (appended) => watch?.onAppended(appended),
   );
@@ -92,7 +96,17 @@ export async function runInRealTime(
   };
   const checks = onlineChecks({ ...onlineOptions, model, invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
-  const history = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
+  const checked = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
+  const recordWithAge = (entry: Entry, age: number): Op => {
+    statusAge = age;
+    return checked.record(entry);
+  };
+  const history: Recorder = {
+    record(entry) {
+      host?.reportPrintedStatuses?.();
+      return recordWithAge(entry, 0);
+    },
+  };
   const watch =
     checks && !isVirtual
       ? new OnlineThread(
@@ -137,11 +151,14 @@ export async function runInRealTime(
       signal: options.signal,
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordMark(history, mark, node),
-      onStatus: (node, status) => {
-        if (shouldRecordStatuses(plan)) history.record(statusEntry(node, 'up', status));
+      onStatus: (node, status, age = 0) => {
+        if (shouldRecordStatuses(plan)) recordWithAge(statusEntry(node, 'up', status), age);
       },
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
-      position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
+      position() {
+        host?.reportPrintedStatuses?.();
+        return { index: file.length, time: Math.round(ms() * 1e6) };
+      },
       onNotice: (text) => onEvent({ kind: 'notice', text }),
       onAttached: (prefix) =>
         history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
@@ -173,6 +190,7 @@ export async function runInRealTime(
           onEvent,
           schedule,
           liveControl,
+          cutOff: options.cutOff,
           onFailure: (error) => fail(attributeErrorToUserCode(userCode, error)),
         },
       );
@@ -186,6 +204,7 @@ export async function runInRealTime(
     if (!wasStartInterrupted) fail(error);
   } finally {
     await saveMessageLog(host, folder, timeline).catch(fail);
+    host?.reportPrintedStatuses?.();
     await host?.stop();
     if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
     statements.close();

@@ -1,19 +1,25 @@
-/** Notes when nodes write their output, so that the driver can read it in batches and still give each line its time. */
-import { fstatSync, openSync, writeSync } from 'node:fs';
+/**
+ * Notes when nodes write their output, so that the driver can read it in batches and still give each line its time. The notes
+ * go to a file (`client/output-writes.ts`), which the driver reads without stopping.
+ */
+import { fstatSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
-import type { OutputWrite } from '../../../platform/os/output-log.ts';
+import { encodeWrite, writesFileOf } from '../../client/output-writes.ts';
 import { MILLISECOND, type Clock } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import type { Timers } from '../timers.ts';
 
-/** The driver is woken when the oldest unread write has this age in ns, or when this many bytes are unread. */
+/** The driver is woken when the first write of a batch has this age in ns, or when the batch has this many bytes. */
 const BATCH = { age: 1000 * MILLISECOND, bytes: 16 * 1024 } as const;
 
 interface FollowedOutput {
   /** A file that the driver watches. */
   readonly bell: number;
   readonly patterns: readonly RegExp[];
-  writes: { readonly offset: number; readonly time: number }[];
+  /** The file of notes, and the time from which they count. */
+  readonly writes: number;
+  readonly start: number;
+  batchOffset?: number | undefined;
   partialLine: Buffer;
   cancelTimer?: (() => void) | undefined;
 }
@@ -28,23 +34,19 @@ export class Outputs {
     this.#timers = timers;
   }
 
-  /** Returns the id for `takeWrites`. A line that matches one of `patterns` wakes the driver at once. */
-  follow(file: Descriptor, bell: string, patterns: readonly string[]): string {
+  /** A line that matches one of `patterns` wakes the driver at once. */
+  follow(file: Descriptor, bell: string, patterns: readonly string[]): void {
+    const earlier = this.#byInode.get(file.inode);
+    if (earlier !== undefined) endBatch(earlier);
+    const writes = earlier?.writes ?? openSync(writesFileOf(bell), 'a');
+    ftruncateSync(writes);
     this.#byInode.set(file.inode, {
-      bell: this.#byInode.get(file.inode)?.bell ?? openSync(bell, 'w'),
+      bell: earlier?.bell ?? openSync(bell, 'w'),
       patterns: patterns.map((pattern) => new RegExp(pattern)),
-      writes: [],
+      writes,
+      start: this.#clock.now,
       partialLine: Buffer.alloc(0),
     });
-    return file.inode;
-  }
-
-  takeWrites(id: string): OutputWrite[] {
-    const output = this.#byInode.get(id)!;
-    cancelTimer(output);
-    return output.writes
-      .splice(0)
-      .map(({ offset, time }) => [offset, (this.#clock.now - time) / MILLISECOND]);
   }
 
   /** Call before a program writes to a file. `bytes` is undefined if they are unknown. */
@@ -52,22 +54,24 @@ export class Outputs {
     const output = this.#byInode.get(file.inode);
     if (output === undefined) return;
     const ring = (): void => {
-      cancelTimer(output);
+      endBatch(output);
       writeSync(output.bell, '.', 0);
     };
     const offset = fstatSync(file.fd).size;
-    output.writes.push({ offset, time: this.#clock.now });
+    writeSync(output.writes, encodeWrite(offset, this.#clock.now - output.start));
+    output.batchOffset ??= offset;
     if (
       bytes === undefined ||
       completesAwaitedLine(output, bytes) ||
-      offset + bytes.length - output.writes[0]!.offset >= BATCH.bytes
+      offset + bytes.length - output.batchOffset >= BATCH.bytes
     )
       ring();
     else output.cancelTimer ??= this.#timers.set(this.#clock.deadlineAfter(BATCH.age), ring);
   }
 }
 
-function cancelTimer(output: FollowedOutput): void {
+function endBatch(output: FollowedOutput): void {
+  output.batchOffset = undefined;
   output.cancelTimer?.();
   output.cancelTimer = undefined;
 }

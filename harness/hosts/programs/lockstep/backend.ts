@@ -11,7 +11,13 @@ import { SandboxedNodes, type SandboxedNodesOptions } from '../netns/sandboxed-n
 import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../nodes/backend.ts';
 import type { DiskOptions } from '../fuse/disk.ts';
 import { delegateSetup } from '../../../../platform/sandbox/setup-command.ts';
-import { MomentWatches, NODE_VARIABLE, TRACER_FOLDER, request } from '../../../../tracer/index.ts';
+import {
+  MomentWatches,
+  NODE_VARIABLE,
+  TRACER_FOLDER,
+  batchOutput,
+  request,
+} from '../../../../tracer/index.ts';
 
 export class LockstepBackend extends SandboxedNodes implements Backend {
   readonly startsAtOnce = true;
@@ -59,11 +65,8 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
       processes: new Processes(() => request('processesOf', node)),
       commandPrefix: [],
       onSpawned: () => undefined,
-      batchOutput: (name, fd, patterns) => {
-        const bell = join(this.folder, `.${node}-${basename(name)}`);
-        const id = request('followOutput', fd, bell, patterns);
-        return { bell, takeWrites: () => request('takeOutputWrites', id) };
-      },
+      batchOutput: (name, fd, patterns) =>
+        batchOutput(fd, join(this.folder, `.${node}-${basename(name)}`), patterns),
       env: { [NODE_VARIABLE]: node },
       clock: {
         set: async (skew) => request('skew', node, skew),

@@ -17,7 +17,7 @@ import { resolveUser, type User } from './user.ts';
 export interface NodeListeners {
   /** Called for each node at once, so that the host can stop it even if a later node cannot be created. */
   readonly onCreated: (node: ProgramNode, disk: NodeDisk | undefined) => void;
-  readonly onLine: (node: NodeId, line: string, incarnation: number | undefined) => void;
+  readonly onLine: (node: NodeId, line: string, incarnation: number | undefined, age?: number) => void;
   readonly onEnd: (event: HostEvent) => void;
 }
 
@@ -66,11 +66,8 @@ export async function createNodes(
       logs,
       sdkOutput: new SdkOutput(logs, (folder) => backend.linkTo?.(folder, `.${id}-assertions`)),
       awaitTurn,
-      onLine: (line, incarnation) => onLine(id, line, incarnation),
-      urgentLines:
-        nodeProgram.statusIn === undefined
-          ? [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat()
-          : undefined,
+      onLine: (...line) => onLine(id, ...line),
+      urgentLines: [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
       onEnd,
       redact: hostOptions.redact,
     });

@@ -114,11 +114,11 @@ class ProgramHost implements Host {
         this.#nodes.set(node.id, node);
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
-      onLine: (id, line, incarnation) => {
+      onLine: (id, line, incarnation, age) => {
         this.#statuses.countLine(id);
         this.#marks.matchLine(line, id);
         if (incarnation === undefined || this.#stopController.signal.aborted) return;
-        this.#statuses.addPrintedLine(id, line, incarnation, env);
+        this.#statuses.addPrintedLine(id, { text: line, incarnation, age }, env);
       },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
@@ -295,6 +295,10 @@ class ProgramHost implements Host {
     const { node } = this.#resolveNodeAndProcess(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     return this.#statuses.request(node, timeout);
+  }
+
+  reportPrintedStatuses(): void {
+    this.#statuses.catchUp();
   }
 
   async act(node: NodeId, name: string): Promise<Json> {

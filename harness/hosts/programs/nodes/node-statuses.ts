@@ -16,6 +16,18 @@ interface Cluster {
   readonly runOn: RunOn;
 }
 
+interface PrintedLine {
+  readonly text: string;
+  readonly incarnation: number;
+  /** How many ms ago it was written, if it was read in a batch. */
+  readonly age: number | undefined;
+}
+
+interface WaitingStatus {
+  readonly age: number;
+  add(): void;
+}
+
 export class NodeStatuses {
   readonly #options: ProgramHostOptions;
   readonly #cluster: Cluster;
@@ -26,6 +38,10 @@ export class NodeStatuses {
   readonly #lineCounts = new Map<NodeId, number>();
   /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #pending = new Map<NodeId, Promise<HostStatus | undefined>>();
+  readonly #lastLines = new Map<NodeId, PrintedLine>();
+  /** Statuses from batches, which must first be put in order with those of the other nodes. */
+  readonly #waiting: WaitingStatus[] = [];
+  #printingNodes: readonly ProgramNode[] = [];
   #isUp = false;
   #hasReadStatus = false;
   #lastError: string | undefined;
@@ -41,6 +57,10 @@ export class NodeStatuses {
 
   /** Call when the cluster is up. */
   start(): void {
+    this.#printingNodes = this.#options.nodes
+      .map((id) => this.#cluster.node(id))
+      .filter(({ program }) => program.statusIn !== undefined);
+    this.catchUp();
     this.#isUp = true;
     this.#printed.start();
   }
@@ -49,16 +69,39 @@ export class NodeStatuses {
     this.#lineCounts.set(id, (this.#lineCounts.get(id) ?? 0) + 1);
   }
 
-  addPrintedLine(id: NodeId, line: string, incarnation: number, env: ProgramEnv): void {
-    const status = this.#cluster.node(id).program.statusIn?.(line, env, id);
-    if (status !== undefined) this.#printed.add(id, this.#unambiguous(id, status, true), incarnation);
+  addPrintedLine(id: NodeId, line: PrintedLine, env: ProgramEnv): void {
+    const { text, incarnation, age } = line;
+    const last = this.#lastLines.get(id);
+    // Most lines of a node that prints its status after every message repeat the one before.
+    if (last?.text === text && last.incarnation === incarnation) return;
+    const status = this.#cluster.node(id).program.statusIn?.(text, env, id);
+    if (status === undefined) return;
+    if (this.#isUp) this.#lastLines.set(id, line);
+    const lines = this.#lineCounts.get(id)!;
+    const add = (): void =>
+      this.#printed.add(id, this.#unambiguous(id, status, true), incarnation, (_, complete) =>
+        this.#options.onStatus?.(id, { ...complete, lines }, age),
+      );
+    if (age === undefined) add();
+    else if (this.#waiting.push({ age, add }) === 1)
+      queueMicrotask(() => this.#waiting.length > 0 && this.catchUp());
+  }
+
+  /** Reports all statuses that the nodes have printed so far, in the order in which they were written. */
+  catchUp(): void {
+    for (const node of this.#printingNodes) node.readOutputBatch();
+    this.#waiting.sort((a, b) => b.age - a.age);
+    while (this.#waiting.length > 0) this.#waiting.shift()!.add();
   }
 
   /** `node` must be running. */
   request(node: ProgramNode, timeout: number): HostStatus | undefined | Promise<HostStatus | undefined> {
     const { incarnation } = node;
-    if (node.program.status === undefined && node.program.statusIn !== undefined)
+    if (node.program.status === undefined && node.program.statusIn !== undefined) {
+      node.readOutputBatch();
+      this.catchUp();
       return this.#printed.currentStatus(node.id, incarnation);
+    }
     // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };

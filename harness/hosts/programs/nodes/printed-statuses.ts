@@ -35,7 +35,7 @@ export class PrintedStatuses {
     for (const [node, { withRole }] of this.#nodes) if (withRole !== undefined) this.#report(node, withRole);
   }
 
-  add(node: NodeId, printedStatus: PrintedStatus, incarnation: number): void {
+  add(node: NodeId, printedStatus: PrintedStatus, incarnation: number, report = this.#report): void {
     const nodeEntry = this.#nodes.get(node);
     const before = nodeEntry?.lastStatus.incarnation === incarnation ? nodeEntry : undefined;
     const earlier = before?.withRole;
@@ -56,7 +56,7 @@ export class PrintedStatuses {
       progress,
     });
     if (this.#isReporting && JSON.stringify(lastStatus) !== JSON.stringify(before?.lastStatus))
-      this.#report(node, lastStatus);
+      report(node, lastStatus);
   }
 
   /** Returns the role and the progress that the node last printed since its start. */

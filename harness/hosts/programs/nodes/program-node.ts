@@ -51,9 +51,9 @@ export interface ProgramNodeOptions {
   /** Resolves when the node may start. */
   readonly awaitTurn?: (() => Promise<void>) | undefined;
   /** `incarnation` is undefined if no status should be read from the line. */
-  readonly onLine: (line: string, incarnation: number | undefined) => void;
-  /** The patterns of the lines that `onLine` must get at once. Undefined if that holds for all. */
-  readonly urgentLines?: readonly string[] | undefined;
+  readonly onLine: (line: string, incarnation: number | undefined, age?: number) => void;
+  /** The patterns of the lines that `onLine` must get at once. */
+  readonly urgentLines: readonly string[];
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
   /** Hides the plan's secrets in the output that explains an exit. */
@@ -382,11 +382,10 @@ export class ProgramNode {
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: description.data,
       logs,
-      batchOutput: (fd) =>
-        urgentLines && sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
-      onLine: (line, isCut) => {
+      batchOutput: (fd) => sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
+      onLine: (line, isCut, age) => {
         this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
-        onLine(line, isCut === true ? undefined : this.incarnation);
+        onLine(line, isCut === true ? undefined : this.incarnation, age);
       },
     });
   }

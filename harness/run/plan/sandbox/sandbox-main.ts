@@ -94,6 +94,7 @@ async function executeRequest({
   log,
   task,
   copy,
+  cutOff,
   isLive,
   asks,
 }: RunRequest): Promise<void> {
@@ -119,6 +120,7 @@ async function executeRequest({
       log,
       task,
       copy,
+      cutOff,
       ...(schedule && { schedule }),
       ...(isLive && { liveControl }),
     });

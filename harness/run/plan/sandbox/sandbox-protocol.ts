@@ -10,7 +10,7 @@ import type { Plan } from '../../../plan/index.ts';
 import type { SerializedError } from '../../../../platform/node/rpc.ts';
 import type { LogSource, RunEvent } from '../events.ts';
 import type { RunHandle } from '../live.ts';
-import type { ExecutionResult } from '../executor.ts';
+import type { CutOff, ExecutionResult } from '../executor.ts';
 import type { SqlTask } from '../../sql/task.ts';
 
 export interface RunRequest {
@@ -21,6 +21,7 @@ export interface RunRequest {
   readonly log: readonly LogSource[];
   readonly task: SqlTask | undefined;
   readonly copy: ClusterCopy | undefined;
+  readonly cutOff: CutOff | undefined;
   /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
   readonly isLive: boolean;
   readonly asks: boolean;

@@ -78,6 +78,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     schedule,
     task: options.task,
     copy: options.copy,
+    cutOff: options.cutOff,
     folder: folder.path,
     log: options.log ?? [],
     isLive: live !== undefined,

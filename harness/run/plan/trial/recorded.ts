@@ -7,7 +7,7 @@ import { parseSchedule, type RecordedFault } from '../../../../nemesis/index.ts'
 import { readCoverage, readHolds } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { unwindStacksForNewFindings } from '../sandbox/dumps.ts';
-import { runPlan } from '../run.ts';
+import { runPlan, type RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { readMarkCounts } from './marks.ts';
@@ -17,14 +17,25 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   return {
     isDeterministic,
     cost: 'processes',
-    run: (plan, { signal = new AbortController().signal, keepFolder, coverage, replaySettings } = {}) =>
+    run: (
+      plan,
+      {
+        signal = new AbortController().signal,
+        keepFolder,
+        coverage,
+        cutOff,
+        onFailingFunction,
+        replaySettings,
+      } = {},
+    ) =>
       keepFolder === undefined
-        ? runInTempFolder(plan, { signal, coverage, ...replaySettings })
-        : runAndRecord(plan, { signal, coverage, ...replaySettings }, keepFolder),
+        ? runInTempFolder(plan, { signal, coverage, cutOff, onFailingFunction, ...replaySettings })
+        : runAndRecord(plan, { signal, coverage, cutOff, onFailingFunction, ...replaySettings }, keepFolder),
   };
 }
 
-type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
+type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | 'cutOff' | keyof ReplaySettings> &
+  Pick<TrialOptions, 'onFailingFunction'>;
 
 async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promise<TrialRun> {
   const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
@@ -54,10 +65,23 @@ async function runAndRecord(
     unwindsStacks: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
+      if (event.kind === 'notice' && event.failing !== undefined)
+        options.onFailingFunction?.(event.failing, event.text);
     },
   });
-  const folder = new RunFolder(recording.folder);
   await unwindStacksForNewFindings(recording);
+  const marks = await readMarkCounts(new RunFolder(recording.folder), plan, recording.verdict.checks);
+  return {
+    ...readTrialRun(recording),
+    code: options.coverage && readCoverage(recording.folder),
+    marks,
+    recording,
+  };
+}
+
+/** Reads a stored run, without its marks and its coverage. */
+export function readTrialRun(recording: RunOutcome): TrialRun {
+  const folder = new RunFolder(recording.folder);
   const history = [...readHistory(folder.history)];
   const { verdict, ops, checks } = recording.verdict;
   return {
@@ -67,11 +91,9 @@ async function runAndRecord(
     history,
     schedule: readInjectedFaults(folder),
     held: readHolds(folder.path)?.held,
-    code: options.coverage && readCoverage(folder.path),
-    marks: await readMarkCounts(folder, plan, checks),
+    marks: {},
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
-    recording,
   };
 }
 
