@@ -1,7 +1,9 @@
-/** `npm run bench -- servers`: what a deterministic seed of six real servers costs. `--help` lists the options. */
+/** `npm run bench -- servers`: what a deterministic seed of seven servers costs. `--help` lists the options. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
-import { join } from 'node:path';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { measureCheck, measureTestCommand, type Pair } from './commands.ts';
 import { measureUntraced, measureWarmSeed, type SeedCounts } from './measure.ts';
@@ -15,6 +17,7 @@ const SERVERS: Readonly<Record<string, SeedCounts & { readonly program: string }
   etcd: { program: 'etcd', ...SHORT_SEEDS },
   redis: { program: 'redis-server', ...SHORT_SEEDS },
   python: { program: 'python3', ...SHORT_SEEDS },
+  small: { program: 'small-server', ...SHORT_SEEDS },
   garage: { program: 'garage', ...LONG_SEEDS },
   postgres: { program: 'postgres', ...LONG_SEEDS },
   zookeeper: { program: 'java', ...LONG_SEEDS },
@@ -32,7 +35,7 @@ const CHECK_ROW = 'check';
 const names = [...Object.keys(SERVERS), CHECK_ROW];
 const options = new Command('npm run bench -- servers')
   .description(
-    'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper and python3, and garage 2 (conda-forge) on the PATH. The row "check" compares the wall time of that command on 10,000 keys with JSON.parse.',
+    'Prints the CPU time of a warm seed of explore. Needs the Debian packages etcd-server, redis-server, postgresql, zookeeper, gcc and python3, and garage 2 (conda-forge) on the PATH. The row "check" compares the wall time of that command on 10,000 keys with JSON.parse.',
   )
   .addOption(new Option('--only <servers...>', 'rows to measure').choices(names).default(names, 'all'))
   .option('--tests <commands...>', 'also measure these shell commands under exec, against a native run', [])
@@ -54,7 +57,15 @@ const options = new Command('npm run bench -- servers')
   .opts<Options>();
 const servers = options.only.filter((name) => name !== CHECK_ROW);
 
+if (servers.includes('small')) await buildSmallServer();
 await (options.hashes ? compareHashes() : printTable());
+
+async function buildSmallServer(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+  process.on('exit', () => rmSync(folder, { recursive: true }));
+  await execa('cc', ['-O1', '-g', '-o', join(folder, 'small-server'), join(CHECKOUT, 'bench/servers/small.c')]);
+  process.env['PATH'] = `${folder}${delimiter}${process.env['PATH']}`;
+}
 
 async function compareHashes(): Promise<void> {
   const args = [

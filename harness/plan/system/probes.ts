@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { sendOnce, statusText, type HttpResponse } from '../../../systems/programs/kit/http.ts';
+import { PlainHttpSender } from '../../../systems/programs/kit/plain-http.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../../systems/programs/wire/socket.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
@@ -87,7 +88,7 @@ async function exchange(probe: Probe, probeTarget: ProbeTarget, awaited = ''): P
   const address = env.reach(node, Number(port));
   const content = { ...probe, headers: { ...defaultHeaders(probe), ...probe.headers } };
   const message = buildRequest(address, { method, path }, content, vars);
-  const response: HttpResponse = await sendOnce(address, message, timeout).catch(rethrow);
+  const response: HttpResponse = await sendOnce(address, message, timeout, new PlainHttpSender()).catch(rethrow);
   const { status, body } = response;
   if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status)) return response;
   throw new ResponseError(

@@ -1,8 +1,8 @@
 /** Reads one HTTP/1.1 response from the bytes of a connection (RFC 9112). */
 
-const CRLF = '\r\n';
+const LINE_FEED = 10;
 const MAX_HEADER_BYTES = 64 * 1024;
-const STATUS_LINE = /^HTTP\/1\.([01]) (\d{3})(?: |\r|$)/;
+const STATUS_LINE = /^HTTP\/1\.([01]) (\d{3})(?: |$)/;
 
 export class ResponseReader {
   status = 0;
@@ -10,6 +10,9 @@ export class ResponseReader {
   isPersistent = false;
   /** The number of bytes received so far. */
   size = 0;
+  /** By lowercase name. The values of a repeated header are joined. */
+  readonly headers: Record<string, string> = {};
+  readonly #headLines: string[] = [];
   readonly #body: Buffer[] = [];
   #unreadBytes: Buffer = Buffer.alloc(0);
   #expectedPart: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
@@ -45,9 +48,9 @@ export class ResponseReader {
         this.#expectedPart = this.#expectedPart === 'chunk' ? 'chunk end' : 'nothing';
       return this.#missingBytes === 0;
     }
-    const text = this.#takeUntil(this.#expectedPart === 'head' ? CRLF + CRLF : CRLF);
+    const text = this.#takeLine();
     if (text === undefined) return false;
-    if (this.#expectedPart === 'head') this.#readHead(text);
+    if (this.#expectedPart === 'head') this.#addHeadLine(text);
     else if (this.#expectedPart === 'chunk size') {
       this.#missingBytes = parseInt(requireMatch(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
       this.#expectedPart = this.#missingBytes === 0 ? 'trailer' : 'chunk';
@@ -58,28 +61,44 @@ export class ResponseReader {
     return true;
   }
 
-  #takeUntil(delimiter: string): string | undefined {
-    const end = this.#unreadBytes.indexOf(delimiter, 0, 'latin1');
+  /** Like most clients, accepts a bare line feed. */
+  #takeLine(): string | undefined {
+    const end = this.#unreadBytes.indexOf(LINE_FEED);
     if (end < 0 && this.#unreadBytes.length > MAX_HEADER_BYTES)
       throw new Error('the header of the HTTP response is too long');
     if (end < 0) return undefined;
     const text = this.#unreadBytes.toString('latin1', 0, end);
-    this.#unreadBytes = this.#unreadBytes.subarray(end + delimiter.length);
-    return text;
+    this.#unreadBytes = this.#unreadBytes.subarray(end + 1);
+    return text.endsWith('\r') ? text.slice(0, -1) : text;
   }
 
-  #readHead(head: string): void {
-    const [, minorVersion, status] = requireMatch(STATUS_LINE, head, 'status line');
+  #addHeadLine(line: string): void {
+    if (line === '') {
+      if (this.#headLines.length > 0) this.#readHead(this.#headLines.splice(0));
+    } else if (this.#headLines.push(line) === 1) requireMatch(STATUS_LINE, line, 'status line');
+  }
+
+  #readHead([statusLine, ...lines]: readonly string[]): void {
+    const [, minorVersion, status] = STATUS_LINE.exec(statusLine!)!;
     this.status = Number(status);
     // An interim response is followed by the final one.
     if (this.status < 200) return;
-    const length = /^content-length:(.*)$/im.exec(head)?.[1];
+    const { headers } = this;
+    for (const line of lines) {
+      const colon = line.indexOf(':');
+      const name = line.slice(0, colon).toLowerCase();
+      const value = line.slice(colon + 1).trim();
+      headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}${name === 'set-cookie' ? ',' : ', '}${value}` : value;
+    }
+    const { 'content-length': length, connection = '' } = headers;
     this.#expectedPart = 'content';
     if (this.status === 204 || this.status === 304) this.#missingBytes = 0;
-    else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expectedPart = 'chunk size';
+    else if (/chunked$/i.test(headers['transfer-encoding'] ?? '')) this.#expectedPart = 'chunk size';
     else if (length === undefined) this.#missingBytes = Infinity;
     else this.#missingBytes = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
-    this.isPersistent = minorVersion === '1' && !/^connection:.*\bclose\b/im.test(head);
+    this.isPersistent = (minorVersion === '1' ? !/\bclose\b/i.test(connection) : /\bkeep-alive\b/i.test(connection)) &&
+// The server would close such a connection while the next request is on its way.
+!/^timeout=[01]\b/.test(headers['keep-alive'] ?? '');
   }
 }
 

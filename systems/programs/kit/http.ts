@@ -22,7 +22,7 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number;
   readonly body: string;
-  /** By lowercase name. Only `HttpSender` reports them. */
+  /** By lowercase name. */
   readonly headers?: IncomingHttpHeaders;
 }
 

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ResponseReader } from './http-response.ts';
+import { sendOnce } from './http.ts';
 import { PlainHttpSender } from './plain-http.ts';
 
 const OK_STATUS_LINE = 'HTTP/1.1 200 OK\r\n';
@@ -17,6 +18,7 @@ test.for([
     true,
   ],
   ['an interim response', 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n', 204, '', true],
+  ['bare line feeds', 'HTTP/1.0 200 OK\nConnection: Keep-Alive\ncontent-length: 1\n\na', 200, 'a', true],
   ['a closing header', 'HTTP/1.1 503\r\nConnection: close\r\ncontent-length: 0\r\n\r\n', 503, '', false],
 ] as const)(
   'an HTTP response with %s is complete at its last byte, wherever it is split',
@@ -56,17 +58,31 @@ async function serve(answer: (socket: Socket) => void) {
 }
 
 test('consecutive HTTP requests share one connection', async () => {
-  const { requests, address, send } = await serve((socket) =>
+  const { requests, send } = await serve((socket) =>
     socket.write(`${OK_STATUS_LINE}content-length: 1\r\n\r\nx`),
   );
-  expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'x' }));
-  const text = `POST /put HTTP/1.1\r\nhost: 127.0.0.1:${address.port}\r\ncontent-length: 2\r\n\r\né`;
-  expect(requests).toEqual([[text, text]]);
+  expect([await send(), await send()]).toMatchObject(Array(2).fill({ status: 200, body: 'x' }));
+  expect(requests.map(({ length }) => length)).toEqual([2]);
+});
+
+test('requests and responses are the same as with node:http', async () => {
+  const response = `${OK_STATUS_LINE}ETag: "a: b"\r\nX-Two: 1\r\nx-two:2 \r\ncontent-length: 0\r\n\r\n`;
+  const { requests, address } = await serve((socket) => socket.write(response));
+  const headerSets = [{}, { 'If-Match': '"1"' }, { host: 'a' }, { A: '1', a: '2' }, { a: 'é' }, { a: '1\r\nb: 2' }];
+  for (const method of ['GET', 'PUT', 'DELETE', 'HEAD'])
+    for (const body of [undefined, 'é'])
+      for (const headers of headerSets) {
+        const exchange = async (sender?: PlainHttpSender) => [
+          await sendOnce(address, { method, path: '/a?b', body, headers }, 60_000, sender).catch(String),
+          requests.splice(0).flat().join(''),
+        ];
+        expect(await exchange(new PlainHttpSender())).toEqual(await exchange());
+      }
 });
 
 test('an HTTP response without a length ends with its connection', async () => {
   const { requests, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\nall`));
-  expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'all' }));
+  expect([await send(), await send()]).toMatchObject(Array(2).fill({ status: 200, body: 'all' }));
   expect(requests).toHaveLength(2);
 });
 

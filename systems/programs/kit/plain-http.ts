@@ -1,6 +1,6 @@
 /**
- * A small HTTP/1.1 client for requests that a built-in client has composed itself. It costs a fraction of `node:http`,
- * which in lockstep would take as long as the server. It does not check or encode headers, and has no HEAD requests.
+ * A small HTTP/1.1 client. It costs a fraction of `node:http`, which in lockstep would take longer than many a server, and
+ * sends the same bytes. A request that needs TLS or unusual headers goes through `node:http`.
  */
 import type { Socket } from 'node:net';
 import type { Address } from '../../program.ts';
@@ -8,6 +8,7 @@ import { openSocket } from '../wire/socket.ts';
 import { ResponseReader } from './http-response.ts';
 import {
   authorizationOf,
+  HttpSender,
   MAX_RESPONSE_MB,
   type HttpRequest,
   type HttpResponse,
@@ -15,8 +16,14 @@ import {
   type RequestSender,
 } from './http.ts';
 
+const PLAIN_REQUEST_LINE = /^(?:GET|PUT|POST|PATCH|DELETE) [!-~]+$/;
+/** Excludes the headers that decide how a message is framed. */
+const PLAIN_NAME = /^(?!(?:host|connection|content-length|transfer-encoding|expect|upgrade|trailer)$)[\w-]+$/i;
+const PLAIN_VALUE = /^[ -~]*$/;
+
 export class PlainHttpSender implements RequestSender {
   readonly #connections = new Set<Connection>();
+  #general: HttpSender | undefined;
 
   async send(
     address: Address,
@@ -24,14 +31,17 @@ export class PlainHttpSender implements RequestSender {
     attempt: RequestProgressTracker,
     canTakeEffect = true,
   ): Promise<HttpResponse> {
+    const text = requestText(address, message);
+    if (text === undefined) return (this.#general ??= new HttpSender()).send(address, message, attempt, canTakeEffect);
     // Throws after the deadline, before a connection exists.
     attempt.onAbort(() => undefined);
     const connection = this.#idleConnectionTo(address) ?? this.#openConnection(address);
-    return connection.exchange(requestText(address, message), attempt, canTakeEffect);
+    return connection.exchange(text, attempt, canTakeEffect);
   }
 
   close(): void {
     for (const connection of this.#connections) connection.close();
+    this.#general?.close();
   }
 
   #idleConnectionTo({ host, port }: Address): Connection | undefined {
@@ -123,7 +133,8 @@ class Connection {
   #complete(): void {
     const current = this.#pendingExchange!;
     this.#pendingExchange = undefined;
-    current.resolve({ status: current.reader.status, body: current.reader.body });
+    const { status, body, headers } = current.reader;
+    current.resolve({ status, body, headers });
   }
 
   #closeOnError(work: () => void): void {
@@ -135,13 +146,19 @@ class Connection {
   }
 }
 
-function requestText({ host, port, login }: Address, { method, path, body, headers }: HttpRequest): string {
-  let text = `${method} ${path} HTTP/1.1\r\nhost: ${host.includes(':') ? `[${host}]` : host}:${port}\r\n`;
-  for (const [name, value] of Object.entries(
-    login ? { ...authorizationOf(login), ...headers } : (headers ?? {}),
-  ))
-    text += `${name}: ${String(value)}\r\n`;
-  return body === undefined
-    ? `${text}\r\n`
-    : `${text}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+/** Returns undefined unless the request is plain. */
+function requestText({ host, port, login, tls }: Address, { method, path, body, headers }: HttpRequest): string | undefined {
+  const given = Object.entries({ ...(login && authorizationOf(login)), ...headers });
+  const isPlain =
+    tls === undefined &&
+    PLAIN_REQUEST_LINE.test(`${method} ${path}`) &&
+    given.every(([name, value]) => PLAIN_NAME.test(name) && typeof value === 'string' && PLAIN_VALUE.test(value)) &&
+    new Set(given.map(([name]) => name.toLowerCase())).size === given.length;
+  if (!isPlain) return undefined;
+  let text = `${method} ${path} HTTP/1.1\r\n`;
+  if (body !== undefined) text += `content-length: ${Buffer.byteLength(body)}\r\n`;
+  for (const [name, value] of given) text += `${name}: ${String(value)}\r\n`;
+  text += `Host: ${host.includes(':') ? `[${host}]` : host}${port === 80 ? '' : `:${port}`}\r\nConnection: keep-alive\r\n`;
+  if (body === undefined && method !== 'GET' && method !== 'DELETE') text += 'Content-Length: 0\r\n';
+  return `${text}\r\n${body ?? ''}`;
 }

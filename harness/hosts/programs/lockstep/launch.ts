@@ -12,11 +12,10 @@ import {
 
 /**
  * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
- * runs. Background threads would only add thread switches.
+ * runs. Background threads would only add thread switches. The driver spends its time in Node.js's built-in functions,
+ * so the optimizing compiler costs more than it saves.
  */
-const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', ...HEAP_FLAGS];
-/** The optimizing compiler costs more than it saves in a driver that serves only one run. */
-const SINGLE_RUN_DRIVER_FLAGS = ['--no-opt'];
+const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt', ...HEAP_FLAGS];
 
 export async function startDriver(
   [node = process.execPath, ...args]: readonly string[],
@@ -25,7 +24,7 @@ export async function startDriver(
 ): Promise<SandboxProcess> {
   const { folder, visiblePaths, seeds, branches, cpus, holds, coverage, alias, isReusable } = run;
   const options: TracerOptions = {
-    argv: [node, ...DRIVER_FLAGS, ...(isReusable ? [] : SINGLE_RUN_DRIVER_FLAGS), ...args],
+    argv: [node, ...DRIVER_FLAGS, ...args],
     isDriver: true,
     seed: seeds.network,
     branches,

@@ -7,8 +7,9 @@ import type { Invocation, Json } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../../systems/programs/kit/client.ts';
-import { HttpSender, type HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
 import { DECLINED_ERRORS, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
+import { PlainHttpSender } from '../../../../systems/programs/kit/plain-http.ts';
 import { httpRequestsByOperation, type ClientFields, type HttpStep } from '../fields/fields.ts';
 import { memberAt } from '../json-path.ts';
 import { textOf } from '../steps/filters.ts';
@@ -31,7 +32,7 @@ export class HttpAdapter implements Adapter {
   readonly #fields: ClientFields;
   readonly #preparedValues: TemplateVars;
   readonly #requests: ReadonlyMap<string, readonly HttpStep[]>;
-  readonly #http = new HttpSender();
+  readonly #http = new PlainHttpSender();
 
   constructor(env: ProgramEnv, fields: ClientFields, preparedValues: TemplateVars = {}) {
     this.#env = env;
