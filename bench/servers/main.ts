@@ -63,7 +63,13 @@ await (options.hashes ? compareHashes() : printTable());
 async function buildSmallServer(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   process.on('exit', () => rmSync(folder, { recursive: true }));
-  await execa('cc', ['-O1', '-g', '-o', join(folder, 'small-server'), join(CHECKOUT, 'bench/servers/small.c')]);
+  await execa('cc', [
+    '-O1',
+    '-g',
+    '-o',
+    join(folder, 'small-server'),
+    join(CHECKOUT, 'bench/servers/small.c'),
+  ]);
   process.env['PATH'] = `${folder}${delimiter}${process.env['PATH']}`;
 }
 

@@ -1,5 +1,6 @@
 /** The top-level command. Each subcommand is defined in `command.ts` of its own folder. */
 import { Command, CommanderError } from 'commander';
+import { onSlowStep } from '../../platform/node/slow-steps.ts';
 import { packageVersion } from '../run/plan/environment.ts';
 import { respectNoColour } from '../../platform/text/colours.ts';
 import { COMMAND_GROUPS, COMMAND_NAMES } from '../../platform/text/command-groups.ts';
@@ -105,8 +106,12 @@ export async function main(): Promise<void> {
   const program = rootCommand();
   for (const command of await loadCommandsForArguments(process.argv.slice(2)))
     program.addCommand(command.copyInheritedSettings(program));
+  const stopListening = onSlowStep((text) => {
+    if (stderr.isTerminal) stderr.status('');
+    stderr.line(text);
+  });
   try {
-    await program.parseAsync();
+    await program.parseAsync().finally(stopListening);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     process.exitCode = error.exitCode === 0 ? EXIT.met : EXIT.usage; // Commander has already printed the error

@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { ElfFile, type FunctionRange, type Segment } from './elf.ts';
 import { listFunctions } from './functions.ts';
 import { GoTable } from './go-table.ts';
-import { cachedSites, siteCacheFolder } from './site-cache.ts';
+import { cachedDigest, cachedSites, siteCacheFolder } from './site-cache.ts';
 import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
 
 const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
@@ -25,10 +25,10 @@ export class Binary {
       [this.id, this.sites, this.isGo, this.segments] = [file.id, file.sites, false, []];
       return;
     }
-    this.id = computeBinaryId(file);
+    this.id = computeBinaryId(file, cacheFolder);
     this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
     this.segments = file.segments;
-    this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file));
+    this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file), file.fd);
   }
 
   /** Returns the index of the first site at or after `address`. */
@@ -87,7 +87,11 @@ export function readFunctions(path: string): readonly FunctionRange[] {
   return ElfFile.read(path, (file) => listFunctions(file, GoTable.fromElf(file))) ?? [];
 }
 
-export function computeBinaryId(file: ElfFile): string {
+export function computeBinaryId(file: ElfFile, cacheFolder = siteCacheFolder()): string {
+  return cachedDigest(cacheFolder, file.fd, 'id', () => hashOfCode(file));
+}
+
+function hashOfCode(file: ElfFile): string {
   const hash = createHash('sha1').update(JSON.stringify([file.segments, file.sections]));
   for (const segment of file.segments) if (segment.isExecutable) hash.update(file.bytesOf(segment));
   for (const section of file.sections)

@@ -52,7 +52,7 @@ export class ElfFile {
   /** The address of `.eh_frame_hdr`. */
   readonly frameIndex: number | undefined;
   readonly #relocatedConstants: Range | undefined;
-  readonly #fd: number;
+  readonly fd: number;
   readonly #size: number;
   readonly #contents = new Map<Segment | Section, Buffer>();
 
@@ -81,7 +81,7 @@ export class ElfFile {
 
   constructor(fd: number, header: Buffer, architecture = arch) {
     this.arch = architecture;
-    this.#fd = fd;
+    this.fd = fd;
     this.#size = fstatSync(fd).size;
     this.hasFixedLoadAddress = header.readUInt16LE(16) === ET_EXEC;
     const segments = this.#readTable(readUint64(header, 32), header.readUInt16LE(56), 56).map(
@@ -166,7 +166,7 @@ export class ElfFile {
     if (offset + size > this.#size) throw new RangeError('the file is truncated');
     const bytes = Buffer.allocUnsafe(size);
     for (let at = 0; at < size;) {
-      const count = readSync(this.#fd, bytes, at, size - at, offset + at);
+      const count = readSync(this.fd, bytes, at, size - at, offset + at);
       if (count === 0) throw new RangeError('the file is truncated');
       at += count;
     }

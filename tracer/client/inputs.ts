@@ -1,6 +1,7 @@
 /** `inputs.json`: the executables, libraries and other files that a run has read, each with a hash of its contents. */
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { cachedDigest, siteCacheFolder } from '../binaries/site-cache.ts';
 
 export const INPUTS_FILE = 'inputs.json';
 
@@ -26,7 +27,8 @@ export function hashOfFile(path: string): string | undefined {
     fd = openSync(path, 'r');
     const { dev, ino, size, ctimeNs } = fstatSync(fd, { bigint: true });
     const key = `${dev} ${ino} ${size} ${ctimeNs}`;
-    if (!hashCache.has(key)) hashCache.set(key, hashOfContents(fd));
+    if (!hashCache.has(key))
+      hashCache.set(key, cachedDigest(siteCacheFolder(), fd, 'sha256', hashOfContents.bind(undefined, fd)));
     return hashCache.get(key);
   } catch {
     return undefined;

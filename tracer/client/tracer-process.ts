@@ -6,6 +6,7 @@ import type { Duplex, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../platform/node/built.ts';
+import { announceSlowStep } from '../../platform/node/slow-steps.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
 import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
 import { isolatedCommand, machineIsolation } from '../../platform/sandbox/isolation.ts';
@@ -85,7 +86,11 @@ export class TracerProcess {
     this.output = [child.stdout!, child.stderr!];
     this.#requests = child.stdio.at(REQUEST_FD) as Duplex;
     createInterface(this.#requests)
-      .on('line', (line) => this.#onReply(JSON.parse(line) as TracerReply))
+      .on('line', (line) => {
+        const message = JSON.parse(line) as TracerReply | string;
+        if (typeof message === 'string') announceSlowStep(message);
+        else this.#onReply(message);
+      })
       .on('error', () => undefined);
     this.#requests.on('error', () => undefined);
     this.whenExited = new Promise<string>((resolve) => {

@@ -4,8 +4,10 @@
  *   node tracer-main.js START (a `TracerStart` as JSON)
  */
 import { setImmediate } from 'node:timers/promises';
+import { onSlowStep } from '../../platform/node/slow-steps.ts';
 import { restoreCertificates } from '../../platform/sandbox/certificates.ts';
 import { isInitProcess } from '../../platform/sandbox/enter.ts';
+import { useCacheLock } from '../binaries/site-cache.ts';
 import { REQUEST_FD, type TracerReply, type TracerRequest, type TracerStart } from '../client/protocol.ts';
 import { mountAlias } from './alias.ts';
 import { Baseline } from './baseline.ts';
@@ -17,6 +19,7 @@ import { pinToProcessor } from './pinning.ts';
 import { Run } from './run.ts';
 import { Descriptor } from '../world/descriptors.ts';
 
+const LOCK_EX = 2;
 const WAIT_ALL = 0x40000000;
 
 if (!isInitProcess(process.ppid)) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
@@ -26,6 +29,10 @@ isolateTracer(start);
 if (start.alias !== undefined && start.isolation.mounts) mountAlias(start.alias);
 installWatchdog();
 const harnessChannel = new Descriptor(REQUEST_FD);
+onSlowStep(send);
+useCacheLock((fd) => {
+  while (sys.flock(fd, LOCK_EX) === -errno.EINTR);
+});
 const baseline = new Baseline();
 let idleDriver: IdleDriver | undefined;
 
@@ -57,7 +64,8 @@ function receive(): TracerRequest | undefined {
   return JSON.parse(Buffer.concat(chunks).toString()) as TracerRequest;
 }
 
-function send(reply: TracerReply): void {
+/** A string announces a slow step. */
+function send(reply: TracerReply | string): void {
   for (let rest = Buffer.from(`${JSON.stringify(reply)}\n`); rest.length > 0;) {
     while (!harnessChannel.isReady(POLLOUT, -1));
     const written = sys.write(REQUEST_FD, rest, rest.length);

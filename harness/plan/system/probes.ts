@@ -88,7 +88,9 @@ async function exchange(probe: Probe, probeTarget: ProbeTarget, awaited = ''): P
   const address = env.reach(node, Number(port));
   const content = { ...probe, headers: { ...defaultHeaders(probe), ...probe.headers } };
   const message = buildRequest(address, { method, path }, content, vars);
-  const response: HttpResponse = await sendOnce(address, message, timeout, new PlainHttpSender()).catch(rethrow);
+  const response: HttpResponse = await sendOnce(address, message, timeout, new PlainHttpSender()).catch(
+    rethrow,
+  );
   const { status, body } = response;
   if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status)) return response;
   throw new ResponseError(

@@ -88,7 +88,9 @@ export class ResponseReader {
       const colon = line.indexOf(':');
       const name = line.slice(0, colon).toLowerCase();
       const value = line.slice(colon + 1).trim();
-      headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}${name === 'set-cookie' ? ',' : ', '}${value}` : value;
+      headers[name] = Object.hasOwn(headers, name)
+        ? `${headers[name]}${name === 'set-cookie' ? ',' : ', '}${value}`
+        : value;
     }
     const { 'content-length': length, connection = '' } = headers;
     this.#expectedPart = 'content';
@@ -96,9 +98,10 @@ export class ResponseReader {
     else if (/chunked$/i.test(headers['transfer-encoding'] ?? '')) this.#expectedPart = 'chunk size';
     else if (length === undefined) this.#missingBytes = Infinity;
     else this.#missingBytes = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
-    this.isPersistent = (minorVersion === '1' ? !/\bclose\b/i.test(connection) : /\bkeep-alive\b/i.test(connection)) &&
-// The server would close such a connection while the next request is on its way.
-!/^timeout=[01]\b/.test(headers['keep-alive'] ?? '');
+    this.isPersistent =
+      (minorVersion === '1' ? !/\bclose\b/i.test(connection) : /\bkeep-alive\b/i.test(connection)) &&
+      // The server would close such a connection while the next request is on its way.
+      !/^timeout=[01]\b/.test(headers['keep-alive'] ?? '');
   }
 }
 

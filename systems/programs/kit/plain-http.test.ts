@@ -68,7 +68,14 @@ test('consecutive HTTP requests share one connection', async () => {
 test('requests and responses are the same as with node:http', async () => {
   const response = `${OK_STATUS_LINE}ETag: "a: b"\r\nX-Two: 1\r\nx-two:2 \r\ncontent-length: 0\r\n\r\n`;
   const { requests, address } = await serve((socket) => socket.write(response));
-  const headerSets = [{}, { 'If-Match': '"1"' }, { host: 'a' }, { A: '1', a: '2' }, { a: 'é' }, { a: '1\r\nb: 2' }];
+  const headerSets = [
+    {},
+    { 'If-Match': '"1"' },
+    { host: 'a' },
+    { A: '1', a: '2' },
+    { a: 'é' },
+    { a: '1\r\nb: 2' },
+  ];
   for (const method of ['GET', 'PUT', 'DELETE', 'HEAD'])
     for (const body of [undefined, 'é'])
       for (const headers of headerSets) {

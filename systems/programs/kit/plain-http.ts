@@ -18,7 +18,8 @@ import {
 
 const PLAIN_REQUEST_LINE = /^(?:GET|PUT|POST|PATCH|DELETE) [!-~]+$/;
 /** Excludes the headers that decide how a message is framed. */
-const PLAIN_NAME = /^(?!(?:host|connection|content-length|transfer-encoding|expect|upgrade|trailer)$)[\w-]+$/i;
+const PLAIN_NAME =
+  /^(?!(?:host|connection|content-length|transfer-encoding|expect|upgrade|trailer)$)[\w-]+$/i;
 const PLAIN_VALUE = /^[ -~]*$/;
 
 export class PlainHttpSender implements RequestSender {
@@ -32,7 +33,8 @@ export class PlainHttpSender implements RequestSender {
     canTakeEffect = true,
   ): Promise<HttpResponse> {
     const text = requestText(address, message);
-    if (text === undefined) return (this.#general ??= new HttpSender()).send(address, message, attempt, canTakeEffect);
+    if (text === undefined)
+      return (this.#general ??= new HttpSender()).send(address, message, attempt, canTakeEffect);
     // Throws after the deadline, before a connection exists.
     attempt.onAbort(() => undefined);
     const connection = this.#idleConnectionTo(address) ?? this.#openConnection(address);
@@ -147,12 +149,17 @@ class Connection {
 }
 
 /** Returns undefined unless the request is plain. */
-function requestText({ host, port, login, tls }: Address, { method, path, body, headers }: HttpRequest): string | undefined {
+function requestText(
+  { host, port, login, tls }: Address,
+  { method, path, body, headers }: HttpRequest,
+): string | undefined {
   const given = Object.entries({ ...(login && authorizationOf(login)), ...headers });
   const isPlain =
     tls === undefined &&
     PLAIN_REQUEST_LINE.test(`${method} ${path}`) &&
-    given.every(([name, value]) => PLAIN_NAME.test(name) && typeof value === 'string' && PLAIN_VALUE.test(value)) &&
+    given.every(
+      ([name, value]) => PLAIN_NAME.test(name) && typeof value === 'string' && PLAIN_VALUE.test(value),
+    ) &&
     new Set(given.map(([name]) => name.toLowerCase())).size === given.length;
   if (!isPlain) return undefined;
   let text = `${method} ${path} HTTP/1.1\r\n`;

@@ -1,9 +1,11 @@
 /** Names the functions of a binary for people, and tells the program's own from those of its dependencies. */
+import { computeBinaryId } from '../../binaries/binary.ts';
 import { ElfFile, type FunctionRange } from '../../binaries/elf.ts';
 import { isStandardName, plainName } from '../../binaries/function-names.ts';
 import { listFunctions, isGoFunction } from '../../binaries/functions.ts';
 import { packageOf } from '../../binaries/go-names.ts';
 import { GoTable } from '../../binaries/go-table.ts';
+import { cachedBytes, siteCacheFolder } from '../../binaries/site-cache.ts';
 import type { CodeOrigin } from './code-map.ts';
 
 export interface NamedFunction extends FunctionRange {
@@ -17,10 +19,14 @@ const COMPILER_HELPER = /^__|^_(?:start|init|fini|GLOBAL_.*)$|^(?:(?:de)?registe
 
 /** Returns the functions of the binary at `path`, by address. */
 export function readNamedFunctions(path: string): readonly NamedFunction[] {
-  const read = (file: ElfFile): NamedFunction[] => {
+  const name = (file: ElfFile): Buffer => {
     const goTable = GoTable.fromElf(file);
-    return nameFunctions(file, goTable, listFunctions(file, goTable));
+    return Buffer.from(JSON.stringify(nameFunctions(file, goTable, listFunctions(file, goTable))));
   };
+  const read = (file: ElfFile) =>
+    JSON.parse(
+      cachedBytes(siteCacheFolder(), `${computeBinaryId(file)}.names`, () => name(file), file.fd).toString(),
+    ) as NamedFunction[];
   return ElfFile.read(path, read) ?? [];
 }
 

@@ -11,7 +11,7 @@ import { GoTable } from '../../binaries/go-table.ts';
 import { decodeFunctionInstructions } from '../../binaries/instructions.ts';
 import { lineRows, type LineRow } from '../../binaries/line-table.ts';
 import { LIBRARY_SOURCE } from '../../binaries/locate.ts';
-import { cachedBytes, siteCacheFolder } from '../../binaries/site-cache.ts';
+import { cachedBytes, cachedDigest, siteCacheFolder } from '../../binaries/site-cache.ts';
 import { entryInstructionOf, SITE_FLAGS } from '../../binaries/sites.ts';
 import { packCodeMap, type CodeMap, type MappedFunction } from './code-map.ts';
 import { nameFunctions } from './named-functions.ts';
@@ -23,9 +23,11 @@ export function readPackedMap(path: string, binary: Binary): string | undefined 
   return ElfFile.read(path, (file) => {
     const read = (debug: ElfFile): string => {
       const table = binary.isGo ? undefined : debug.section('.debug_line');
-      const name = `${binary.id}-${table === undefined ? 0 : checksumOfLines(debug)}.code`;
+      const lines =
+        table && cachedDigest(siteCacheFolder(), debug.fd, 'lines', () => String(checksumOfLines(debug)));
+      const name = `${binary.id}-${lines ?? 0}.code`;
       const make = (): Buffer => packCodeMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
-      return cachedBytes(siteCacheFolder(), name, make).toString('base64');
+      return cachedBytes(siteCacheFolder(), name, make, file.fd).toString('base64');
     };
     const debugFile = separateDebugFile(file, path);
     return (debugFile && ElfFile.read(debugFile, read)) ?? read(file);
