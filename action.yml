@@ -38,7 +38,7 @@ inputs:
     description: Number of parallel runs. Defaults to 1 for `plans`, and to the number of cores for `explore`.
     default: ''
   budget:
-    description: Total time limit. Runs that would exceed it are skipped. Defaults to 30m.
+    description: Total time limit. Runs that would exceed it are skipped. Defaults to 30m, and to no limit for `exec`.
     default: ''
   known:
     description: A file of known findings, which do not fail the job.

@@ -104,7 +104,12 @@ export type { CoverageOptions } from './client/settings/coverage.ts';
 export { fileLogPaths, type FileLogOptions, type FileLogRecord } from './client/settings/crashes.ts';
 export type { HoldOptions } from './client/settings/holds.ts';
 export type { TimelineOptions, ToolOptions } from './client/settings/tools.ts';
-export { CRASHES_FILE, type TracedCrash } from './client/stacks/traced-crashes.ts';
+export {
+  CRASHES_FILE,
+  WAITING_FILE,
+  type TracedCrash,
+  type WaitingThread,
+} from './client/stacks/traced-crashes.ts';
 export { STACKS_FILE, dropStackImages, pruneDumps, readDumps, type Dump } from './client/stacks/dump.ts';
 export { coreLines, stackLines } from './client/stacks/stack-text.ts';
 export { unwindDumps } from './client/stacks/unwind.ts';

@@ -26,7 +26,7 @@ test.each(['always', 'reachability'])(
   },
 );
 
-test('the assertions check ignores declarations, a false `sometimes` assertion, other events and a truncated line', () => {
+test('the assertions check ignores declarations, a false `sometimes` assertion, other events and a truncated line of one that holds', () => {
   const lines = [
     assertionLine('always', 'declared', false, false),
     assertionLine('sometimes', 'rare', false),
@@ -35,7 +35,7 @@ test('the assertions check ignores declarations, a false `sometimes` assertion, 
     '{"antithesis_sdk":{}}',
     'null',
     ...lines,
-    assertionLine('always', 'cut', false).slice(0, -3),
+    assertionLine('always', 'cut', true).slice(0, -3),
   );
   expect(result).toMatchObject({ verdict: 'valid', details: { failed: [] } });
   expect(result.details).toHaveProperty('marks', {});

@@ -5,14 +5,17 @@
  * A failed `always` and a reached `unreachable` are violations. A passed `sometimes` and a reached `reachable` are marks:
  * they promise something about many runs, so one run cannot violate them.
  *
+ * An unreadable record may be a failure, so the verdict is `unknown`. Nodes are killed by faults and at the end of every
+ * run, so a record that is cut off at the end of its file is only a warning.
+ *
  * `details`: `AssertionsDetails`.
  */
-import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { anomalyKindFromOutput } from './crashes/log-template.ts';
+import { readSdkRecords } from './sdk-records.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -27,11 +30,15 @@ export type AssertionsDetails = {
   readonly failed: readonly FailedAssertion[];
   /** Number of process starts that reached each mark. */
   readonly marks: { readonly [message: string]: number };
+  /** The marks that the program has declared or evaluated, and not reached. Absent if there are none. */
+  readonly unmet?: readonly string[];
 };
 
 /** Limits for programs that build messages from data. */
-const MAX_FAILED_ASSERTIONS = 32;
+const MAX_FAILED_ASSERTIONS = 500;
 const MAX_REACHED_ASSERTIONS = 1000;
+const MAX_DETAILS_LENGTH = 300;
+const MAX_SHOWN_UNMET = 5;
 
 export class AssertionsChecker implements Checker {
   readonly #outputLogs: readonly LogLines[];
@@ -46,49 +53,54 @@ export class AssertionsChecker implements Checker {
     const failed = new Map<string, FailedAssertion>();
     const marks = new Map<string, number>();
     const evaluated = new Set<string>();
-    for (const { node, lines } of this.#outputLogs)
-      for (const line of lines) {
-        const assertion = parseAssertion(line);
-        // The SDKs list every assertion at startup, with `hit: false`.
-        if (getOwnProperty(assertion, 'hit') !== true) continue;
-        const message = String(getOwnProperty(assertion, 'message'));
-        const [type, holds] = [
-          getOwnProperty(assertion, 'assert_type'),
-          getOwnProperty(assertion, 'condition') === true,
-        ];
-        evaluated.add(message);
-        if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_REACHED_ASSERTIONS))
+    const goals = new Set<string>();
+    const warnings: string[] = [];
+    let unreadable: string | undefined;
+    for (const { node, file, lines } of this.#outputLogs)
+      for (const record of readSdkRecords(lines)) {
+        if (record.kind === 'unreadable') {
+          const problem = `line ${record.line} of ${node && `nodes/${node}/assertions/`}${file} ${record.isCutOff ? 'is cut off' : 'cannot be read'}, and may be a failed assertion`;
+          if (record.isCutOff) warnings.push(problem);
+          else unreadable ??= problem;
+          continue;
+        }
+        const { kind, message, location, details } = record;
+        if (kind !== 'declared') evaluated.add(message);
+        else if (goals.size < MAX_REACHED_ASSERTIONS) goals.add(message);
+        if (kind === 'met' && (marks.has(message) || marks.size < MAX_REACHED_ASSERTIONS))
           marks.set(message, (marks.get(message) ?? 0) + 1);
-        if (!holds && type !== 'sometimes' && !failed.has(message) && failed.size < MAX_FAILED_ASSERTIONS)
-          failed.set(message, {
-            node,
-            message,
-            location: locationOf(assertion),
-            details: getOwnProperty(assertion, 'details') ?? null,
-          });
+        if (kind === 'failed' && !failed.has(message) && failed.size < MAX_FAILED_ASSERTIONS)
+          failed.set(message, { node, message, location, details });
       }
-    const details: AssertionsDetails = { failed: [...failed.values()], marks: Object.fromEntries(marks) };
+    const unmet = [...goals].filter((message) => !marks.has(message));
+    const details: AssertionsDetails = {
+      failed: [...failed.values()],
+      marks: Object.fromEntries(marks),
+      ...(unmet.length > 0 && { unmet }),
+    };
     const [first] = details.failed;
-    if (first === undefined)
+    if (first !== undefined && unreadable !== undefined) warnings.unshift(unreadable);
+    const common = { checker: 'assertions', details, ...(warnings.length > 0 && { warnings }) };
+    if (first === undefined) {
+      const passed = `none of the program's ${evaluated.size} evaluated assertions failed${unmetText(unmet)}`;
       return {
-        checker: 'assertions',
-        verdict: 'valid',
-        summary: `none of the program's ${evaluated.size} evaluated assertions failed`,
-        details,
+        ...common,
+        verdict: unreadable === undefined ? 'valid' : 'unknown',
+        summary: unreadable ?? passed,
       };
+    }
     const moreSuffix = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
     const anomalies = firstOfEachKind(
       details.failed.map((failure) => ({
         kind: anomalyKindFromOutput(failureText({ ...failure, location: null })),
-        summary: failureText(failure),
+        summary: failureText(failure) + detailsText(failure.details),
       })),
     );
     return {
-      checker: 'assertions',
+      ...common,
       verdict: 'invalid',
       summary: failureText(first) + moreSuffix,
       anomalies,
-      details,
     };
   }
 }
@@ -97,16 +109,15 @@ function failureText({ node, message, location }: FailedAssertion): string {
   return `an assertion failed on ${node}: ${message}${location === null ? '' : `; see ${location}`}`;
 }
 
-function parseAssertion(line: string): Json | undefined {
-  try {
-    return getOwnProperty(JSON.parse(line) as Json, 'antithesis_assert');
-  } catch {
-    return undefined; // a crash can cut off the last line
-  }
+/** Returns the values that a program has attached to an assertion, to follow its message. */
+export function detailsText(details: Json): string {
+  const text = JSON.stringify(details);
+  if (text === 'null' || text === '{}') return '';
+  return ` · ${text.length > MAX_DETAILS_LENGTH ? `${text.slice(0, MAX_DETAILS_LENGTH)}…` : text}`;
 }
 
-function locationOf(assertion: Json | undefined): string | null {
-  const location = getOwnProperty(assertion, 'location');
-  const [file, line] = [getOwnProperty(location, 'file'), getOwnProperty(location, 'begin_line')];
-  return typeof file === 'string' && file !== '' ? `${file}:${String(line ?? 0)}` : null;
+function unmetText(unmet: readonly string[]): string {
+  const shown = unmet.slice(0, MAX_SHOWN_UNMET).map((message) => JSON.stringify(message));
+  const more = unmet.length > shown.length ? `, and ${unmet.length - shown.length} more` : '';
+  return unmet.length === 0 ? '' : `; never met: ${shown.join(', ')}${more}`;
 }

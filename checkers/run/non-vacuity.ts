@@ -3,7 +3,7 @@
  * faults says nothing about fault tolerance, so neither may pass. The result is `unknown` unless:
  *
  *  - at least `okOps` operations, and at least one, succeeded before the final reads;
- *  - every function that was invoked succeeded at least once;
+ *  - every function that was invoked succeeded at least once, or without a plan, some read if any was tried;
  *  - every nemesis entry (or one of them, with `lanes: 'some'`) had an active fault while the workload was running;
  *  - every active fault was observed to take effect and none failed to start. Skipped faults (no leader to target,
  *    for example) and idle faults (a slow disk that nothing used) do not count as active;
@@ -31,6 +31,8 @@ import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const MIN_CAS_ATTEMPTS = 10;
+const READ_FUNCTION =
+  /^(?:(?:final|strong)[-_])?(?:r|read|get|range|scan|select|contains|peek|poll|dequeue|drain)(?:$|[-_])/i;
 const OVERRUN_TEXT =
   'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a storm of messages, or raise `maxSteps`';
 const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
@@ -71,6 +73,8 @@ export type NonVacuityDetails = {
   };
   /** The reasons why the run proves too little; empty if the result is valid. */
   readonly lacks: readonly string[];
+  /** Set if the first reason may also be why operations failed and other checks are unknown. */
+  readonly isCause?: true;
   /** What the statuses and logs show, if no operation succeeded, or none of one function. */
   readonly diagnosis?: readonly string[];
 };
@@ -88,6 +92,7 @@ export class NonVacuityChecker implements Checker {
   readonly #errors = new ErrorCounts();
   /** The nodes that clients depend on, if the run has others. */
   #neededNodes: readonly string[] | undefined;
+  #hasRead = false;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
@@ -119,6 +124,10 @@ export class NonVacuityChecker implements Checker {
       } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR)
         this.#errors.add(op.error);
       if (this.#requirements.workload) this.#functionOutcomes.push(op);
+      else if (!this.#hasRead && isRead(op)) {
+        this.#hasRead = op.type === 'ok';
+        this.#functionOutcomes.push(op);
+      }
       if (this.#requirements.workload?.nodes) this.#unobservedNodeTracker.push(op);
       this.#firstOpTime ??= op.time;
       if (!this.#isInFinalReads) this.#endTime = op.time;
@@ -151,15 +160,24 @@ export class NonVacuityChecker implements Checker {
     );
     const observed = on.filter((fault) => fault.tookEffect === true);
     const needed = this.#neededNodes;
-    const failed = this.#functionOutcomes.neverSucceeded();
+    // Without a plan only reads are counted, and a history with too few successes has a reason of its own.
+    const isCounted =
+      this.#requirements.workload !== undefined ||
+      (!this.#hasRead && this.#okOps >= Math.max(1, this.#requirements.okOps));
+    const failed = isCounted ? this.#functionOutcomes.neverSucceeded() : [];
     const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
     const idleLanes = this.#idleLanes(on);
-    const lacks = [
+    const doubtful = faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault));
+    const causes = [
       ...(this.#controlLossReason === undefined ? [] : [this.#controlLossReason]),
+      ...doubtful.filter(isUnhealed).flatMap(missingEffectProblems),
       ...(this.#hasOverrun ? [OVERRUN_TEXT] : []),
+    ];
+    const lacks = [
+      ...causes,
       ...this.#trafficProblems(untested),
       ...idleLanes,
-      ...faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault)).flatMap(missingEffectProblems),
+      ...doubtful.filter((fault) => !isUnhealed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
     ];
     if (this.#isCutOff && lacks.length === 0)
@@ -181,6 +199,7 @@ export class NonVacuityChecker implements Checker {
         ...(needed && { relevant: on.filter((fault) => mayAffect(fault, needed)).length }),
       },
       lacks,
+      ...(causes.length > 0 && { isCause: true }),
       ...(diagnosis.length > 0 && { diagnosis }),
     };
     const moreSuffix = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
@@ -312,6 +331,19 @@ export class NonVacuityChecker implements Checker {
       endTime !== undefined && endTime > from && this.#pauses.pausedBetween(from, endTime) >= endTime - from
     );
   }
+}
+
+function isRead({ f, value }: Op): boolean {
+  if (f !== 'txn' || !Array.isArray(value)) return READ_FUNCTION.test(f);
+  return value.some((step) => Array.isArray(step) && READ_FUNCTION.test(String(step[0])));
+}
+
+/** Whether a fault has failed while it started or ended, which may have left its nodes unusable. */
+function isUnhealed({ outcome, isUndone, problem }: Fault): boolean {
+  return (
+    outcome === 'failed' ||
+    (outcome !== 'on' && outcome !== 'starting' && (!isUndone || problem !== undefined))
+  );
 }
 
 /** Returns an empty string if no fault is recorded, because other tools' histories may omit faults. */

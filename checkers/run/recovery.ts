@@ -22,6 +22,7 @@ import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
+import { kindWithFunction } from './crashes/crashing-function.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -41,11 +42,14 @@ interface RecoveryOptions {
   readonly isViolationExpected?: boolean;
   /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
   readonly unreadableKeysChecker?: Pick<UnreadableKeysChecker, 'keys'>;
+  /** Names the functions in which the nodes of a stuck system wait. */
+  readonly stuckIn?: (() => string | undefined) | undefined;
 }
 
 export class RecoveryChecker implements Checker {
   readonly #isViolationExpected: boolean;
   readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
+  readonly #stuckIn: RecoveryOptions['stuckIn'];
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
@@ -61,7 +65,8 @@ export class RecoveryChecker implements Checker {
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
-  constructor({ isViolationExpected = false, unreadableKeysChecker }: RecoveryOptions = {}) {
+  constructor({ isViolationExpected = false, unreadableKeysChecker, stuckIn }: RecoveryOptions = {}) {
+    this.#stuckIn = stuckIn;
     this.#unreadableKeysChecker = unreadableKeysChecker;
     this.#isViolationExpected = isViolationExpected;
   }
@@ -118,7 +123,10 @@ export class RecoveryChecker implements Checker {
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
-      return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };
+      return {
+        ...result('invalid', summary),
+        anomalies: [{ kind: kindWithFunction('writes stuck', this.#stuckIn?.()), summary }],
+      };
     }
     if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
     if (
@@ -142,7 +150,10 @@ export class RecoveryChecker implements Checker {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;
       const cause = error === undefined ? '' : `; most common error: ${error}`;
-      return { ...result('invalid', summary), anomalies: [{ kind: 'stuck', summary: summary + cause }] };
+      return {
+        ...result('invalid', summary),
+        anomalies: [{ kind: kindWithFunction('stuck', this.#stuckIn?.()), summary: summary + cause }],
+      };
     }
     if (unanswered.length > 0) {
       return result(

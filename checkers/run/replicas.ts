@@ -1,6 +1,7 @@
 /**
  * Judges the `replicas` entry, with which the runner records each node's own copy of the keys on which the nodes differ
- * at the end of a run. The runner has repeated those reads, so a difference that it marks as lasting is no lag.
+ * at the end of a run. The runner has repeated those reads, so a difference that it marks as lasting is no lag. A copy that
+ * could not be read may differ, so the verdict is then `unknown`.
  *
  * `details`: `ReplicaReport`, or null if the history has no such entry.
  */
@@ -20,7 +21,7 @@ export type ReplicaDifference = {
 
 export type ReplicaReport = {
   readonly keys: number;
-  /** The nodes that returned a copy. */
+  /** The nodes whose copies were all compared with those of another. */
   readonly nodes: readonly string[];
   /** The last error of each node that did not return all its copies. */
   readonly unread: { readonly [node: string]: string };
@@ -53,11 +54,17 @@ export class ReplicasChecker implements Checker {
     );
     const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
     if (first === undefined) {
+      const compared = nodes.filter((node) => !Object.hasOwn(unread, node));
       const summary =
-        nodes.length < 2
+        compared.length < 2
           ? 'no two nodes were compared'
-          : `${nodes.join(', ')} agree on ${formatCount(keys, 'key')}`;
-      return { ...common, verdict: 'valid', summary };
+          : `${compared.join(', ')} agree on ${formatCount(keys, 'key')}`;
+      return {
+        checker,
+        details,
+        verdict: warnings.length > 0 ? 'unknown' : 'valid',
+        summary: [...warnings, summary].join('; '),
+      };
     }
     const summary = `replicas differ on ${differing} of ${formatCount(keys, 'key')}: ${describeDifference(first)}`;
     return first.isLasting

@@ -76,7 +76,9 @@ export interface CampaignOptions<Case, Result extends Judged> {
    * Returns cases that run one by one after the others, even if the time is up. They have no place in the journal, because a
    * resumed campaign may run further cases before them.
    */
-  readonly closingCases?: (results: CampaignResults) => Iterator<Case, undefined> | undefined;
+  readonly closingCases?: (
+    results: CampaignResults,
+  ) => Iterator<Case, undefined> | Promise<Iterator<Case, undefined>> | undefined;
   /** Returns whether earlier outcomes have made a case pointless. */
   readonly omits?: (testCase: Case) => boolean;
   /** Called in order, after a case has been counted. */
@@ -164,7 +166,7 @@ export async function runCampaign<Case, Result extends Judged>(
     drop: discard,
   };
   await runInOrder(loop);
-  const closing = options.isOver?.(results) === true ? undefined : options.closingCases?.(results);
+  const closing = options.isOver?.(results) === true ? undefined : await options.closingCases?.(results);
   if (closing !== undefined)
     await runInOrder({
       ...loop,

@@ -77,7 +77,12 @@ export async function runLifeCycle<Runner extends Executor, Examined extends Exa
     const path = storage?.folder.ensureCreated();
     if (path !== undefined && !report.interrupted) saveCorpus(path, corpus);
     storage?.folder.saveReport(report);
-    const campaign = { report, startedAt, folder: path && relative(process.cwd(), path) };
+    const campaign = {
+      report,
+      startedAt,
+      inputs: storage?.journal.allInputs,
+      folder: path && relative(process.cwd(), path),
+    };
     stages.onReport(campaign);
     const examined = await stages.examine(report, executor);
     if (examined.report !== report) storage?.folder.saveReport(examined.report);

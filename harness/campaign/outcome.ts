@@ -1,6 +1,6 @@
 /** The outcome of one seed of a plan. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import { detailsOf } from '../../checkers/details.ts';
-import { deriveFindingKind, type Finding } from '../judge/findings/finding.ts';
+import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
@@ -9,6 +9,7 @@ import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
+import { undecidedChecks } from '../judge/findings/undecided.ts';
 
 export type SeedOutcome = Outcome<JudgedSeed>;
 
@@ -30,28 +31,16 @@ export interface JudgedSeed extends Judged {
   readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
 
-/** Checks that are often unknown only because another is. */
-const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
-
 export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const load = detailsOf(checks, 'non-vacuity');
-  const rank = ({ checker }: Finding): number => {
-    if (checker === 'nodes' || checker === 'lockstep') return -2;
-    // The diagnosis says why the other checks had no operations.
-    if (checker === 'non-vacuity' && load?.diagnosis !== undefined) return -1;
-    return Number(SECONDARY_CHECKS.includes(checker));
-  };
-  const undecided = checks
-    .filter((check) => check.verdict === 'unknown')
-    .map(({ checker, summary }) => ({
-      checker,
-      kind: deriveFindingKind(summary),
-      summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
-    }))
-    .sort((a, b) => rank(a) - rank(b));
+  const undecided = undecidedChecks(checks).map(({ checker, summary }) => ({
+    checker,
+    kind: deriveFindingKind(summary),
+    summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
+  }));
   return {
     kind: 'judged',
     verdict,

@@ -1,6 +1,6 @@
 /** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
 import { explainsUnknown, isDocumented, type Expectation } from '../judge/findings/expectation.ts';
-import { matchesAnySignature, type Finding } from '../judge/findings/finding.ts';
+import { matchesAnySignature, wideEntriesOf, type Finding } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import { describeSeedError } from './report/failures.ts';
 import type { Judged, LocatedFinding, Outcome } from '../run/subject.ts';
@@ -31,7 +31,10 @@ export function triage(
     (variant !== undefined && isDocumented(finding, variant));
   const divided = {
     failures: findings.filter((finding) => !isKnown(finding)),
-    knownFindings: findings.filter(isKnown),
+    knownFindings: findings.filter(isKnown).map((finding) => {
+      const wideEntries = wideEntriesOf(finding, knownSignatures);
+      return wideEntries.length === 0 ? finding : { ...finding, wideEntries };
+    }),
   };
   if (divided.failures.length > 0) return { status: 'invalid', ...divided };
   if (outcome.isSkipped) return { status: 'skipped', ...divided };

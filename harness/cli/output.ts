@@ -53,8 +53,18 @@ export function humanOutput(json: boolean | undefined): Output {
   return json === true ? stderr : stdout;
 }
 
+let lastError: string | undefined;
+
+/** Returns the last message of `printError` since the previous call. */
+export function takeLastError(): string | undefined {
+  const problem = lastError;
+  lastError = undefined;
+  return problem;
+}
+
 /** Prints a one-line error message to stderr. */
 export function printError(problem: string): void {
+  lastError = problem;
   stderr.line(`faultline: ${printableLine(problem)}`);
 }
 

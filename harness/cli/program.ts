@@ -6,7 +6,8 @@ import { respectNoColour } from '../../platform/text/colours.ts';
 import { COMMAND_GROUPS, COMMAND_NAMES } from '../../platform/text/command-groups.ts';
 import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
-import { stderr, stdout } from './output.ts';
+import { stderr, stdout, takeLastError } from './output.ts';
+import type { Reporter } from '../views/ci/reporters.ts';
 
 respectNoColour(process.env);
 
@@ -110,9 +111,18 @@ export async function main(): Promise<void> {
     if (stderr.isTerminal) stderr.status('');
     stderr.line(text);
   });
+  let reportError: ((problem: string) => void) | undefined;
+  program.hook('preAction', async (_, command) => {
+    const { reporter = [] } = command.opts<{ reporter?: readonly Reporter[] }>();
+    if (reporter.length > 0)
+      reportError = (await import('./error-report.ts')).prepareErrorReport(command.name(), reporter);
+  });
   try {
     await program.parseAsync().finally(stopListening);
+    const problem = takeLastError() ?? `exit code ${process.exitCode} before there was a result; see the log`;
+    if (process.exitCode === EXIT.usage || process.exitCode === EXIT.harness) reportError?.(problem);
   } catch (error) {
+    reportError?.(error instanceof Error ? error.message : String(error));
     if (!(error instanceof CommanderError)) throw error;
     process.exitCode = error.exitCode === 0 ? EXIT.met : EXIT.usage; // Commander has already printed the error
   }

@@ -4,7 +4,13 @@ import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
 import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
 import { explainsUnknown, fulfilsExpectation, type Expectation } from './findings/expectation.ts';
-import { matchesAnySignature, deriveFindingKind, signatureOf, type Finding } from './findings/finding.ts';
+import {
+  matchesAnySignature,
+  deriveFindingKind,
+  signatureOf,
+  wideEntriesOf,
+  type Finding,
+} from './findings/finding.ts';
 import type { KnownSignatures } from './findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
@@ -35,12 +41,14 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
           ...legacyCatchAllKinds(check),
-          ...(checker === 'nodes'
+          ...(checker === 'nodes' || checker === 'recovery'
             ? [kindWithoutFunction(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
             : []),
           ...(isNamed ? [deriveFindingKind(restoreLegacyWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
-          ...(['watch', 'lease', 'assertions'].includes(checker) ? [deriveFindingKind(anomaly.summary)] : []),
+          ...(['watch', 'lease', 'assertions'].includes(checker)
+            ? [deriveFindingKind(anomaly.summary.split(' · ', 1)[0]!)]
+            : []),
         ];
         const aliases = [...new Set(former)].map((kind) => signatureOf({ checker, kind }));
         return { checker, ...anomaly, aliases };
@@ -94,9 +102,13 @@ export function storedFindings(
   run: CheckedRun,
   knownSignatures: KnownSignatures = new Set(),
 ): NonNullable<RunVerdict['findings']> {
-  return findingsOf(run).map((finding) => ({
-    signature: signatureOf(finding),
-    summary: finding.summary,
-    ...(matchesAnySignature(finding, knownSignatures) && { known: true as const }),
-  }));
+  return findingsOf(run).map((finding) => {
+    const wideEntries = wideEntriesOf(finding, knownSignatures);
+    return {
+      signature: signatureOf(finding),
+      summary: finding.summary,
+      ...(matchesAnySignature(finding, knownSignatures) && { known: true as const }),
+      ...(wideEntries.length > 0 && { wideEntries }),
+    };
+  });
 }

@@ -27,7 +27,13 @@ import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../../platform/node/built.ts';
-import { readCallErrors, readTracedCrashes, readRunLogs, readSdkOutputs } from './logs.ts';
+import {
+  readCallErrors,
+  readTracedCrashes,
+  readRunLogs,
+  readSdkOutputs,
+  readWaitingThreads,
+} from './logs.ts';
 import { canSegment, LongHistory, isLikelyLongHistory } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../../platform/node/thread-pool.ts';
@@ -36,6 +42,7 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
+import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
@@ -70,6 +77,8 @@ export interface JudgeOptions {
   readonly callErrorsOf?: (node: string) => readonly string[] | undefined;
   /** Returns the stack of each node process that a signal crashed. Only runs on `lockstep` record these. */
   readonly tracedCrashes?: NodesOptions['tracedCrashes'];
+  /** Names the functions in which the nodes of a stuck system wait. Only runs on `lockstep` record these. */
+  readonly stuckIn?: () => string | undefined;
   /** Set if the host refused a system call and a program failed because of that. Its crash report is then no finding. */
   readonly wasCallRefused?: boolean;
   /** Returns the files in which the program reported its own assertions. */
@@ -118,6 +127,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
     logs: () => readRunLogs(file),
     callErrorsOf: (node: string) => readCallErrors(file, node),
     tracedCrashes: () => readTracedCrashes(dirname(file)),
+    stuckIn: () => waitingFunctions(readWaitingThreads(dirname(file)) ?? []),
     sdkOutputs: () => readSdkOutputs(file),
     ...judgeOptions,
   };
@@ -261,6 +271,7 @@ function checkersFor(
     wasCallRefused,
     callErrorsOf,
     tracedCrashes,
+    stuckIn,
     sdkOutputs,
     timeout,
     limits,
@@ -303,7 +314,7 @@ function checkersFor(
     ),
     ...(assertions.length > 0 && { assertions: new AssertionsChecker(assertions) }),
     'non-vacuity': new NonVacuityChecker(require ?? { okOps: 1, faults: 0 }, logs),
-    ...(require && finalPhaseCheckers(expect === 'invalid')),
+    ...(require && finalPhaseCheckers(expect === 'invalid', stuckIn)),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
@@ -315,14 +326,17 @@ function checkersFor(
   };
 }
 
-function finalPhaseCheckers(isViolationExpected: boolean): {
+function finalPhaseCheckers(
+  isViolationExpected: boolean,
+  stuckIn?: () => string | undefined,
+): {
   recovery: RecoveryChecker;
   unreadable: UnreadableKeysChecker;
   replicas: ReplicasChecker;
 } {
   const unreadableKeysChecker = new UnreadableKeysChecker();
   return {
-    recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker }),
+    recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker, stuckIn }),
     unreadable: unreadableKeysChecker,
     replicas: new ReplicasChecker(),
   };

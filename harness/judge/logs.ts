@@ -4,7 +4,13 @@ import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/crashes/log-lines.ts';
 import { getOwnProperty } from '../../history/json.ts';
-import { CRASHES_FILE, MACHINE_ERRORS_FILE, type TracedCrash } from '../../tracer/index.ts';
+import {
+  CRASHES_FILE,
+  MACHINE_ERRORS_FILE,
+  WAITING_FILE,
+  type TracedCrash,
+  type WaitingThread,
+} from '../../tracer/index.ts';
 import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
@@ -60,6 +66,16 @@ export function readTracedCrashes(run: string): readonly TracedCrash[] {
     return crashes.map((crash) => ({ ...crash, functions: crash.functions.map(String) }));
   } catch {
     return [];
+  }
+}
+
+/** Reads where the threads of a stalled run wait. Returns undefined if that was not recorded, or the file is damaged. */
+export function readWaitingThreads(run: string): readonly WaitingThread[] | undefined {
+  try {
+    const threads = JSON.parse([...readLogLines(run, join(run, WAITING_FILE))].join('')) as WaitingThread[];
+    return threads.map((thread) => ({ ...thread, functions: thread.functions.map(String) }));
+  } catch {
+    return undefined;
   }
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../../tracer/index.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
 import { COMMAND_FILE, SHRUNK_FOLDER, folderSeries, isShrunkFolder } from '../store/seed-folders.ts';
-import { readAssertionFindings } from './command/assertion-findings.ts';
+import { readAssertions } from './command/assertion-findings.ts';
 import { determineCommandOutcome } from './command/command-findings.ts';
 import type { SeedFinding, SeedRun } from './command/engine.ts';
 import { readCommand, type SavedCommand } from './command/saved-command.ts';
@@ -81,7 +81,7 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
     const ended = {
       status: instance.status,
       output: readTestOutput(outputFile),
-      assertions: readAssertionFindings(folder),
+      ...readAssertions(folder),
     };
     return {
       ...common,
@@ -116,6 +116,7 @@ export function judgeTracedSeed(
     run,
     settings.timeout,
     settings.failOnCrash === true,
+    settings.only,
   );
   return { status, reason, findings };
 }

@@ -25,6 +25,8 @@ export interface LocatedFinding extends Finding {
   readonly place?: string;
   /** The Go test or subtest. */
   readonly test?: string;
+  /** The entries of `--known` that match the finding without being its signature. */
+  readonly wideEntries?: readonly string[];
 }
 
 /** A run that has a verdict. Each subject adds its own details. */

@@ -47,6 +47,11 @@ export const runVerdictSchema = z.strictObject({
         signature: z.string().describe('Identifies the finding across runs, as `CHECK: KIND`.'),
         summary: z.string(),
         known: z.literal(true).optional().describe('Set if `--known` lists the signature.'),
+        wideEntries: z
+          .array(z.string())
+          .readonly()
+          .optional()
+          .describe('The entries of `--known` that match it without being its signature.'),
       }),
     )
     .optional()

@@ -36,6 +36,10 @@ export class CodeFile {
     this.#stepFrame = createFrameStepper(elf);
   }
 
+  get isGo(): boolean {
+    return this.#goTable !== undefined;
+  }
+
   /** Takes `pc` as an address in the file, and returns it as the return address in the process. */
   callerOf(registers: FrameRegisters, load: (address: number) => number): FrameRegisters | undefined {
     const { pc, sp, fp, link } = registers;

@@ -29,12 +29,21 @@ export class StackWalker {
   walk(thread: Thread, isInCall: boolean): readonly StackFrame[] | undefined {
     const bytes = generalRegisters(thread.tid);
     if (bytes === undefined) return undefined;
+    const registers = frameRegisters((index) => readLong(bytes, index * 8));
+    return this.walkFrom(registers, thread, mappingsOf(thread.tid).filter(isCode), isInCall);
+  }
+
+  /** Follows any stack in the process of `thread`, such as that of a goroutine. `mappings` are those of its code. */
+  walkFrom(
+    registers: FrameRegisters,
+    thread: Thread,
+    mappings: readonly Mapping[],
+    isInCall: boolean,
+  ): readonly StackFrame[] {
     const { memory } = thread;
-    const mappings = mappingsOf(thread.tid).filter(isCode);
     const load = (address: number): number => readLong(memory.readStruct(address, 8));
-    const register = (index: number): number => readLong(bytes, index * 8);
     const frames: StackFrame[] = [];
-    let at: FrameRegisters | undefined = frameRegisters(register);
+    let at: FrameRegisters | undefined = registers;
     for (let isInterrupted = false; at !== undefined && frames.length < MAX_FRAMES;) {
       // A return address follows its call, and may belong to the next line.
       const isAfterCall = frames.length === 0 ? isInCall : !isInterrupted;

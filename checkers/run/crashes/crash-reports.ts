@@ -5,6 +5,7 @@ import { crashingFunction } from './crashing-function.ts';
 import { isClosedConnection } from './excuses.ts';
 import { formatLogLine } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
+import { headingAfterText } from './unfinished-lines.ts';
 
 export interface CrashReport {
   /** The line that shows the cause. */
@@ -46,8 +47,11 @@ export function findCrashReports(output: Iterable<string>): readonly CrashReport
     for (const { followingLines } of open) followingLines.push(text);
     if (open[0]?.followingLines.length === CONTEXT_LINES) closeFirst();
     const heading = text.slice(0, MAX_HEADING_LENGTH).trimEnd();
-    if (reports.size < MAX_REPORTS && CRASH_HEADING_PATTERN.test(heading))
-      open.push({ heading, line, followingLines: [] });
+    const found = CRASH_HEADING_PATTERN.test(heading)
+      ? heading
+      : headingAfterText(text, CRASH_HEADING_PATTERN);
+    if (reports.size < MAX_REPORTS && found !== undefined)
+      open.push({ heading: found, line, followingLines: [] });
   }
   while (open.length > 0) closeFirst();
   return [...reports.values()];

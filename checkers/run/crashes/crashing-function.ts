@@ -11,7 +11,7 @@ const FRAME_PATTERNS = [
 ];
 const PYTHON_FRAME = /^\s+File ".*", line \d+, in (\S+)$/;
 /** The frames of runtimes, and of the helpers through which a program aborts, are the same for many bugs. */
-const SHARED_FRAME =
+export const SHARED_FRAME =
   /^(runtime|testing|reflect|sync|maps|log|slog|zap|zapcore|zerolog|logrus|klog|glog|java|javax|jdk|sun|kotlin|scala|System)\.|^<?(std|core|alloc)::|^(__|rust_begin_unwind)|(^|[.:#])([Pp]anic|[Ff]atal|[Aa]ssert|[Mm]ust|Preconditions\.)\w*$|^(abort|raise)$/;
 /** The function in which these happen is a matter of chance. */
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
@@ -79,7 +79,7 @@ export function kindWithoutFunction(kind: string): string {
 }
 
 /** Removes the numbers that compilers give to closures, which change with unrelated edits. */
-function stableName(name: string): string {
+export function stableName(name: string): string {
   return name
     .replaceAll(/(\.(func|gowrap|deferwrap)\d+(\.\d+)*)+$|\$\d+|::\{\{closure\}\}|\[\.\.\.\]/g, '')
     .replaceAll(/[^!-~]+/g, '_')

@@ -21,6 +21,8 @@ export interface FinishedCampaign {
   /** Relative to the working directory. Undefined for a single seed of a test. */
   readonly folder: string | undefined;
   readonly startedAt: Date;
+  /** See `Journal.allInputs`. */
+  readonly inputs?: ReadonlyMap<string, string> | undefined;
 }
 
 export class CampaignFolder {
@@ -51,7 +53,10 @@ export class CampaignFolder {
     if (earlier !== undefined) saveCorpus(path, earlier, EARLIER_CORPUS_FILE);
     const { identity } = request;
     const head = { id: randomUUID().slice(0, 8), faultline: faultlineBuild(), seed, identity, lag };
-    return { folder, journal: Journal.begin(path, { ...head, known: [...known] }) };
+    return {
+      folder,
+      journal: Journal.begin(path, { ...head, known: [...known], ...(earlier && { hasEarlier: true }) }),
+    };
   }
 
   /** Undefined until the folder is created. */

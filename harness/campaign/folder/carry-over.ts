@@ -8,6 +8,8 @@ import { CASES_PER_FINDING, type SavedFinding } from './corpus-file.ts';
 
 /** More than this means that signatures vary from seed to seed. */
 const MAX_FINDINGS = 500;
+/** A finding is dropped after this many campaigns in a row have not seen it. */
+const MAX_MISSES = 10;
 
 export interface CaseCodec<Case> {
   save(testCase: Case): unknown;
@@ -82,12 +84,13 @@ export class CarryOver<Case> {
     return this.earlierFindings.filter((_, nth) => this.#earlier[nth]!.indexes.length > 0);
   }
 
-  /** An earlier finding whose reruns were all inconclusive is handed on, so that a bad night does not lose it. */
+  /** Another build or option gives a seed another schedule, so a finding that was not seen once may still exist. */
   get findings(): SavedFinding[] {
-    const untested = this.#earlier.filter(
-      ({ indexes, conclusiveRuns, hasRecurred }) =>
-        indexes.length > 0 && conclusiveRuns === 0 && !hasRecurred,
-    );
-    return [...this.#found.values(), ...untested.map(({ saved }) => saved)];
+    const unseen = this.#earlier
+      .filter(({ indexes, hasRecurred }) => indexes.length > 0 && !hasRecurred)
+      .map(({ saved, conclusiveRuns }) =>
+        conclusiveRuns === 0 ? saved : { ...saved, misses: (saved.misses ?? 0) + 1 },
+      );
+    return [...this.#found.values(), ...unseen.filter(({ misses = 0 }) => misses < MAX_MISSES)];
   }
 }

@@ -22,7 +22,14 @@ const corpusSchema = z.object({
   nextSeed: z.int().min(0),
   /** Each command has its own form of a case. */
   findings: z.array(
-    z.object({ checker: z.string(), kind: z.string(), summary: z.string(), cases: z.array(z.unknown()) }),
+    z.object({
+      checker: z.string(),
+      kind: z.string(),
+      summary: z.string(),
+      cases: z.array(z.unknown()),
+      /** The number of campaigns in a row that have rerun it without seeing it. */
+      misses: z.int().min(0).optional(),
+    }),
   ),
   parents: z.array(z.unknown()),
   /** The share of the seeds that reached each feature, except the rarest. */
@@ -49,7 +56,9 @@ export function readCorpus(folder: string, name = CORPUS_FILE): SavedCorpus | un
 /** Combines the corpora of shards. Requires at least one. */
 export function mergedCorpus(corpora: readonly SavedCorpus[]): SavedCorpus {
   const findings = new Map<string, SavedFinding>();
-  for (const finding of corpora.flatMap((corpus) => corpus.findings)) {
+  for (const finding of corpora
+    .flatMap((corpus) => corpus.findings)
+    .sort((a, b) => (a.misses ?? 0) - (b.misses ?? 0))) {
     const first = findings.get(signatureOf(finding));
     const cases = [...(first?.cases ?? []), ...finding.cases].slice(0, CASES_PER_FINDING);
     findings.set(signatureOf(finding), { ...(first ?? finding), cases });

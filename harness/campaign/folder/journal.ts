@@ -24,6 +24,8 @@ const journalHeaderSchema = z.object({
   /** Steering depends on these two, so a resumed campaign keeps them whatever its `--jobs` and `--known` are. */
   lag: z.number().int().min(1).optional(),
   known: z.array(z.string()).default([]),
+  /** Set if the campaign has started from an earlier one. */
+  hasEarlier: z.literal(true).optional(),
 });
 
 export type JournalHeader = z.infer<typeof journalHeaderSchema>;
@@ -42,6 +44,8 @@ export class Journal {
   readonly elapsedMs: number = 0;
   /** The files that those cases read. */
   readonly inputs: InputDigests = {};
+  /** The same for all cases so far. A file that has had several contents has an empty digest. */
+  readonly allInputs = new Map<string, string>();
   readonly #file: string;
   readonly #now: () => number;
   readonly #openedAt: number;
@@ -64,6 +68,7 @@ export class Journal {
         this.caseCount = Math.max(this.caseCount, entry[0] + 1);
         this.elapsedMs = entry[2];
         Object.assign(this.inputs, entry[1].inputs);
+        this.#addInputs(entry[1]);
       }
       bytes += Buffer.byteLength(line) + 1;
     }
@@ -105,12 +110,18 @@ export class Journal {
     const elapsed = Math.round(this.elapsedMs + this.#now() - this.#openedAt);
     appendFileSync(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`);
     this.#hasAppended = true;
+    this.#addInputs(outcome);
     return outcome;
   }
 
   remove(): void {
     this.#unreadEntries.return?.();
     rmSync(this.#file, { force: true });
+  }
+
+  #addInputs(outcome: Outcome): void {
+    for (const [path, digest] of Object.entries((outcome.kind === 'judged' && outcome.inputs) || {}))
+      this.allInputs.set(path, (this.allInputs.get(path) ?? digest) === digest ? digest : '');
   }
 
   #takeOutcome(index: number): Outcome | undefined {

@@ -1,6 +1,6 @@
 /** Finds where a campaign starts: anew, in its own unfinished folder (`--resume`), or from an earlier campaign (`--from`). */
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { plural } from '../../../platform/text/text.ts';
 import { pathsChangedSince } from '../../store/inputs.ts';
 import { isInside, isSafeFile } from '../../store/run-files.ts';
@@ -62,11 +62,16 @@ function findUnfinished(request: StartRequest): StartOrProblem {
   const resumed = new Journal(folder, head);
   const [changed] = pathsChangedSince(resumed.inputs).filter((path) => !isInside(parent, path));
   if (changed !== undefined) return mismatch([`${changed} has changed since it began`]);
+  const earlier = readCorpus(folder, EARLIER_CORPUS_FILE);
+  if (earlier === undefined && head.hasEarlier === true)
+    return {
+      problem: `--resume: ${join(folder, EARLIER_CORPUS_FILE)} is missing or damaged. Omit --resume to start a new campaign`,
+    };
   return {
     request,
     resumed,
     firstSeed: head.seed,
-    earlier: readCorpus(folder, EARLIER_CORPUS_FILE),
+    earlier,
     note: `resuming ${relative(process.cwd(), folder)}: ${plural(resumed.size, request.command === 'go-test' ? 'run' : 'seed')} known`,
   };
 }
@@ -115,14 +120,25 @@ function findEarlier(from: string, request: StartRequest): StartOrProblem {
       ? startFrom(named, earlier)
       : { problem: `--from: ${from} is a campaign of ${earlier.command}, not of ${command}` };
   }
+  let omission = '';
   for (const folder of findCampaigns(from)) {
     const earlier = readCorpus(folder);
-    if (earlier?.command === command && earlier.subject === subject && !earlier.isShard)
-      return startFrom(folder, earlier);
+    if (earlier?.command === command && earlier.subject === subject && !earlier.isShard) {
+      const start = startFrom(folder, earlier);
+      return { ...start, note: start.note + omission };
+    }
+    // Only the place of a folder without a readable corpus says whose it is.
+    if (earlier !== undefined || basename(dirname(folder)) !== basename(request.parent)) continue;
+    const file = relative(process.cwd(), join(folder, CORPUS_FILE));
+    if (existsSync(file))
+      return {
+        problem: `--from: ${file} is damaged, so its findings cannot run again; restore it, or delete it to continue without them`,
+      };
+    omission ||= `; ${file} does not exist, so the findings of that campaign do not run again`;
   }
   return {
     request,
     firstSeed: seed,
-    note: `${from} has no finished campaign of ${subject}, so this is the first`,
+    note: `${from} has no finished campaign of ${subject}, so this is the first${omission}`,
   };
 }

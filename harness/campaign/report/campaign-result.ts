@@ -9,7 +9,7 @@ import { whySuiteInconclusive } from './searched-tests.ts';
 
 export type VerdictFields = Pick<
   CampaignReport,
-  'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded' | 'tests'
+  'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded' | 'tests' | 'mixedShards'
 >;
 
 export interface CampaignResult {
@@ -46,6 +46,7 @@ function testedSeeds({ tally }: VerdictFields): SeedCounts {
 }
 
 export function verdictOf(report: VerdictFields): Verdict {
+  if (report.failures.some(({ checker }) => hasVerdict(checker))) return 'invalid';
   const verdict = verdictOfSeeds(testedSeeds(report), report.maxUnknown);
   return verdict === 'valid' && inconclusiveReason(report) !== undefined ? 'unknown' : verdict;
 }
@@ -54,6 +55,7 @@ export function verdictOf(report: VerdictFields): Verdict {
 export function inconclusiveReason(
   report: VerdictFields & { readonly interrupted?: boolean },
 ): string | undefined {
+  if (report.mixedShards !== undefined) return report.mixedShards;
   const tested = testedSeeds(report);
   if (report.tests?.overdue !== undefined && (report.maxUnknown !== 1 || tested.seeds === 0))
     return report.tests.overdue;
@@ -61,7 +63,8 @@ export function inconclusiveReason(
     return 'no test ran, so nothing was tested';
   return (
     whyInconclusive(tested, report.maxUnknown)?.replace(/\bseed/, unitOf(report)) ??
-    whySuiteInconclusive(report.tests?.searched ?? [], report.maxUnknown)
+    whySuiteInconclusive(report.tests?.searched ?? [], report.maxUnknown) ??
+    (report.maxUnknown === 1 ? undefined : report.tests?.gap)
   );
 }
 

@@ -28,16 +28,16 @@ export class Coverage {
     for (const mark of Object.keys(declaredMarks)) this.#marks.set(mark, { hits: 0, seeds: 0 });
   }
 
+  /** A mark with no hits is only declared. */
   add(marks: { readonly [mark: string]: number }): void {
     for (const [mark, hits] of Object.entries(marks)) {
-      if (hits === 0) continue;
       let counted = this.#marks.get(mark);
       if (counted === undefined) {
         if (this.#marks.size >= MAX_MARKS) continue;
         this.#marks.set(mark, (counted = { hits: 0, seeds: 0 }));
       }
       counted.hits += hits;
-      counted.seeds++;
+      if (hits > 0) counted.seeds++;
     }
   }
 

@@ -63,6 +63,8 @@ export interface FailureGroup {
   readonly excerpt?: readonly string[] | undefined;
   /** The same text for all findings of tests that have one cause. */
   readonly cause?: string | undefined;
+  /** See `LocatedFinding`. */
+  readonly wideEntries?: readonly string[] | undefined;
   /** Summary of the group's first seed. */
   readonly summary: string;
   /** Total number of seeds. `failures` may list only the first few. */
@@ -148,7 +150,7 @@ export class Failures {
   }
 
   #groupOf(
-    { checker, kind, summary, place, test: subtest }: LocatedFinding,
+    { checker, kind, summary, place, test: subtest, wideEntries }: LocatedFinding,
     test: string | undefined,
   ): MutableFailureGroup {
     const own = { checker, kind, ...(test && { test }), ...(place && { place }) };
@@ -157,6 +159,7 @@ export class Failures {
     const group = this.#groups.get(groupKey(identity)) ?? {
       ...identity,
       ...(subtest && subtest !== test && { subtest }),
+      ...(hasRoom && wideEntries && { wideEntries }),
       summary,
       count: 0,
       failures: [],

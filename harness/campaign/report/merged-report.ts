@@ -52,6 +52,9 @@ export function mergedReport(
 function mergedTests(reports: readonly CampaignReport[], shards: readonly number[]): TestsReport {
   const all = reports.flatMap(({ tests }) => tests ?? []);
   const errors = reports.filter(({ tally }) => tally.seeds > 0).map(({ tests }) => tests?.optionError);
+  const gaps = reports
+    .filter(({ tally }) => tally.seeds > tally.unknown + (tally.skipped ?? 0))
+    .map(({ tests }) => tests?.gap);
   // A note that counts seeds is true only of its own shard.
   const lines = (of: (tests: TestsReport) => readonly string[]): readonly string[] =>
     all.flatMap((tests, index) => of(tests).map((line) => `Shard ${shards[index]}: ${line}`));
@@ -61,6 +64,8 @@ function mergedTests(reports: readonly CampaignReport[], shards: readonly number
     ...(all.some(({ searched }) => searched) && {
       searched: mergedSearches(all.flatMap(({ searched }) => searched ?? [])),
     }),
+    // One shard that has accounted for every test is enough.
+    gap: gaps.includes(undefined) ? undefined : gaps[0],
     notes: lines(({ notes }) => notes),
     holdNotes: lines(({ holdNotes }) => holdNotes),
     overdue: reports.map(({ tests }) => tests?.overdue).find((text) => text !== undefined),

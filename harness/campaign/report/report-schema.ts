@@ -13,6 +13,7 @@ const groupSchema = z.object({
   test: z.string().optional(),
   subtest: z.string().optional(),
   place: z.string().optional(),
+  wideEntries: z.array(z.string()).readonly().optional(),
   cause: z.string().optional(),
   repeat: z.string().optional(),
   excerpt: z.array(z.string()).readonly().optional(),
@@ -129,6 +130,7 @@ export const campaignReportSchema = z.object({
       folder: z.string(),
       total: wholeNumber.optional(),
       searched: z.array(searchedTestSchema).readonly().optional(),
+      gap: z.string().optional(),
       notes: z.array(z.string()).readonly(),
       holdNotes: z.array(z.string()).readonly(),
       overdue: z.string().optional(),
@@ -149,5 +151,6 @@ export const campaignReportSchema = z.object({
       parents: z.object({ rerun: wholeNumber, kept: wholeNumber }),
     })
     .optional(),
+  mixedShards: z.string().optional(),
   missingShards: z.array(z.string()).readonly().optional(),
 }) satisfies z.ZodType<CampaignReport>;

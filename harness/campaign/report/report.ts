@@ -50,6 +50,8 @@ export interface TestsReport {
   readonly total?: number | undefined;
   /** Present if a suite was searched test by test. `total` is then absent. */
   readonly searched?: readonly SearchedTest[] | undefined;
+  /** Why some tests have no result in any run. */
+  readonly gap?: string | undefined;
   /** Warnings for the summary, such as which tests were skipped. */
   readonly notes: readonly string[];
   /** The same about holds. */
@@ -114,6 +116,8 @@ export interface CampaignReport {
   readonly tests?: TestsReport | undefined;
   /** Present with `--from`. */
   readonly earlier?: EarlierReport | undefined;
+  /** Says how the programs of the shards differ, if they do. */
+  readonly mixedShards?: string | undefined;
   /** The shards that `merge` did not find, such as `3/8`. Absent if there are none. */
   readonly missingShards?: readonly string[] | undefined;
 }

@@ -16,12 +16,17 @@ import { relocateReport } from '../report/relocate-report.ts';
 import type { CampaignReport } from '../report/report.ts';
 import type { MergedCampaign } from './merge.ts';
 import type { FoundRecord, ShardRun } from './shard-record.ts';
+import { whyMixed } from './shard-inputs.ts';
 
 /** Below the folder of a command or package. Their entries are named by their contents. */
 const BUILD_FOLDERS = ['build', 'modules'];
 
-export function isComplete({ missing, records }: MergedCampaign): boolean {
-  return missing.length === 0 && records.every(({ record }) => !record.interrupted);
+export function isComplete({ missing, records, inputDifferences }: MergedCampaign): boolean {
+  return (
+    missing.length === 0 &&
+    whyMixed(inputDifferences) === undefined &&
+    records.every(({ record }) => !record.interrupted)
+  );
 }
 
 /** Copies the run folders of the shards of `run`, and updates each run's path and reproduction commands. */
@@ -46,7 +51,7 @@ export function mergeRuns({ records }: MergedCampaign, out: string): readonly Sh
 export function mergeReports(
   merged: MergedCampaign,
   out: string,
-): FinishedCampaign & { readonly folder: string } {
+): FinishedCampaign & { readonly folder: string; readonly hasCorpus: boolean } {
   const { campaign, records, missing } = merged;
   const reports = records.flatMap((found) => {
     const { exploration: report } = found.record;
@@ -69,6 +74,7 @@ export function mergeReports(
   const report = {
     ...mergedReport(reports, shards),
     code,
+    mixedShards: whyMixed(merged.inputDifferences),
     ...(missingShards.length > 0 && { missingShards }),
   };
   const corpora = records.flatMap(({ out: from, record }) => {
@@ -76,10 +82,11 @@ export function mergeReports(
     return (source === undefined ? undefined : readCorpus(source)) ?? [];
   });
   // Part of a campaign would hand on only part of the findings.
-  if (corpora.length === campaign.of) saveCorpus(path, mergedCorpus(corpora));
+  const hasCorpus = corpora.length === campaign.of;
+  if (hasCorpus) saveCorpus(path, mergedCorpus(corpora));
   folder.saveReport(report);
   linkLatestToFirst(out, [...report.recorded, ...report.failures.flatMap(({ failures }) => failures)]);
-  return { report, folder: path, startedAt: new Date(records[0]!.record.started) };
+  return { report, folder: path, hasCorpus, startedAt: new Date(records[0]!.record.started) };
 }
 
 /** Commands that are given no path open `latest`, as they do after a campaign on one machine. */

@@ -1,5 +1,6 @@
 /** Groups shard records by campaign, and detects missing, duplicate and mismatched shards. */
 import { describeDifference, isSameCampaign, type ShardIdentity, type FoundRecord } from './shard-record.ts';
+import { inputDifferences, type InputDifference } from './shard-inputs.ts';
 
 export interface MergedCampaign {
   readonly campaign: ShardIdentity;
@@ -12,6 +13,7 @@ export interface MergedCampaign {
    * join.
    */
   readonly differenceFromLargest: string | undefined;
+  readonly inputDifferences: readonly InputDifference[];
 }
 
 export type MergeResult = { readonly campaigns: readonly MergedCampaign[] } | { readonly problem: string };
@@ -48,6 +50,7 @@ export function mergeShards(foundRecords: readonly FoundRecord[]): MergeResult {
       campaign,
       records,
       missing,
+      inputDifferences: inputDifferences(records.map(({ record }) => record)),
       differenceFromLargest: isOther ? describeDifference(campaign, main!) : undefined,
     });
   }

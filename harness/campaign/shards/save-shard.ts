@@ -12,6 +12,8 @@ import {
   type ShardRun,
 } from './shard-record.ts';
 import { shardName, type Shard } from './shard.ts';
+import { inputDigestsOf } from '../../store/inputs.ts';
+import { portableInputs } from './shard-inputs.ts';
 
 /** What all shards of a campaign have in common. */
 export interface ShardedCampaign extends Pick<ShardIdentity, 'command' | 'plans' | 'options'> {
@@ -28,6 +30,10 @@ export function saveRunsShard(
   return save(campaign, {
     started: startedAt.toISOString(),
     interrupted,
+    inputs: portableInputs(
+      runs.flatMap(({ folder }) => (folder === undefined ? [] : Object.entries(inputDigestsOf(folder)))),
+      campaign.out,
+    ),
     runs: runs.map(({ file, plan, seed, round, wasRun, seconds, folder, verdict, failure }) => ({
       file,
       plan,
@@ -44,12 +50,13 @@ export function saveRunsShard(
 
 export function saveCampaignShard(
   campaign: ShardedCampaign,
-  { report, folder, startedAt }: FinishedCampaign,
+  { report, folder, startedAt, inputs }: FinishedCampaign,
 ): string {
   const inResults = (path: string): string => relative(campaign.out, path);
   return save(campaign, {
     started: startedAt.toISOString(),
     interrupted: report.interrupted,
+    inputs: portableInputs(inputs ?? [], campaign.out),
     exploration: relocateReport(report, inResults),
     folder: folder && inResults(folder),
   });

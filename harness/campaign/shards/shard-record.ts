@@ -38,17 +38,24 @@ const runSchema = z.object({
   failure: z.string().optional(),
 });
 
-const recordSchema = z.object({
-  format: z.literal(FORMAT_VERSION),
-  campaign: campaignSchema,
-  shard: z.number().int().min(1),
-  started: z.iso.datetime(),
-  interrupted: z.boolean(),
-  runs: z.array(runSchema).optional(),
-  exploration: campaignReportSchema.optional(),
-  /** The folder of the shard's own campaign. */
-  folder: z.string().optional(),
-});
+const recordSchema = z
+  .object({
+    format: z.literal(FORMAT_VERSION),
+    campaign: campaignSchema,
+    shard: z.number().int().min(1),
+    started: z.iso.datetime(),
+    interrupted: z.boolean(),
+    runs: z.array(runSchema).optional(),
+    exploration: campaignReportSchema.optional(),
+    /** The folder of the shard's own campaign. */
+    folder: z.string().optional(),
+    /** Digests of the files that the runs have read. Only the tracer records them. */
+    inputs: z.record(z.string(), z.string()).optional(),
+  })
+  .refine(
+    ({ campaign, runs, exploration }) => (campaign.command === 'run' ? runs : exploration) !== undefined,
+    'it has no results',
+  );
 
 /** Everything that must match for shards to belong to the same campaign. */
 export type ShardIdentity = z.infer<typeof campaignSchema>;

@@ -24,6 +24,8 @@ import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-stra
 import { TimeLimit } from './time-limit.ts';
 import { withTimingTriage } from './timing-triage.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
+import { Coverage } from '../report/coverage.ts';
+import { SuiteAccount } from './suite-account.ts';
 
 const FIRST_SEED = 1;
 /** If this many seeds are unknown before any is conclusive, the cause does not depend on the seed. */
@@ -144,6 +146,8 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   const strategy = suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
   const { total, required } = strategy;
   const holdNotes = subject.holdNotes?.emptyCopy();
+  const account = new SuiteAccount(subject);
+  const coverage = new Coverage({});
   const hungTests = new Set<string>();
   let tally = EMPTY_TALLY;
   let nextSeed = firstSeed;
@@ -182,7 +186,9 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     endsAt: ({ status }) => settings.failFast === true && status === 'invalid',
     closingCases() {
       isClosing = wantsClosing();
-      return isClosing ? suite?.closingCases() : undefined;
+      return isClosing && !context.signal.aborted
+        ? account.closingCases(suite?.closingCases() ?? [], hooks.listener.onNote)
+        : undefined;
     },
     omits: ({ test }) => hungTests.has(test),
     isOver: () =>
@@ -199,6 +205,8 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
         hooks.listener.onNote(`stopping early, because ${formatWithCommas(keptRuns)} runs have not passed`);
       if (index >= required) nextSeed = Math.max(nextSeed, testCase.seed + 1);
       suite?.add(testCase, outcome);
+      account.add(testCase, outcome);
+      coverage.add(outcome.marks ?? {});
       for (const note of outcome.holdNotes ?? []) holdNotes?.addNote(note);
       carryOver.add(counted);
       hooks.onRun({ ...counted, outcome }, soFar);
@@ -214,6 +222,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   const fields = {
     maxUnknown,
     first: firstSeed,
+    marks: coverage.marks,
     interrupted: hooks.signal.aborted,
     jobs: executor.threads(),
     elapsed: Math.round(context.elapsedMs()),
@@ -221,7 +230,8 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       command: subject.spec.command,
       folder: relative(settings.out, subject.folder),
       ...(total < Infinity && { total }),
-      ...(suite && { searched: suite.searched }),
+      ...(suite && { searched: account.corrected(suite.searched) }),
+      gap: isClosing || tally.invalid === 0 ? account.gap : undefined,
       notes: hooks.notes(),
       holdNotes: holdNotes?.lines ?? [],
       overdue: timeLimit.overdue,

@@ -12,11 +12,11 @@ import { buildReport, type CampaignReport } from '../report/report.ts';
 const EXCERPT_LINES = 30;
 const MAX_EXCERPT_WIDTH = 1000;
 /** The parts of a report that only a plan fills. */
-const PLAN_FIELDS = { expect: 'valid', steered: false, marks: [], met: [], recorded: [] } as const;
+const PLAN_FIELDS = { expect: 'valid', steered: false, met: [], recorded: [] } as const;
 
 type TestFields = Pick<
   CampaignReport,
-  'maxUnknown' | 'first' | 'interrupted' | 'jobs' | 'elapsed' | 'tests' | 'earlier'
+  'marks' | 'maxUnknown' | 'first' | 'interrupted' | 'jobs' | 'elapsed' | 'tests' | 'earlier'
 >;
 
 export function buildTestReport(

@@ -6,7 +6,7 @@ import { saveCampaignShard } from '../../campaign/shards/save-shard.ts';
 import type { TestCampaignSettings } from '../../campaign/tests/test-campaign.ts';
 import { testFindings, uniqueBySignature } from '../../campaign/tests/test-findings.ts';
 import { ANY_TIMING } from '../../campaign/tests/timing-triage.ts';
-import { addKnownFindings } from '../../judge/findings/known.ts';
+import { addKnownFindings, narrowKnownFindings } from '../../judge/findings/known.ts';
 import { optionsOf, type TestSubject } from '../../run/command/test-subject.ts';
 import { campaignCases } from '../../views/ci/campaign-cases.ts';
 import { report as writeReports, whyUnwritable } from '../../views/ci/reporters.ts';
@@ -16,6 +16,7 @@ import { readKnownOption } from '../options/known-option.ts';
 import type { SeedOptions } from '../options/seed-options.ts';
 import { humanOutput, printError } from '../output.ts';
 import { campaignExitCode } from './campaign-exit.ts';
+import { narrowedLine } from '../../views/terminal/known-lines.ts';
 
 /** Reads the known findings and checks the options, so that a mistake is found before the first run. */
 export function campaignSettingsOf(
@@ -49,6 +50,7 @@ export function finishTestCampaign(
   if (folder !== undefined) output.line(report.interrupted ? RESUME_LINE : pageLine(folder));
   if (options.updateKnown === true && known !== undefined) {
     const findings = uniqueBySignature(testFindings(report)).filter(({ isKnown }) => !isKnown);
+    if (!report.interrupted) output.lines(narrowKnownFindings(known, report.known ?? []).map(narrowedLine));
     output.line(`added ${plural(addKnownFindings(known, findings), 'finding')} to ${known}`);
   }
   const isEmptyShard = shard !== undefined && seeds < shard.index && report.tests?.total === 0;

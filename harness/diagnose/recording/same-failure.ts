@@ -38,6 +38,11 @@ export function matchingFinding(
     ) ??
     // A crash on `lockstep` has its function in the signature, but the same crash in real time may not.
     checkerFindings.find(({ kind }) => kind === kindWithoutFunction(targetFinding.kind)) ??
+    // With fewer clients or faults, other threads wait beside those that keep the system stuck.
+    checkerFindings.find(
+      ({ checker, kind }) =>
+        checker === 'recovery' && kindWithoutFunction(kind) === kindWithoutFunction(targetFinding.kind),
+    ) ??
     (isOrder(targetFinding) ? checkerFindings.find(isOrder) : undefined)
   );
 }

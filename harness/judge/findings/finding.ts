@@ -26,11 +26,26 @@ export function quotedSignature(finding: Pick<Finding, 'checker' | 'kind'>): str
 /** Returns an alias that matches only if all of the signatures are listed, for what used to be several findings. */
 export const allOf = (signatures: readonly string[]): string => signatures.join('\0');
 
+/** Beside a signature in a set, this says that it matches no alias. */
+export const exactMark = (signature: string): string => `exactly ${signature}`;
+
 export function matchesAnySignature(finding: Finding, signatures: ReadonlySet<string>): boolean {
-  return (
-    signatures.has(signatureOf(finding)) ||
-    (finding.aliases ?? []).some((alias) => alias.split('\0').every((part) => signatures.has(part)))
-  );
+  return signatures.has(signatureOf(finding)) || matchingAliases(finding, signatures).length > 0;
+}
+
+/** Returns the listed signatures that match a finding and may match other defects too. */
+export function wideEntriesOf(finding: Finding, signatures: ReadonlySet<string>): readonly string[] {
+  // `--allow-timing` is meant to match every finding of timing.
+  return finding.checker === 'timing' || signatures.has(signatureOf(finding))
+    ? []
+    : matchingAliases(finding, signatures);
+}
+
+function matchingAliases({ aliases = [] }: Finding, signatures: ReadonlySet<string>): readonly string[] {
+  const matching = aliases
+    .map((alias) => alias.split('\0'))
+    .filter((parts) => parts.every((part) => signatures.has(part) && !signatures.has(exactMark(part))));
+  return [...new Set(matching.flat())];
 }
 
 /** Derives a kind from a summary, by removing its values, ids, counts and times. */

@@ -1,12 +1,16 @@
 /**
  * A file of known findings: a YAML list of signatures, each with an optional note. A finding with a listed signature does
  * not fail a command.
+ *
+ * An entry also matches the findings to which an earlier release gave that signature, so it may be *wide*: `stall: timeout`
+ * matches a stall in any function. Some present signatures look like such an entry, and are written with `exact: true`.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { isSeq, parseDocument, type Document, type YAMLSeq } from 'yaml';
+import { isMap, isSeq, parseDocument, type Document, type Node, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
-import { quotedSignature, signatureOf, type Finding } from './finding.ts';
+import { exactMark, quotedSignature, signatureOf, type Finding } from './finding.ts';
+import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 
 export type KnownSignatures = ReadonlySet<string>;
 
@@ -15,12 +19,14 @@ const signatureSchema = z
   .trim()
   .regex(/^[^:]+: ./s);
 const entrySchema = z.union([
-  signatureSchema,
-  z.object({ signature: signatureSchema }).transform((entry) => entry.signature),
+  signatureSchema.transform((signature) => [signature]),
+  z
+    .object({ signature: signatureSchema, exact: z.unknown().optional() })
+    .transform(({ signature, exact }) => (exact === true ? [signature, exactMark(signature)] : [signature])),
 ]);
 
 /** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
-const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
+const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:|exact:)([\w-]+): (.*?)\s*$/gm;
 
 export function readKnownSignatures(
   file: string,
@@ -44,19 +50,55 @@ export function readKnownSignatures(
     return {
       problem: `${file}: entry ${invalidIndex + 1} has no signature of the form CHECK: KIND; ${expected}`,
     };
-  return { knownSignatures: new Set(read as string[]) };
+  return { knownSignatures: new Set(read.flatMap((members) => members ?? [])) };
 }
+
+type KnownFinding = Finding & { readonly wideEntries?: readonly string[] | undefined };
 
 /** Appends findings to the file, and keeps its comments. Returns how many were added. */
 export function addKnownFindings(file: string, findings: readonly Finding[]): number {
   const doc: Document = existsSync(file) ? readDocument(file) : parseDocument('');
   if (findings.length === 0 && existsSync(file)) return 0;
   if (!isSeq(doc.contents)) doc.contents = doc.createNode([]);
-  for (const finding of findings) doc.add({ signature: signatureOf(finding), note: finding.summary });
+  for (const finding of findings) doc.add(entryOf(finding));
   if (findings.length > 0) (doc.contents as YAMLSeq).flow = false;
   writeFileSync(file, doc.toString({ lineWidth: 0 }));
   return findings.length;
 }
+
+/** Replaces each wide entry by the findings that it has matched, which keep its other fields and comments. Returns those entries. */
+export function narrowKnownFindings(file: string, known: readonly KnownFinding[]): readonly string[] {
+  const wide = new Set(known.flatMap(({ wideEntries = [] }) => wideEntries));
+  if (wide.size === 0) return [];
+  const doc = readDocument(file);
+  const list = doc.contents as YAMLSeq<Node>;
+  const written = new Set<string>();
+  list.items = list.items.flatMap((item) => {
+    const signature = entrySchema.parse(item.toJS(doc))[0]!;
+    if (!wide.has(signature)) return item;
+    return known
+      .filter((finding) => signatureOf(finding) === signature || finding.wideEntries?.includes(signature))
+      .filter((finding) => !written.has(signatureOf(finding)) && written.add(signatureOf(finding)))
+      .map((finding) => {
+        const { note, ...fields } = entryOf(finding, wide.has(signatureOf(finding)));
+        const entry = isMap(item) ? (item.clone() as typeof item) : doc.createNode({ ...fields, note });
+        for (const [name, value] of Object.entries(fields)) entry.set(name, value);
+        return Object.assign(entry, { commentBefore: item.commentBefore, comment: item.comment });
+      });
+  });
+  writeFileSync(file, doc.toString({ lineWidth: 0 }));
+  return [...wide];
+}
+
+function entryOf(
+  finding: Finding,
+  isExact = looksWide(finding),
+): { signature: string; note: string; exact?: true } {
+  return { signature: signatureOf(finding), note: finding.summary, ...(isExact && { exact: true }) };
+}
+
+const looksWide = ({ checker, kind }: Finding): boolean =>
+  checker === 'exit' || (['stall', 'recovery'].includes(checker) && kind === kindWithoutFunction(kind));
 
 function readDocument(file: string): Document {
   // YAML accepts neither the no-break spaces of text from a web page nor tabs as indentation.

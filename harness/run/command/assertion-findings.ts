@@ -1,6 +1,6 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
 import { detailsOf } from '../../../checkers/details.ts';
-import { AssertionsChecker } from '../../../checkers/run/assertions.ts';
+import { AssertionsChecker, detailsText } from '../../../checkers/run/assertions.ts';
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,19 +8,34 @@ import { ASSERTIONS_FILE } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import type { SeedFinding } from './engine.ts';
 
+export interface SeedAssertions {
+  readonly assertions: readonly SeedFinding[];
+  /** Describes a record that may be a further failure. */
+  readonly unreadable?: string | undefined;
+  /** How often each `sometimes` and `reachable` was met, which may be never. */
+  readonly marks?: { readonly [message: string]: number } | undefined;
+}
+
 /** `lines` is the SDK's output. */
-export function assertionFindings(lines: Iterable<string>): readonly SeedFinding[] {
+export function parseAssertions(lines: Iterable<string>): SeedAssertions {
   const check = new AssertionsChecker([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
-  return detailsOf([check], 'assertions')!.failed.map(({ message, location }) => ({
-    checker: 'assertions',
-    kind: anomalyKindFromOutput(`an assertion failed: ${message}`),
-    summary: `an assertion failed: ${message}`,
-    ...(location !== null && { place: location }),
-  }));
+  const { failed, marks, unmet = [] } = detailsOf([check], 'assertions')!;
+  const counts = [...Object.entries(marks), ...unmet.map((message) => [message, 0] as const)];
+  return {
+    assertions: failed.map(({ message, location, details }) => ({
+      checker: 'assertions',
+      kind: anomalyKindFromOutput(`an assertion failed: ${message}`),
+      summary: `an assertion failed: ${message}${detailsText(details)}`,
+      ...(location !== null && { place: location }),
+    })),
+    // No fault kills a command, so nothing excuses a record that is cut off.
+    unreadable: check.verdict === 'unknown' ? check.summary : check.warnings?.[0],
+    marks: counts.length === 0 ? undefined : Object.fromEntries(counts),
+  };
 }
 
 /** `folder` is that of a run under the tracer. */
-export function readAssertionFindings(folder: string): readonly SeedFinding[] {
+export function readAssertions(folder: string): SeedAssertions {
   const file = join(folder, ASSERTIONS_FILE);
-  return existsSync(file) ? assertionFindings(readLogLines(folder, file)) : [];
+  return existsSync(file) ? parseAssertions(readLogLines(folder, file)) : { assertions: [] };
 }

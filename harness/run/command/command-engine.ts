@@ -23,6 +23,7 @@ import { readTestResults } from '../runners/read-reports.ts';
 import { withTestReport } from '../runners/runners.ts';
 import { builtSuite, selectTests, suiteOf, type Selection, type Suite } from '../runners/suite/suite.ts';
 import { digestOfSources } from './sources.ts';
+import { stopsAtFailure } from '../runners/account.ts';
 
 /** Of a test's name in that of a folder. */
 const MAX_NAME_LENGTH = 60;
@@ -106,10 +107,10 @@ export function commandEngine(
   const name = basename(selectedCommand(prepared, commonSettings).argv[0]!);
   const runs = createTracedRuns(commonSettings, { parent, onOutput, dumps: true });
   const shownSeeds = new ShownSeeds();
-  const judge = (traced: TracedRun): CommandOutcome =>
-    determineCommandOutcome(traced, commonSettings.timeout, commonSettings.failOnCrash === true);
-  const judgeControl = (traced: TracedRun): Control => ({
-    ...judge(traced),
+  const judge = (traced: TracedRun, { only }: Selection): CommandOutcome =>
+    determineCommandOutcome(traced, commonSettings.timeout, commonSettings.failOnCrash === true, only);
+  const judgeControl = (traced: TracedRun, selection: Selection): Control => ({
+    ...judge(traced, selection),
     cpuMs: traced.cpuMs,
     passedSubtests: readTestResults(traced).reports.flatMap((report) => [...report.passedSubtests]),
   });
@@ -120,14 +121,18 @@ export function commandEngine(
     const command = selectedCommand(prepared, settings);
     const cpuLimit = limit?.cpuMs;
     const runControl = (offset: number) =>
-      runs.run(command.argv, seed + offset, signal, judgeControl, { cpuLimit, role: 'control' });
+      runs.run(command.argv, seed + offset, signal, (control) => judgeControl(control, settings), {
+        cpuLimit,
+        role: 'control',
+      });
 
     async function finish(traced: TracedRun): Promise<CommandRun> {
       const { virtualMs, steps, cpuMs, activity, hash, folder, holds, holdDropReason } = traced;
       const first = join(parent, seedFolderName(seed, settings));
       const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
       const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
-      const outcome = judge(traced);
+      const outcome = judge(traced, settings);
+      const hasStopped = outcome.status === 'failed' && stopsAtFailure(prepared.builtBy ?? prepared.argv);
       const isCut = traced.end.kind === 'unsupported' && traced.end.isCut === true;
       const needsOthers =
         confirmed !== undefined &&
@@ -139,6 +144,10 @@ export function commandEngine(
         seed,
         ...(selection && { selection }),
         ...outcome,
+        account: outcome.account && {
+          isComplete: outcome.account.isComplete && !hasStopped,
+          passed: selection === undefined ? outcome.account.passed : undefined,
+        },
         virtualMs,
         hash,
         inputs: inputDigestsOf(folder),

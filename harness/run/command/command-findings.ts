@@ -1,15 +1,28 @@
-/** Derives the findings of a command from how it ended and what it printed. */
-import { findCrashReports } from '../../../checkers/run/crashes/crash-reports.ts';
+/**
+ * Judges a run of a command. It passes only if it exits with 0, its assertions can be read and hold, and the report of its
+ * test runner, if it has one, is complete, shows a test that ran, and counts no failure (`runners/account.ts`).
+ */
+import { findCrashReports, type CrashReport } from '../../../checkers/run/crashes/crash-reports.ts';
 import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import type { TracerEnd } from '../../../tracer/index.ts';
-import { readLogLines } from '../../judge/logs.ts';
+import { readLogLines, readWaitingThreads } from '../../judge/logs.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { crashFinding, failureFindings, templateOfCrash } from '../runners/findings/failure-findings.ts';
 import { readTestResults, type TestResults } from '../runners/read-reports.ts';
 import { removedVariableNotes } from '../runners/variables.ts';
-import { readAssertionFindings } from './assertion-findings.ts';
-import type { SeedFinding } from './engine.ts';
+import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
+import type { SeedFinding, SeedRun } from './engine.ts';
+import { kindWithFunction, kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
+import { waitingFunctions } from '../../../checkers/run/waiting-functions.ts';
+import {
+  hasHiddenFailure,
+  passedTests,
+  unfinishedRunner,
+  whyFailuresAreMissing,
+  type RunAccount,
+} from '../runners/account.ts';
+import { withFunction } from '../runners/findings/crash-sites.ts';
 
 interface EndedCommand {
   readonly end: TracerEnd;
@@ -17,7 +30,7 @@ interface EndedCommand {
   readonly outputFile: string;
 }
 
-export interface CommandOutcome {
+export interface CommandOutcome extends Pick<SeedRun, 'missing' | 'marks'> {
   readonly status: 'passed' | 'failed' | 'unknown' | 'skipped';
   /** How the command ended. */
   readonly reason: string;
@@ -28,71 +41,132 @@ export interface CommandOutcome {
   readonly skippedTests?: number;
   /** Sentences about tests that did not run or did not count. Present if the command used a known runner. */
   readonly testNotes?: readonly string[];
+  /** Present if the command used a known runner. */
+  readonly account?: RunAccount | undefined;
 }
 
 const MAX_NOTES = 10;
 
-/** With `failOnCrash`, a crash in the output is a finding even if the command exits with 0. */
+interface Evidence extends SeedAssertions {
+  readonly run: EndedCommand;
+  /** How the command ended. */
+  readonly reason: string;
+  readonly crashes: readonly CrashReport[];
+  readonly tests: TestResults;
+  /** The runner that has stopped before its last test. */
+  readonly unfinished: string | undefined;
+}
+
+/** With `failOnCrash`, a crash in the output is a finding even after exit code 0. `only` is the test that ran alone. */
 export function determineCommandOutcome(
   run: EndedCommand,
   timeout: number,
   failOnCrash: boolean,
+  only?: string,
 ): CommandOutcome {
   const { end, folder, outputFile } = run;
   const reason = describeEnd(end, timeout);
-  const assertions = readAssertionFindings(folder);
+  const asserted = readAssertions(folder);
   // A crash in this output may be the result of a refused system call.
-  if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: assertions };
+  if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: asserted.assertions };
   const crashes = findCrashReports(readLogLines(folder, outputFile));
   const tests = readTestResults(run);
-  const notes = tests.reports.flatMap((report) => [...report.notes]);
-  if (end.kind !== 'exited' || end.code !== 0) {
-    const stall =
-      end.kind === 'timeout'
-        ? 'timeout'
-        : end.kind === 'deadlock'
-          ? `deadlock in ${deadlockedCalls(end.reason)}`
-          : undefined;
-    const exit = { code: end.kind === 'exited' ? end.code : undefined, description: reason };
-    const findings = [
-      ...failureFindings(run, stall === undefined ? exit : undefined, tests, crashes),
-      ...(stall === undefined ? [] : [{ checker: 'stall', kind: stall, summary: reason }]),
-      ...assertions,
-    ];
-    return { status: 'failed', reason, findings, ...(tests.hasRunner && { testNotes: notes }) };
-  }
-  const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
-  const [first] = findings;
-  if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
-  const expected = new Set(tests.reports.flatMap((report) => report.expectedCrashes).map(templateOfCrash));
-  const ignoredCrash = crashes.find(({ template }) => !expected.has(template))?.text;
+  const hasFailed = end.kind !== 'exited' || end.code !== 0;
+  const unfinished = unfinishedRunner(tests, hasFailed);
+  const evidence = { ...asserted, run, reason, crashes, tests, unfinished };
+  const outcome = hasFailed ? judgeFailure(evidence, only) : judgeSuccess(evidence, failOnCrash);
+  const missing =
+    outcome.status === 'failed' ? (asserted.unreadable ?? whyFailuresAreMissing(tests)) : undefined;
+  const hasExited = end.kind === 'exited';
   return {
-    status: 'passed',
-    reason,
-    findings,
-    ...(ignoredCrash !== undefined && { ignoredCrash }),
-    ...(tests.hasRunner && judgeTests(tests, reason, notes)),
+    ...outcome,
+    ...(missing !== undefined && { missing }),
+    ...(asserted.marks && { marks: asserted.marks }),
+    ...(tests.hasRunner && {
+      testNotes: [...tests.reports.flatMap((report) => [...report.notes]), ...(outcome.testNotes ?? [])],
+      account: { isComplete: hasExited && unfinished === undefined, passed: passedTests(tests, hasExited) },
+    }),
   };
 }
 
-/** A command of a known runner that exits with 0 has passed only if a test is seen to have run. */
-function judgeTests(
-  { reports }: TestResults,
-  reason: string,
-  notes: readonly string[],
-): Partial<CommandOutcome> {
-  const skippedTests = reports.reduce((sum, { skipped }) => sum + skipped, 0);
-  const [failure] = reports.flatMap(({ failures }) => failures);
-  if (failure !== undefined) {
-    const note = `The command exited with 0, but its output reports that ${failure.test} failed.`;
-    return { skippedTests, testNotes: [...notes, note] };
-  }
-  const hasRun = reports.some(({ passed }) => passed > 0);
-  return {
-    ...(!hasRun && { status: 'skipped', reason: `${reason}, but no test ran` }),
-    skippedTests,
-    testNotes: notes,
-  };
+function judgeFailure(evidence: Evidence, only: string | undefined): CommandOutcome {
+  const { run, reason, crashes, tests, assertions, unfinished } = evidence;
+  const code = run.end.kind === 'exited' ? run.end.code : undefined;
+  // The name of a test may depend on the seed.
+  if (only !== undefined && assertions.length === 0 && isTestMissing(tests, code))
+    return { status: 'skipped', reason: `${reason}, because there is no test ${only}`, findings: [] };
+  const test = only?.replaceAll(/\s+/g, '_');
+  const stall = stallFinding(evidence, test);
+  const failures = failureFindings(run, stall ? undefined : { code, description: reason }, tests, crashes);
+  // If a test ends its runner without a word, only its name tells it from another that does.
+  const isAnonymous = ({ checker, kind }: SeedFinding): boolean =>
+    checker === 'exit' &&
+    unfinished !== undefined &&
+    crashes.length === 0 &&
+    (tests.isDirect || kind === kindWithoutFunction(kind));
+  const named = failures.map((finding) => (isAnonymous(finding) ? withTest(finding, test) : finding));
+  return { status: 'failed', reason, findings: [...named, ...(stall ? [stall] : []), ...assertions] };
+}
+
+/** Replaces the function, which in an interpreter is not the test's own. */
+function withTest(finding: SeedFinding, test: string | undefined): SeedFinding {
+  if (test === undefined) return finding;
+  return { ...withFunction(finding, test), kind: kindWithFunction(kindWithoutFunction(finding.kind), test) };
+}
+
+function isTestMissing({ reports: [report] }: TestResults, code: number | undefined): boolean {
+  if (code === undefined || report?.runner.notFoundCodes?.includes(code) !== true) return false;
+  return report.ends.length > 0 && report.passed === 0 && report.failures.length === 0;
+}
+
+/** The name of the test stands in for functions that have no names. A rerun records no threads, and gets neither. */
+function stallFinding(
+  { run: { end, folder }, reason }: Evidence,
+  test: string | undefined,
+): SeedFinding | undefined {
+  if (end.kind !== 'timeout' && end.kind !== 'deadlock') return undefined;
+  const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${deadlockedCalls(end.reason)}`;
+  const threads = readWaitingThreads(folder);
+  return withFunction(
+    { checker: 'stall', kind, summary: reason },
+    threads && (waitingFunctions(threads) ?? test),
+  );
+}
+
+/** Judges a command that has exited with 0. */
+function judgeSuccess(evidence: Evidence, failOnCrash: boolean): CommandOutcome {
+  const { run, reason, crashes, tests, assertions, unreadable, unfinished } = evidence;
+  const { reports, hasRunner } = tests;
+  const isContradicted = hasHiddenFailure(tests);
+  const findings = [
+    ...(isContradicted ? failureFindings(run, undefined, tests, []) : []),
+    ...assertions,
+    ...(failOnCrash ? crashes.map(crashFinding) : []),
+  ];
+  if (findings.length > 0)
+    return { status: 'failed', reason: `${reason}, but ${findings[0]!.summary}`, findings };
+  const expected = new Set(reports.flatMap((report) => report.expectedCrashes).map(templateOfCrash));
+  const ignoredCrash = crashes.find(({ template }) => !expected.has(template))?.text;
+  const [printed] = reports.flatMap(({ failures }) => failures);
+  const outcome = (status: CommandOutcome['status'], objection?: string): CommandOutcome => ({
+    status,
+    reason: objection === undefined ? reason : `${reason}, but ${objection}`,
+    findings,
+    ...(ignoredCrash !== undefined && { ignoredCrash }),
+    ...(hasRunner && { skippedTests: reports.reduce((sum, { skipped }) => sum + skipped, 0) }),
+    ...(printed && {
+      testNotes: [`The command exited with 0, but its output reports that ${printed.test} failed.`],
+    }),
+  });
+  if (unreadable !== undefined) return outcome('unknown', unreadable);
+  if (isContradicted)
+    return outcome('unknown', 'the test runner counts a failure that its output does not show');
+  if (unfinished !== undefined)
+    return outcome('unknown', `${unfinished} stopped before its last test had ended`);
+  if (!hasRunner || reports.some(({ passed }) => passed > 0)) return outcome('passed');
+  return printed === undefined
+    ? outcome('skipped', 'no test ran')
+    : outcome('unknown', `${printed.test} failed, and no test passed`);
 }
 
 /** Returns what the user should know about the tests that the seeds of `argv` ran. */
@@ -103,9 +177,11 @@ export function testNotes(argv: readonly string[], outcomes: readonly CommandOut
     : [...[...new Set(lists.flat())].slice(0, MAX_NOTES).map(formatLogLine), ...removedVariableNotes(argv)];
 }
 
-/** Whether the outcome is `passed` or `skipped`. Reads the output only if it can decide that. */
-export function hasCommandPassed({ end, folder, outputFile }: EndedCommand, failOnCrash: boolean): boolean {
-  if (end.kind !== 'exited' || end.code !== 0 || readAssertionFindings(folder).length > 0) return false;
+/** Whether nothing has failed. Reads the output only if it can decide that. */
+export function hasCommandPassed(run: EndedCommand, failOnCrash: boolean): boolean {
+  const { end, folder, outputFile } = run;
+  if (end.kind !== 'exited' || end.code !== 0 || readAssertions(folder).assertions.length > 0) return false;
+  if (hasHiddenFailure(readTestResults(run))) return false;
   return !failOnCrash || findCrashReports(readLogLines(folder, outputFile)).length === 0;
 }
 

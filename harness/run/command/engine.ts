@@ -38,6 +38,10 @@ export interface SeedRun extends Pick<TestCase, 'test' | 'seed' | 'selection'> {
   readonly findings: readonly SeedFinding[];
   /** Why the run is unknown. */
   readonly reason?: string;
+  /** Why a failed run may have had further failures. Known findings then do not pass it. */
+  readonly missing?: string | undefined;
+  /** How often each `sometimes` and `reachable` assertion was met. */
+  readonly marks?: { readonly [message: string]: number } | undefined;
   readonly virtualMs: number;
 }
 

@@ -2,7 +2,7 @@
 import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { outputLines, readRunFile } from '../runners/read-reports.ts';
-import { listTests, type Suite } from '../runners/suite/suite.ts';
+import { listTests, type Selection, type Suite } from '../runners/suite/suite.ts';
 import {
   membersOf,
   testsNamed,
@@ -24,18 +24,7 @@ export async function listSuite(
   runs: TracedRuns,
   signal: AbortSignal,
 ): Promise<ListedSuite | undefined> {
-  const cpuLimit = LISTING_CPU_MS + (suite.selector.startMs ?? 0);
-  let listingMs = cpuLimit;
-  const read = (run: TracedRun): Listing => {
-    const hasExited = run.end.kind === 'exited';
-    listingMs = Math.min(listingMs, run.cpuMs);
-    const lines = Array.from(outputLines(run), ({ text }) => text);
-    const report = readRunFile(run.folder, TEST_REPORT_FILE) ?? '';
-    return { hasPassed: run.hasPassed, hasExited, lines, report, activity: run.activity! };
-  };
-  const all = await listTests(suite, (argv) =>
-    runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, { cpuLimit, measuresActivity: true }),
-  );
+  const { all, listingMs } = await runListing(suite, runs, signal);
   const unknown = skip.find((name) => testsNamed(name, all).length === 0);
   if (unknown !== undefined && all.length > 0)
     throw new SetupError(`--skip: there is no test ${unknown}; the first test is named ${all[0]!.name}`);
@@ -52,4 +41,37 @@ function without(skipped: ReadonlySet<ListedTest>, tests: readonly ListedTest[])
     .flatMap((test) =>
       withMembers(test).some((one) => skipped.has(one)) ? without(skipped, membersOf(test)) : test,
     );
+}
+
+export async function listSelectedTests(
+  suite: Suite | undefined,
+  { only, skip = [] }: Selection,
+  runs: TracedRuns,
+  signal: AbortSignal,
+): Promise<readonly ListedTest[]> {
+  const all = suite === undefined ? [] : (await runListing(suite, runs, signal)).all;
+  if (only === undefined) return without(new Set(skip.flatMap((name) => testsNamed(name, all))), all);
+  const named = testsNamed(only, all);
+  // Subtests are not listed.
+  return named.length > 0 || all.length === 0 ? named : [{ name: only, isQuiet: () => false }];
+}
+
+async function runListing(
+  suite: Suite,
+  runs: TracedRuns,
+  signal: AbortSignal,
+): Promise<{ all: readonly ListedTest[]; listingMs: number }> {
+  const cpuLimit = LISTING_CPU_MS + (suite.selector.startMs ?? 0);
+  let listingMs = cpuLimit;
+  const read = (run: TracedRun): Listing => {
+    const hasExited = run.end.kind === 'exited';
+    listingMs = Math.min(listingMs, run.cpuMs);
+    const lines = Array.from(outputLines(run), ({ text }) => text);
+    const report = readRunFile(run.folder, TEST_REPORT_FILE) ?? '';
+    return { hasPassed: run.hasPassed, hasExited, lines, report, activity: run.activity! };
+  };
+  const all = await listTests(suite, (argv) =>
+    runs.runWithHolds(argv, LISTING_SEED, undefined, signal, read, { cpuLimit, measuresActivity: true }),
+  );
+  return { all, listingMs };
 }

@@ -8,12 +8,12 @@ import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
-import { listSuite } from './list-suite.ts';
+import { listSelectedTests, listSuite } from './list-suite.ts';
 import type { SeedFiles } from './seed-files.ts';
 import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
 import type { TracedRunOptions } from './traced-runs.ts';
 
-export type CommandDetails = Omit<CommandRun, 'inputs' | 'effort'>;
+export type CommandDetails = Omit<CommandRun, 'inputs' | 'effort' | 'account'>;
 
 export type CommandSubject = TestSubject<CommandDetails> & { readonly files: SeedFiles };
 
@@ -58,13 +58,15 @@ export async function openCommand(
     host: 'lockstep',
     tests: engine.tests,
     suite,
+    listTests: async () => suite?.tests ?? listSelectedTests(command.suite(), settings, engine.runs, signal),
     folder: parent,
     holdNotes: notes,
     files: engine.runs.files,
     run: (testCase, runSignal) =>
-      outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, effort, ...run }) => ({
+      outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, effort, account, ...run }) => ({
         details: run,
         effort,
+        account,
         inputs: newInputs(inputs),
         holdNotes: notes.drain(),
         ...(run.output !== undefined && { output: run.output, folder: dirname(run.output) }),

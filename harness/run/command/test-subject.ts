@@ -5,6 +5,7 @@ import type { ListedTest } from '../runners/suite/test-selector.ts';
 import type { RunEffort, RunSettings, SeedRun, TestCase } from './engine.ts';
 import type { HoldNote, HoldNotes } from './hold-notes.ts';
 import type { SeedSettings } from './traced-runs.ts';
+import type { RunAccount } from '../runners/account.ts';
 
 /** What to test. It is plain JSON, from which a worker opens the same subject. */
 export type TestSpec =
@@ -34,6 +35,8 @@ export interface JudgedTest<Details = unknown> extends Judged {
   readonly output?: string;
   readonly holdNotes?: readonly HoldNote[];
   readonly effort?: RunEffort;
+  readonly account?: RunAccount | undefined;
+  readonly marks?: SeedRun['marks'];
   readonly details: Details;
 }
 
@@ -54,6 +57,8 @@ export interface TestSubject<Details = unknown> extends Subject<TestCase, Judged
   readonly tests: readonly string[];
   /** Set if the only test is a command that is searched test by test. */
   readonly suite?: ListedSuite | undefined;
+  /** Lists the tests that the options select, also without `suite`. Resolves with none if that is not possible. */
+  listTests?(): Promise<readonly ListedTest[]>;
   /** The folder below which runs and campaigns are stored. */
   readonly folder: string;
   /** A digest of the sources, if the subject has compiled them. */
@@ -69,7 +74,10 @@ export async function outcomeOfTest<Run extends SeedRun, Details>(
   signal: AbortSignal,
   describe: (
     run: Run,
-  ) => Pick<JudgedTest<Details>, 'details' | 'output' | 'folder' | 'holdNotes' | 'inputs' | 'effort'>,
+  ) => Pick<
+    JudgedTest<Details>,
+    'details' | 'output' | 'folder' | 'holdNotes' | 'inputs' | 'effort' | 'account'
+  >,
 ): Promise<Outcome<JudgedTest<Details>>> {
   let run: Run;
   try {
@@ -78,7 +86,8 @@ export async function outcomeOfTest<Run extends SeedRun, Details>(
     if (signal.aborted) return { kind: 'aborted' };
     throw error;
   }
-  const { status, findings, reason = status, virtualMs } = run;
+  const { status, findings, reason = status, virtualMs, marks } = run;
+  const doubt = status === 'unknown' ? reason : run.missing;
   const hasFailed = status === 'failed' || status === 'hung';
   if (hasFailed && findings.length === 0) throw new Error('a failed run has no finding');
   return {
@@ -86,7 +95,8 @@ export async function outcomeOfTest<Run extends SeedRun, Details>(
     verdict: hasFailed ? 'invalid' : status === 'passed' ? 'valid' : 'unknown',
     findings,
     undecided:
-      status === 'unknown' ? [{ checker: 'run', kind: deriveFindingKind(reason), summary: reason }] : [],
+      doubt === undefined ? [] : [{ checker: 'run', kind: deriveFindingKind(doubt), summary: doubt }],
+    ...(marks && { marks }),
     virtual: virtualMs,
     ...(status === 'skipped' && { isSkipped: true }),
     ...(status === 'hung' && { isHung: true }),

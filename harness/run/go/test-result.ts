@@ -2,17 +2,16 @@
  * Decides the result of one Go test from its output. The exit code is not enough, because it is also 0 if the test was
  * skipped, if no subtest matched, or if the code under test ended the process.
  */
-import type { SeedFinding } from '../command/engine.ts';
+import type { SeedAssertions } from '../command/assertion-findings.ts';
 import { kindOfMessage } from '../command/message-pattern.ts';
 import type { GoFinding, TestRun } from './engine.ts';
 import { extractTestFailure, hasCrashed, type Failure } from './failure.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { isLogMessage, reportedFailures } from './reported-failures.ts';
 
-export interface ProcessOutcome {
+export interface ProcessOutcome extends SeedAssertions {
   readonly status: 'exited' | 'failed' | 'hung';
   readonly output: string;
-  readonly assertions: readonly SeedFinding[];
 }
 
 /** A test that prints without a final newline leaves its text before the result. */
@@ -22,6 +21,19 @@ const NO_TESTS_PATTERN = /^testing: warning: no tests to run$/m;
 
 /** `status` is `exited` for exit code 0. `folder` is that of the package. */
 export function testResult(
+  test: string,
+  outcome: ProcessOutcome,
+  folder: string,
+): Pick<TestRun, 'status' | 'reason' | 'findings' | 'skips' | 'missing' | 'marks'> {
+  const { unreadable, marks } = outcome;
+  const result = { ...printedResult(test, outcome, folder), ...(marks && { marks }) };
+  if (unreadable === undefined) return result;
+  return result.findings.length > 0
+    ? { ...result, missing: unreadable }
+    : { ...result, status: 'unknown', reason: unreadable };
+}
+
+function printedResult(
   test: string,
   { status, output, assertions }: ProcessOutcome,
   folder: string,

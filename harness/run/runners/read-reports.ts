@@ -20,6 +20,12 @@ const MAX_FILE_BYTES = 256 << 20;
 /** The sources say little about a run that passed, so a long output is not read twice for it. */
 const MAX_PASSED_OUTPUT_BYTES = 1 << 20;
 export const ANY_SIGN = new RegExp(RUNNERS.map(({ sign }) => sign.source).join('|'));
+const ANY_REMARK = new RegExp(
+  RUNNERS.flatMap(({ closingError, earlyEnd }) =>
+    [closingError?.source ?? [], earlyEnd?.source ?? []].flat(),
+  ).join('|'),
+);
+const MAX_REMARKS = 100;
 
 const contextSchema = z.object({ runner: z.string().optional(), sources: z.record(z.string(), z.string()) });
 
@@ -33,7 +39,7 @@ export interface TestResults {
   readonly reports: readonly TestReport[];
   /** Whether one of them runs tests, which `make` need not. */
   readonly hasRunner: boolean;
-  /** Whether the command is a runner, rather than a script. */
+  /** Whether the command is a runner, rather than a script. Its report is then the first. */
   readonly isDirect: boolean;
   readonly sources: Sources;
 }
@@ -69,23 +75,36 @@ export function testContextWriter(
   const project = new ProjectFiles(cwd);
   return (argv, run) => {
     if (recorded === undefined) return;
-    const runner = runnerOf(argv)?.name;
-    const sources = new Sources(recorded.sources, project);
+    const runner = startedRunner(argv, run);
+    const sources = new Sources(recorded.sources, project, argv);
     const hasPassed = run.end.kind === 'exited' && run.end.code === 0;
     if (!hasPassed || statSync(run.outputFile).size <= MAX_PASSED_OUTPUT_BYTES)
-      for (const { failures } of readReports(run, runner, sources).reports)
-        for (const failure of failures) sources.locate(failure);
+      for (const { failures, retries } of readReports(run, runner, sources).reports)
+        for (const failure of [...failures, ...retries]) sources.locate(failure);
     const context = { runner, sources: Object.fromEntries(sources.answers) };
     writeFileSync(join(run.folder, CONTEXT_FILE), `${JSON.stringify(context, null, 2)}\n`);
   };
 }
 
+function startedRunner(argv: readonly string[], run: RunOutput): string | undefined {
+  const runner = runnerOf(argv);
+  if (runner?.mayPrintNoTotals?.(argv) !== true) return runner?.name;
+  for (const { text } of outputLines(run)) if (runner.sign.test(text)) return runner.name;
+  return undefined;
+}
+
 function readReports(run: RunOutput, started: string | undefined, sources: Sources): TestResults {
   const seen = new Set(RUNNERS.filter(({ name }) => name === started));
-  for (const { text } of outputLines(run))
+  const remarks: Line[] = [];
+  for (const line of outputLines(run)) {
+    const { text } = line;
     if (ANY_SIGN.test(text)) for (const runner of RUNNERS) if (runner.sign.test(text)) seen.add(runner);
+    if (remarks.length < MAX_REMARKS && ANY_REMARK.test(text)) remarks.push(line);
+  }
   const reports = [...seen].map((runner) => {
-    const report = new TestReport(runner.exitCodes);
+    const report = new TestReport(runner);
+    report.closingErrors.push(...remarks.filter(({ text }) => runner.closingError?.test(text)));
+    report.hasAnnouncedEnd = remarks.some(({ text }) => runner.earlyEnd?.test(text));
     const reportFile = runner.name === started ? readRunFile(run.folder, TEST_REPORT_FILE) : undefined;
     runner.read({ lines: outputLines(run), reportFile, sources }, report);
     return report;

@@ -1,6 +1,6 @@
 /** The interface of a test runner: how to recognize it, and how to read what it reports. */
 import type { Sources } from './sources.ts';
-import type { TestFailure } from './test-failure.ts';
+import type { Place, TestFailure } from './test-failure.ts';
 
 /** A line of output without colors. Numbers start at 1. */
 export interface Line {
@@ -23,14 +23,35 @@ export interface FailedProgram {
 
 /** Bounds the memory. The exit code counts as unexplained if a report has more. */
 export const MAX_FAILURES = 5000;
+const MAX_NAMES = 200_000;
 
 /** What one runner has reported in the output of a command, which may have started it several times. */
 export class TestReport {
+  readonly runner: TestRunner;
   passed = 0;
   skipped = 0;
   /** The names of passed tests that the search cannot run alone, because they are parts of another. */
   readonly passedSubtests = new Set<string>();
+  /** The tests that were seen to pass, if the runner names them. */
+  readonly passedTests: { readonly name: string; readonly line: number }[] = [];
   readonly failures: TestFailure[] = [];
+  /** Failures of tests that passed when the runner tried them again. They explain no exit code. */
+  readonly retries: TestFailure[] = [];
+  /** The number of failures that the runner itself has counted, for each of its summaries. */
+  readonly failureTotals: number[] = [];
+  /** The lines that match the runner's `closingError`. */
+  readonly closingErrors: Line[] = [];
+  /** Whether the output shows that the runner stopped before its last test had ended. */
+  hasEndedEarly = false;
+  /** Whether a line matches the runner's `earlyEnd`. If the command has passed, a test has printed that line. */
+  hasAnnouncedEnd = false;
+  /** The programs of a build, with the lines at which their output starts. */
+  readonly sections: {
+    readonly kind: string;
+    readonly label: string;
+    readonly folder: string;
+    readonly line: number;
+  }[] = [];
   readonly programs: FailedProgram[] = [];
   /** The codes with which the runner exits because of these failures. */
   readonly exitCodes: Set<number>;
@@ -41,8 +62,20 @@ export class TestReport {
   /** Sentences about tests that did not run. */
   readonly notes = new Set<string>();
 
-  constructor(exitCodes: readonly number[]) {
-    this.exitCodes = new Set(exitCodes);
+  constructor(runner: TestRunner) {
+    this.runner = runner;
+    this.exitCodes = new Set(runner.exitCodes);
+  }
+
+  /** Only records the name. The counts come from the runner's summary. */
+  pass(name: string, line = 1): void {
+    if (this.passedTests.length < MAX_NAMES) this.passedTests.push({ name, line });
+  }
+
+  /** `cause` is the message of the attempt that failed, if the runner keeps it. */
+  retry(test: string, cause = '', places: readonly Place[] = []): void {
+    const message = `passed only when it was retried${cause && `, after ${cause}`}`;
+    if (this.retries.length < MAX_FAILURES) this.retries.push({ test, message, places, line: 1 });
   }
 
   fail(failure: TestFailure): void {
@@ -66,8 +99,13 @@ export class TestReport {
     ))
       if (/^(?:skipped|ignored|todo)$/.test(word!)) this.skipped += Number(count);
       else this.passed += Number(count);
+    this.failureTotals.push(sumOf(/(\d+) (?:failed|errors?|timed out)\b/g, summary));
   }
 }
+
+/** Adds up the numbers that the first group of `pattern` captures. */
+export const sumOf = (pattern: RegExp, text: string): number =>
+  [...text.matchAll(pattern)].reduce((sum, [, count]) => sum + Number(count), 0);
 
 export interface RunnerOutput {
   /** Can be read once. */
@@ -83,10 +121,22 @@ export interface TestRunner {
   readonly sign: RegExp;
   /** The exit codes that mean that a test has failed. */
   readonly exitCodes: readonly number[];
+  /** The exit codes that mean that the selected test does not exist. */
+  readonly notFoundCodes?: readonly number[];
   /** Set for a tool such as `make`, which need not run any test. */
   readonly isWrapper?: true;
+  /** Set if one start prints a summary for each module. Otherwise, a test has printed all summaries but the last. */
+  readonly hasModules?: true;
+  /** Set if release 0.2 did not read it, so that known findings may list only how it exited. */
+  readonly wasUnread?: true;
+  /** Matches a line that gives another reason for the exit code than a failed test. The rules of `sign` apply. */
+  readonly closingError?: RegExp;
+  /** Matches a line that says that the remaining tests will not run. */
+  readonly earlyEnd?: RegExp;
   /** Whether a command starts this runner directly. Such a command must report a test, whatever it prints. */
   matches?(argv: readonly string[]): boolean;
+  /** Whether such a command chooses a format that may not be read. Without a `sign`, it is then judged like a script. */
+  mayPrintNoTotals?(argv: readonly string[]): boolean;
   /** Returns such a command with arguments that make it write a structured report, unless that would disturb it. */
   withReportFile?(argv: readonly string[], file: string): readonly string[];
   read(output: RunnerOutput, report: TestReport): void;

@@ -290,7 +290,8 @@ test.each([
   ['python3 -m pytest --tb=no a.py', 'python3 -m pytest --junitxml=FILE --tb=short a.py'],
   ['pytest --junitxml=own.xml', 'pytest --junitxml=own.xml'],
   ['npx jest a', 'npx jest --json --outputFile=FILE a'],
-  ['vitest run', 'vitest run'],
+  ['vitest run --config own.js', 'vitest run --config own.js'],
+  ['mvn -q test', 'mvn test'],
   ['vitest run --reporter=junit', 'vitest run --reporter=junit --reporter=json --outputFile.json=FILE'],
   ['node --test a.js', 'node --test a.js'],
   [

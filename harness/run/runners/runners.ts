@@ -17,6 +17,10 @@ import { PYTEST } from './formats/pytest.ts';
 import { UNITTEST } from './formats/unittest.ts';
 import { VITEST } from './formats/vitest.ts';
 import type { TestRunner } from './runner.ts';
+import { EXUNIT } from './formats/exunit.ts';
+import { PHPUNIT } from './formats/phpunit.ts';
+import { PROVE } from './formats/prove.ts';
+import { MINITEST, RSPEC } from './formats/ruby.ts';
 
 export const RUNNERS: readonly TestRunner[] = [
   GO,
@@ -34,6 +38,11 @@ export const RUNNERS: readonly TestRunner[] = [
   GRADLE,
   JUNIT,
   JUNIT_CONSOLE,
+  PROVE,
+  MINITEST,
+  RSPEC,
+  EXUNIT,
+  PHPUNIT,
   BUILT_PROGRAMS,
   MAKE,
 ];

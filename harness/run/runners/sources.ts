@@ -16,14 +16,21 @@ export interface SourceLocation {
 
 /** The files of runtimes and dependencies, whose lines differ between machines. */
 const LIBRARY_FILE =
-  /^(?:node:|internal\/|<|\/rustc\/|\/usr\/(?:local\/)?(?:lib|include|share)\/)|(?:^|\/)(?:node_modules|(?:site|dist)-packages|lib\/python[\d.]+t?|rustlib|\.cargo|pkg\/mod|rustdoctest\w+)\//;
+  /^(?:node:|internal\/|<|\/rustc\/|\/usr\/(?:local\/)?(?:lib|include|share)\/)|(?:^|\/)(?:node_modules|gems|vendor\/phpunit|(?:site|dist)-packages|lib\/python[\d.]+t?|rustlib|\.cargo|pkg\/mod|rustdoctest\w+)\//;
 
 export class Sources {
   readonly answers: Map<string, string>;
+  /** The command, which is known only together with the project. */
+  readonly argv: readonly string[];
   readonly #project: ProjectFiles | undefined;
 
   /** Without `project`, only the saved answers are known. */
-  constructor(answers: Readonly<Record<string, string>>, project?: ProjectFiles) {
+  constructor(
+    answers: Readonly<Record<string, string>>,
+    project?: ProjectFiles,
+    argv: readonly string[] = [],
+  ) {
+    this.argv = argv;
     this.answers = new Map(Object.entries(answers));
     this.#project = project;
   }

@@ -29,6 +29,8 @@ import {
   uniqueBySignature,
 } from '../../campaign/tests/test-findings.ts';
 import { seedList } from '../terminal/campaign/test-lines.ts';
+import { ProjectFiles } from '../../run/runners/project-files.ts';
+import { sourceOfFinding } from './finding-source.ts';
 
 /** `folder` contains the campaign's report. */
 export function campaignCases(report: CampaignReport, folder: string | undefined): readonly TestCase[] {
@@ -46,11 +48,13 @@ export function campaignCases(report: CampaignReport, folder: string | undefined
           ? summarizeTestFinding(group, others)
           : summarizeFailureGroup(group, report),
     });
+  const project = new ProjectFiles(process.cwd());
   if (tests !== undefined)
     return [
-      ...byCause(uniqueBySignature(testFindings(report)), (group) => group).map(([first, ...others]) =>
-        caseOf(first!, first!.isKnown, others),
-      ),
+      ...byCause(uniqueBySignature(testFindings(report)), (group) => group).map(([first, ...others]) => ({
+        ...caseOf(first!, first!.isKnown, others),
+        source: sourceOfFinding(first!, project),
+      })),
       conclusivenessCase(report, tests),
     ];
   const fresh = failures.filter(({ checker }) => hasVerdict(checker));
@@ -100,14 +104,18 @@ function campaignStatusTestCase(report: CampaignReport, folder: string | undefin
 }
 
 /** The case that says whether the runs of tests have tested enough. */
-function conclusivenessCase(report: CampaignReport, { command, notes, holdNotes }: TestsReport): TestCase {
+function conclusivenessCase(
+  report: CampaignReport,
+  { command, notes, holdNotes, optionError }: TestsReport,
+): TestCase {
   const { file, tally, interrupted, elapsed } = report;
-  const problem = interrupted ? 'interrupted' : inconclusiveReason(report);
+  const problem = interrupted ? 'interrupted' : (inconclusiveReason(report) ?? optionError);
   const caveats = [...notes, ...(command === 'go-test' ? holdNotes : [])];
   const passed = `${formatWithCommas(tally.valid)} of ${plural(tally.seeds, unitOf(report))} passed`;
   const reasons = [problem, ...caveats, firstUnknownText(report)].filter((line) => line !== undefined);
   return {
     file,
+    source: null,
     suite: file,
     name: `enough ${unitOf(report)}s are conclusive`,
     status: problem === undefined ? 'met' : 'unknown',

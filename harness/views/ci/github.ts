@@ -4,6 +4,7 @@
  */
 import { printable, printableLine } from '../../../platform/text/printable.ts';
 import { failureLines, isFailingStatus, type RunStatus, type TestCase } from './test-case.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: '✅',
@@ -19,6 +20,9 @@ const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
 const MAX_ANNOTATIONS = 10;
 /** GitHub rejects a summary larger than 1 MiB. */
 const MAX_SUMMARY_BYTES = 1_000_000;
+/** With these limits, the table fits even if every character is escaped. */
+const MAX_ROWS = 200;
+const MAX_CELL_LENGTH = 400;
 
 /** Returns the workflow commands, one per line. */
 export function annotationCommands(cases: readonly TestCase[]): readonly string[] {
@@ -26,9 +30,13 @@ export function annotationCommands(cases: readonly TestCase[]): readonly string[
   const shownFailures = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
   const omittedCount = red.length - shownFailures.length;
   return [
-    ...shownFailures.map(({ file, suite, headline, failure }) => {
+    ...shownFailures.map(({ file, source, suite, headline, failure }) => {
       const title = `${suite}: ${headline}`;
-      return `::error file=${escapeProperty(printableLine(file))},title=${escapeProperty(printableLine(title))}::${escapeData(printable(failureLines(failure).join('\n')))}`;
+      const place =
+        source === null
+          ? ''
+          : `file=${escapeProperty(printableLine(source?.file ?? file))},${source ? `line=${source.line},` : ''}`;
+      return `::error ${place}title=${escapeProperty(printableLine(title))}::${escapeData(printable(failureLines(failure).join('\n')))}`;
     }),
     ...(omittedCount > 0
       ? [`::error::${omittedCount} more test cases failed; see the log and the summary`]
@@ -39,9 +47,12 @@ export function annotationCommands(cases: readonly TestCase[]): readonly string[
 export function stepSummary(cases: readonly TestCase[]): string {
   const done = cases.filter(({ status }) => status !== 'left out');
   const metCount = done.filter(({ status }) => status === 'met').length;
-  const rows = cases.map(
+  const failingFirst = cases.toSorted(
+    (a, b) => Number(isFailingStatus(b.status)) - Number(isFailingStatus(a.status)),
+  );
+  const rows = (cases.length > MAX_ROWS ? failingFirst.slice(0, MAX_ROWS) : cases).map(
     ({ status, suite, seed = '', headline, ops = '', seconds }) =>
-      `| ${OUTCOME_SYMBOLS[status]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+      `| ${OUTCOME_SYMBOLS[status]} | ${escapeCell(elideMiddle(suite, MAX_CELL_LENGTH))} | ${seed} | ${escapeCell(elideMiddle(headline, MAX_CELL_LENGTH))} | ${ops} | ${seconds.toFixed(1)} s |`,
   );
   const head = [
     `### Faultline: ${metCount} of ${done.length} as expected`,
@@ -49,6 +60,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
     '| | plan | seed | verdict | operations | time |',
     '|---|---|---|---|---|---|',
     ...rows,
+    ...(cases.length > MAX_ROWS ? ['', `${cases.length - MAX_ROWS} more rows are not shown.`] : []),
   ].join('\n');
   return joinFailuresWithinLimit(
     MAX_SUMMARY_BYTES,

@@ -43,9 +43,9 @@ function testcaseLines({ file, name, status, headline, failure, seconds }: TestC
   ];
 }
 
-/** Removes the extension, since CI servers treat a dot as the separator between package and class. */
+/** Removes a plan's extension and replaces other dots, since CI servers treat a dot as the separator between package and class. */
 function className(file: string): string {
-  return file.replace(/\.ya?ml$/i, '');
+  return file.replace(/\.ya?ml$/i, '').replaceAll('.', '_');
 }
 
 function countAttributes(cases: readonly TestCase[]): string {

@@ -13,6 +13,7 @@ import {
   type TestCase,
 } from './test-case.ts';
 import { proofLines } from '../terminal/verdict.ts';
+import { unpassedChecks } from '../../judge/findings/undecided.ts';
 
 export interface ReportedRun {
   /** Path of the plan file, as the user gave it. */
@@ -56,9 +57,7 @@ export function failureSummaryOf({
   folder,
 }: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
-  const failedChecks = (verdict.checks as readonly CheckResult[]).filter(
-    (check) => check.verdict !== 'valid',
-  );
+  const failedChecks = unpassedChecks(verdict.checks as readonly CheckResult[]);
   const { explanation } = verdict;
   return {
     reasons: [

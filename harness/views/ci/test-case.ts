@@ -21,6 +21,8 @@ export interface FailureSummary {
 export interface TestCase {
   /** The plan file, package or command that was tested, as the user gave it. Cases with one `file` form a suite. */
   readonly file: string;
+  /** Where an annotation belongs, if not at `file`. Null if there is no such file, as for a command. */
+  readonly source?: { readonly file: string; readonly line: number } | null;
   readonly suite: string;
   readonly name: string;
   readonly status: RunStatus;
@@ -57,6 +59,21 @@ export function testCaseForFinding(
     status: isKnown ? 'allowed' : 'violated',
     headline: `${isKnown ? 'known: ' : ''}${finding.checker}: ${finding.summary}`,
     failure,
+    seconds: 0,
+  };
+}
+
+/** Returns the test case of a command that has no result. */
+export function testCaseForError(command: string, headline: string): TestCase {
+  const name = `faultline ${command}`;
+  return {
+    file: name,
+    source: null,
+    suite: name,
+    name,
+    status: 'failed',
+    headline,
+    failure: { ...NO_FAILURE, reasons: [headline] },
     seconds: 0,
   };
 }

@@ -24,6 +24,8 @@ import { unreproducedLines } from './run/unreproduced.ts';
 import { stuckSystemLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
 import { formatWithCommas, elidedSummary, plural } from '../../../platform/text/text.ts';
+import { knownWarnings } from './known-lines.ts';
+import { unpassedChecks } from '../../judge/findings/undecided.ts';
 
 const VERDICT_SYMBOLS: Record<Verdict, string> = {
   valid: chalk.green('✓'),
@@ -124,10 +126,7 @@ function formatReproduceCommands(
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
 function findingLines(run: RunVerdict, folder: string, room: TerminalSize): readonly string[] {
   const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
-  // A node that died usually explains the other findings, so it comes first.
-  const failedChecks = (run.checks as readonly CheckResult[])
-    .filter(({ verdict }) => verdict !== 'valid')
-    .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
+  const failedChecks = unpassedChecks(run.checks as readonly CheckResult[]);
   return [
     `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
@@ -135,6 +134,7 @@ function findingLines(run: RunVerdict, folder: string, room: TerminalSize): read
     ...nodeLogLines(run, folder),
     ...stackDumpLines(folder),
     ...signatureLines(run, room),
+    ...knownWarnings(run.findings ?? []),
   ];
 }
 

@@ -8,3 +8,12 @@ export interface TracedCrash {
   /** The program's own functions, innermost first, up to the first that has no symbol. */
   readonly functions: readonly string[];
 }
+
+/** Lists the threads and goroutines of a run that has stalled, without repetitions. */
+export const WAITING_FILE = 'waiting.json';
+
+export interface WaitingThread {
+  /** The program's own functions on its stack, innermost first. */
+  readonly functions: readonly string[];
+  readonly awaitsLock: boolean;
+}

@@ -16,6 +16,7 @@ import { withJavaStacks } from '../../java/stacks.ts';
 import { copyIfTransient } from './copies.ts';
 import { TracedCrashes } from './traced-crashes.ts';
 import { writeCore, type CoreCause } from './core-file.ts';
+import { writeWaitingThreads } from './waiting-threads.ts';
 
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
 const STDERR = 2;
@@ -121,6 +122,7 @@ export class Dumps implements Observer {
       (process) => !isLauncher(executableOf(process.memory.tid)) && !this.#world.jvms.runsOnlyTools(process),
     );
     const processes = programProcesses.length > 0 ? programProcesses : all;
+    writeWaitingThreads(this.#folder, processes, this.#world);
     const rank = (process: Process): number =>
       processes.filter(({ group }) => group === process.group).indexOf(process);
     for (const process of processes

@@ -57,7 +57,7 @@ function isOverflow(frames: readonly StackFrame[]): boolean {
   return frames.length === MAX_FRAMES && new Set(frames.map(({ address }) => address)).size < MAX_FRAMES / 2;
 }
 
-function ownFunctions(frames: readonly StackFrame[]): readonly string[] {
+export function ownFunctions(frames: readonly StackFrame[]): readonly string[] {
   const names = frames
     .map(({ file, address }) => file.symbolAt(address, isRuntimeLibrary(file.path)))
     .filter(({ isOwn }) => isOwn)

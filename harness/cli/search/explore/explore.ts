@@ -12,7 +12,7 @@ import { shardPlanOf } from '../../../campaign/shards/plan-identity.ts';
 import { shardName } from '../../../campaign/shards/shard.ts';
 import { UnexplorableError } from '../../../campaign/space/space.ts';
 import { hosts } from '../../../hosts/registry.ts';
-import { addKnownFindings } from '../../../judge/findings/known.ts';
+import { addKnownFindings, narrowKnownFindings } from '../../../judge/findings/known.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
 import { report as writeReports } from '../../../views/ci/reporters.ts';
 import { RESUME_LINE } from '../../../views/terminal/campaign/earlier-lines.ts';
@@ -28,6 +28,7 @@ import { campaignExitCode, campaignErrorExitCode } from '../campaign-exit.ts';
 import { loadCampaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { unreproducedLines } from '../../../views/terminal/run/unreproduced.ts';
+import { narrowedLine } from '../../../views/terminal/known-lines.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
 export type ShrinkRun = (
@@ -117,6 +118,8 @@ function printReport(
     for (const line of unreproducedLines(`seed ${seed}`)) write(line);
   for (const line of explorationLines(report, folder, options)) write(line);
   const findings = report.failures.filter(({ checker }) => hasVerdict(checker));
+  if (options.updateKnown && !report.interrupted)
+    for (const entry of narrowKnownFindings(options.known!, report.known ?? [])) write(narrowedLine(entry));
   if (options.updateKnown)
     write(`${options.known}: ${plural(addKnownFindings(options.known!, findings), 'finding')} added`);
   const cases = isEmptyShard(report, exploration, options) ? [] : campaignCases(report, folder);

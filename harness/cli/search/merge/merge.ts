@@ -9,10 +9,15 @@ import { findShards } from '../../../campaign/shards/shard-record.ts';
 import { campaignCases } from '../../../views/ci/campaign-cases.ts';
 import { runStatusOf, testCaseForRun, type ReportedRun } from '../../../views/ci/outcome.ts';
 import { report, whyUnwritable, type Reporter } from '../../../views/ci/reporters.ts';
-import type { RunStatus, TestCase } from '../../../views/ci/test-case.ts';
+import { testCaseForError, type RunStatus, type TestCase } from '../../../views/ci/test-case.ts';
 import { pageLine } from '../../../views/terminal/campaign/earlier-lines.ts';
 import { explorationLines } from '../../../views/terminal/campaign/explore-lines.ts';
-import { mergeHeadline, missingShardLines } from '../../../views/terminal/campaign/merge-lines.ts';
+import {
+  inputLines,
+  mergeHeadline,
+  missingShardLines,
+  NO_CORPUS_LINE,
+} from '../../../views/terminal/campaign/merge-lines.ts';
 import { mergedTestLines } from '../../../views/terminal/campaign/test-lines.ts';
 import { recordTrend, whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
 import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summary.ts';
@@ -20,6 +25,7 @@ import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stdout } from '../../output.ts';
 import { campaignExitCode } from '../campaign-exit.ts';
+import { whyMixed } from '../../../campaign/shards/shard-inputs.ts';
 
 export interface MergeCliOptions extends VerboseOptions {
   readonly out: string;
@@ -84,7 +90,13 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
       campaign.campaign.command === 'run'
         ? mergedRuns(campaign, options)
         : mergedExploration(campaign, options);
-    output.lines([mergeHeadline(campaign), ...campaignResult.lines, ...missingShardLines(campaign), '']);
+    output.lines([
+      mergeHeadline(campaign),
+      ...campaignResult.lines,
+      ...inputLines(campaign),
+      ...missingShardLines(campaign),
+      '',
+    ]);
     return { ...campaign, ...campaignResult };
   });
   if (options.json)
@@ -121,6 +133,7 @@ function mergedRuns(mergedCampaign: MergedCampaign, { out, verbose }: MergeCliOp
     verdict,
     failure,
   }));
+  const mixed = whyMixed(mergedCampaign.inputDifferences);
   const outcomes = runs.map((run) => ({ ...run, exit: EXIT_BY_STATUS[runStatusOf(run)] }));
   const lines = [
     ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
@@ -128,7 +141,7 @@ function mergedRuns(mergedCampaign: MergedCampaign, { out, verbose }: MergeCliOp
   ];
   return {
     runs,
-    cases: runs.map(testCaseForRun),
+    cases: [...runs.map(testCaseForRun), ...(mixed === undefined ? [] : [testCaseForError('merge', mixed)])],
     exploration: undefined,
     lines,
     exit: downgradeExitIfIncomplete(worstExit(outcomes.map(({ exit }) => exit)), mergedCampaign),
@@ -149,7 +162,7 @@ function mergedExploration(
   mergedCampaign: MergedCampaign,
   { out, trend, verbose }: MergeCliOptions,
 ): ResultWithLines {
-  const { report: exploration, folder, startedAt } = mergeReports(mergedCampaign, out);
+  const { report: exploration, folder, startedAt, hasCorpus } = mergeReports(mergedCampaign, out);
   const { tests } = exploration;
   const lines =
     tests === undefined
@@ -162,6 +175,7 @@ function mergedExploration(
           ...(tests.optionError === undefined ? [] : [tests.optionError]),
           pageLine(folder),
         ];
+  if (!hasCorpus && isComplete(mergedCampaign)) lines.push(chalk.yellow(NO_CORPUS_LINE));
   const exit = downgradeExitIfIncomplete(
     campaignExitCode({ ...exploration, interrupted: false }),
     mergedCampaign,

@@ -5,10 +5,11 @@ import { getOwnProperty } from '../../../../history/json.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { displayValue } from '../value.ts';
 import { outcomeSentence, type ViolationExplainer } from './topic.ts';
+import { kindWithoutFunction } from '../../../../checkers/run/crashes/crashing-function.ts';
 
 export function stallExplainer(check: CheckResult): ViolationExplainer {
   const { stuck, write, unanswered = [] } = detailsOf([check], 'recovery') ?? {};
-  const pattern = check.anomalies?.[0]?.kind ?? 'stuck';
+  const pattern = kindWithoutFunction(check.anomalies?.[0]?.kind ?? 'stuck');
   const stuckFunction = pattern === 'writes stuck' ? getOwnProperty(write, 'f') : undefined;
   const isAffected = ({ f, key }: ObservedOperation): boolean =>
     stuckFunction === undefined ? key === undefined || key === unanswered[0] : f === stuckFunction;

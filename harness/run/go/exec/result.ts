@@ -1,7 +1,7 @@
 /** Judges a test that ran natively under the tracer, from the folder of its run. */
 import { readChunksSync } from '../../../../history/chunks.ts';
 import type { TracerEnd } from '../../../../tracer/index.ts';
-import { readAssertionFindings } from '../../command/assertion-findings.ts';
+import { readAssertions } from '../../command/assertion-findings.ts';
 import { describeEnd } from '../../command/command-findings.ts';
 import type { TracedRun } from '../../command/traced-runs.ts';
 import type { TestRun } from '../engine.ts';
@@ -16,13 +16,14 @@ export function nativeTestResult(
   { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
   { timeout, cwd }: { readonly timeout: number; readonly cwd: string },
 ): Pick<TestRun, 'status' | 'reason' | 'findings' | 'skips' | 'output'> {
-  const [printed, assertions] = [readTestOutput(outputFile), readAssertionFindings(folder)];
+  const printed = readTestOutput(outputFile);
+  const asserted = readAssertions(folder);
   if (end.kind === 'unsupported' && !SPIN_MESSAGE.test(end.reason)) {
-    const findings = assertions.map((finding) => ({ ...finding, test }));
+    const findings = asserted.assertions.map((finding) => ({ ...finding, test }));
     return { status: 'unknown', reason: end.reason, output: printed, findings, skips: [] };
   }
   const output = printed + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
-  return { output, ...testResult(test, { status: tracerEndToStatus(end), output, assertions }, cwd) };
+  return { output, ...testResult(test, { status: tracerEndToStatus(end), output, ...asserted }, cwd) };
 }
 
 export function readTestOutput(file: string): string {

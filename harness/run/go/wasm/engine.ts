@@ -1,6 +1,6 @@
 /** Runs tests as WebAssembly in worker threads, in virtual time. Works on every operating system. */
 import { createHash } from 'node:crypto';
-import { assertionFindings } from '../../command/assertion-findings.ts';
+import { parseAssertions } from '../../command/assertion-findings.ts';
 import {
   describeTestCase,
   isKept,
@@ -26,8 +26,8 @@ export function instanceResult(
   outcome: InstanceOutcome,
   folder: string,
 ): Pick<TestRun, 'status' | 'findings' | 'skips'> {
-  const assertions = assertionFindings(outcome.assertions.split('\n'));
-  return testResult(test, { status: statusOf(outcome), output: outcome.output, assertions }, folder);
+  const asserted = parseAssertions(outcome.assertions.split('\n'));
+  return testResult(test, { status: statusOf(outcome), output: outcome.output, ...asserted }, folder);
 }
 
 export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): Promise<GoEngine> {

@@ -160,10 +160,30 @@ describe('comparing replicas', () => {
     expect((await judge((node) => (node === 'n3' ? [2, 1] : [1, 2]), true)).verdict).toBe('valid');
   });
 
-  test('a node that refuses the read is named in a warning', async () => {
+  test('a node that always refuses the read makes the run unknown, and is not said to agree', async () => {
     expect(await judge((node) => (node === 'n3' ? undefined : 1))).toMatchObject({
-      verdict: 'valid',
-      warnings: ['the copy of n3 could not be read: status 503'],
+      verdict: 'unknown',
+      summary: 'the copy of n3 could not be read: status 503; n1, n2 agree on 1 key',
     });
+  });
+
+  test('any one refused read leaves the verdict as it is', async () => {
+    for (let refused = 0; refused < 60; refused++)
+      for (const [third, expected] of [
+        [1, 'valid'],
+        [2, 'invalid'],
+      ] as const) {
+        let reads = 0;
+        const { verdict } = await judge((node) =>
+          reads++ === refused ? undefined : node === 'n3' ? third : 1,
+        );
+        expect(verdict, `read ${refused}`).toBe(expected);
+      }
+  });
+
+  test('a node that lagged and then stops answering is unknown, not a finding', async () => {
+    expect((await judge((node, seconds) => (node !== 'n3' ? 1 : seconds < 1 ? 0 : undefined))).verdict).toBe(
+      'unknown',
+    );
   });
 });

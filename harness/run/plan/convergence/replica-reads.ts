@@ -1,4 +1,7 @@
-/** Reads each node's own copy of the final state, until the copies agree or have stopped changing. */
+/**
+ * Reads each node's own copy of the final state, until the copies agree or have stopped changing. A failed read is no
+ * evidence: it neither ends the wait nor interrupts a difference, and is repeated until the node has failed for the whole limit.
+ */
 import { identityKey } from '../../../../checkers/identity.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
 import { isList, isObject } from '../../../../history/json.ts';
@@ -50,7 +53,7 @@ export class ReplicaReads {
         failures.set(node, copy === undefined ? (failures.get(node) ?? 0) + 1 : 0);
         if (copy !== undefined) copies.set(node, copy);
       }
-      if (copies.size === this.#members.length && this.#differingNodes(copies) === undefined)
+      if (this.#unreadNodes(copies).length === 0 && this.#differingNodes(copies) === undefined)
         this.#unsettled.delete(read);
       else this.#unsettled.set(read, copies);
     }
@@ -61,30 +64,57 @@ export class ReplicaReads {
     const { timeline, signal, reads } = this.#options;
     this.#members = this.#members.filter(({ node }) => !excluded.includes(node));
     const patience = new Patience(timeline, limit);
+    const lastCopies = new Map<Invocation, ReadonlyMap<NodeId, Json>>();
+    const lasting = new Map<Invocation, ReplicaDifference>();
     for (;;) {
       await this.readRound();
-      const differences = this.#differences().map(([read, copies]): ReplicaDifference => {
-        const isLasting = patience.isStalled(String(reads.indexOf(read)), copies);
-        return { key: read.key ?? '', copies, isLasting };
-      });
-      if (signal.aborted || patience.isExhausted || differences.every(({ isLasting }) => isLasting))
-        return { ...this.#report(differences), within: limit };
+      const differences = new Map(this.#differences());
+      let isWaiting = false;
+      for (const [read, copies] of this.#unsettled) {
+        const last = new Map([...(lastCopies.get(read) ?? []), ...copies]);
+        lastCopies.set(read, last);
+        const isStalled = patience.isStalled(String(reads.indexOf(read)), [...last]);
+        const differing = differences.get(read);
+        if (!isStalled) lasting.delete(read);
+        else if (differing !== undefined)
+          lasting.set(read, { key: read.key ?? '', copies: differing, isLasting: true });
+        // A node whose last copy differed may have caught up since, so it must answer once more.
+        isWaiting ||= !isStalled || (!lasting.has(read) && this.#differingNodes(last) !== undefined);
+      }
+      if (signal.aborted || patience.isExhausted || !isWaiting) {
+        const found = [...this.#unsettled.keys()].flatMap((read) => {
+          const copies = differences.get(read);
+          return (
+            lasting.get(read) ??
+            (copies === undefined ? [] : { key: read.key ?? '', copies, isLasting: false })
+          );
+        });
+        return { ...this.#report(found), within: limit };
+      }
       await patience.pause(signal);
     }
   }
 
+  /** A group in which no node has a key does not hold that key, if another group does. */
+  #unreadNodes(copies: ReadonlyMap<NodeId, Json>): readonly NodeId[] {
+    const holders = new Set(this.#members.filter(({ node }) => copies.has(node)).map(({ group }) => group));
+    return this.#members
+      .filter(({ node, group }) => !copies.has(node) && (holders.size === 0 || holders.has(group)))
+      .map(({ node }) => node);
+  }
+
   #report(differences: readonly ReplicaDifference[]): Omit<ReplicaReport, 'within'> {
-    const nodes = this.#members.map(({ node }) => node);
-    const isIncomplete = (node: NodeId): boolean =>
-      [...this.#unsettled.values()].some((copies) => !copies.has(node));
+    const unread = new Set([...this.#unsettled.values()].flatMap((copies) => this.#unreadNodes(copies)));
+    const read = this.#members.filter(({ node }) => this.#answered.has(node) && !unread.has(node));
+    const compared = read.filter((member) =>
+      read.some((other) => other !== member && other.group === member.group),
+    );
     const lasting = differences.filter(({ isLasting }) => isLasting);
     const shown = lasting.length > 0 ? lasting : differences;
     return {
       keys: this.#options.reads.length,
-      nodes: nodes.filter((node) => this.#answered.has(node)),
-      unread: Object.fromEntries(
-        nodes.filter(isIncomplete).map((node) => [node, this.#errors.get(node) ?? 'no answer']),
-      ),
+      nodes: compared.map(({ node }) => node),
+      unread: Object.fromEntries([...unread].map((node) => [node, this.#errors.get(node) ?? 'no answer'])),
       differing: shown.length,
       differences: shown.slice(0, MAX_REPORTED_KEYS),
     };

@@ -22,7 +22,8 @@ export async function readMarkCounts(
   const shows = isProgram(system) ? (system.program.shows ?? {}) : {};
   const patterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)] as const);
   const asserted = detailsOf(checks, 'assertions');
-  const marks: Record<string, number> = { ...asserted?.marks };
+  const unmet = Object.fromEntries((asserted?.unmet ?? []).map((mark) => [mark, 0]));
+  const marks: Record<string, number> = { ...unmet, ...asserted?.marks };
   if (patterns.length === 0) return marks;
   for (const line of readOutputLines(folder))
     for (const [mark, pattern] of patterns) if (pattern.test(line)) marks[mark] = (marks[mark] ?? 0) + 1;

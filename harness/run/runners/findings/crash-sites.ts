@@ -35,9 +35,12 @@ export function functionOfCrash(
   return names.length === 1 ? names[0] : undefined;
 }
 
-/** Whether a rerun's finding matches the original one. Reruns record no stacks, so their signatures may lack the crashing function. */
+/**
+ * Whether a rerun's finding matches the original one. Reruns record no stacks, so their signatures may lack the function, and
+ * a rerun of one test may add its name. With fewer holds, other threads may wait beside those that cause a stall.
+ */
 export function isSameFailure(found: Finding, wanted: Finding): boolean {
-  return (
-    found.checker === wanted.checker && [wanted.kind, kindWithoutFunction(wanted.kind)].includes(found.kind)
-  );
+  const bare = kindWithoutFunction(wanted.kind);
+  if (found.checker !== wanted.checker || kindWithoutFunction(found.kind) !== bare) return false;
+  return found.checker === 'stall' || wanted.kind === bare || [wanted.kind, bare].includes(found.kind);
 }

@@ -3,7 +3,7 @@ import { findCrashReports, type CrashReport } from '../../../../checkers/run/cra
 import type { TracedCrash } from '../../../../checkers/run/crashes/crashing-function.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
 import { anomalyKindFromOutput } from '../../../../checkers/run/crashes/log-template.ts';
-import { signatureOf } from '../../../judge/findings/finding.ts';
+import { allOf, signatureOf } from '../../../judge/findings/finding.ts';
 import { readTracedCrashes } from '../../../judge/logs.ts';
 import type { SeedFinding } from '../../command/engine.ts';
 import { kindOfMessage } from '../../command/message-pattern.ts';
@@ -16,6 +16,7 @@ import { findExitCause, withCause, type CommandExit, type ExitCause } from './ex
 import { findFailedSteps } from './failed-steps.ts';
 import { ReleasedSignatures } from './released-signatures.ts';
 import { findUnexplained, lastLinesOf, type Exit } from './unexplained-exits.ts';
+import { findingsOfExits, type UnexplainedExit } from './exit-findings.ts';
 
 const MAX_DETAIL_LENGTH = 120;
 
@@ -32,9 +33,33 @@ export const templateOfCrash = (text: string): string => anomalyKindFromOutput(f
 export function failureFindings(
   run: RunOutput,
   exit: CommandExit | undefined,
-  { reports, isDirect, sources }: TestResults,
+  results: TestResults,
   crashes: readonly CrashReport[],
 ): readonly SeedFinding[] {
+  const findings = findingsOfReports(run, exit, results, crashes);
+  const reports = results.reports.filter(({ runner }) => runner.wasUnread !== true);
+  if (reports.length === results.reports.length) return findings;
+  // Known findings may list what the run looked like before its runner was read.
+  const current = new Set(findings.map(signatureOf));
+  const former = findingsOfReports(run, exit, { ...results, reports, isDirect: false }, crashes)
+    .filter((finding) => !current.has(signatureOf(finding)) || finding.checker === 'test')
+    .map((finding) =>
+      finding.checker === 'exit' ? (finding.aliases?.[0] ?? signatureOf(finding)) : signatureOf(finding),
+    );
+  if (former.length === 0) return findings;
+  return findings.map((finding) => ({
+    ...finding,
+    aliases: [...(finding.aliases ?? []), allOf([...new Set(former)])],
+  }));
+}
+
+function findingsOfReports(
+  run: RunOutput,
+  exit: CommandExit | undefined,
+  results: TestResults,
+  crashes: readonly CrashReport[],
+): readonly SeedFinding[] {
+  const { reports, isDirect, sources } = results;
   const failures = reports.flatMap((report) => report.failures);
   const programs = reports.flatMap((report) => report.programs);
   const command: Exit = { ending: exit?.code ?? 'killed', from: 0, to: Infinity, isTest: isDirect };
@@ -54,62 +79,64 @@ export function failureFindings(
   const explained = new Set(ofTests.map(templateOfCrash));
   const lastCrash = (list: readonly CrashReport[]) =>
     list.findLast(({ template }) => !explained.has(template));
-
-  const testFindings = failures.map((failure) => {
-    const { finding, signatureWithoutPlace } = testFinding(failure, sources);
-    return {
-      ...finding,
-      aliases: [
-        signatureWithoutPlace,
-        ...released.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash)),
-      ],
-    };
-  });
   const traced = readTracedCrashes(run.folder);
-  const causes: (ExitCause | undefined)[] = [];
-  const programFindings = programs.flatMap((program) => {
+
+  const unexplained: UnexplainedExit[] = [];
+  for (const program of programs) {
     const tail = tails.get(program)!;
     const found = findUnexplained(program, tail, lastCrash(crashesIn(tail)), reports);
-    if (found === undefined) return [];
-    causes.push(found.cause);
-    return [programFinding(program, found.cause, traced, released.ofExit(program, found.cause))];
-  });
+    if (found === undefined) continue;
+    const aliases = released.ofExit(program, found.cause);
+    unexplained.push({
+      ...program,
+      ...found,
+      findingOf: (cause) => programFinding(program, cause, traced, aliases),
+    });
+  }
   const found = exit && findUnexplained(command, tails.get(command)!, lastCrash(crashes), reports);
-  const exitFindings =
-    exit === undefined || found === undefined
-      ? []
-      : [
-          withFunction(
-            {
-              checker: 'exit',
-              ...withCause(exit.description, found.cause),
-              aliases: released.ofExit(undefined, found.cause),
-            },
-            // If a signal has killed the command, that was the last crash.
-            functionOfCrash(
-              exit.description,
-              found.cause?.crash,
-              exit.code === undefined ? traced.slice(-1) : traced,
-            ),
-          ),
-        ];
-  const stepFindings = steps.flatMap((step) => {
+  if (exit !== undefined && found !== undefined) {
+    const aliases = released.ofExit(undefined, found.cause);
+    unexplained.push({
+      ...command,
+      ...found,
+      findingOf: (cause) => exitFinding(exit, cause, traced, aliases),
+    });
+  }
+  const causes = unexplained.flatMap(({ cause }) => cause ?? []);
+  for (const step of steps) {
     const tail = tails.get(step)!;
     const cause = findExitCause(tail, lastCrash(crashesIn(tail)), String(step.ending).startsWith('SIG'));
-    const isReported =
-      cause !== undefined && [...causes, found?.cause].some((one) => one?.text === cause.text);
-    return isReported ? [] : [programFinding(step, cause, traced)];
-  });
-  for (const cause of [...causes, found?.cause])
-    if (cause?.crash !== undefined) explained.add(cause.template);
-  const otherCrashes = crashes.filter(({ template }) => !explained.has(template)).map(crashFinding);
+    if (!causes.some(({ text }) => text === cause?.text))
+      unexplained.push({ ...step, cause, findingOf: (one) => programFinding(step, one, traced) });
+  }
+  for (const cause of causes) if (cause.crash !== undefined) explained.add(cause.template);
+
   return withoutRepetitions([
-    ...testFindings,
-    ...programFindings,
-    ...exitFindings,
-    ...stepFindings,
-    ...otherCrashes,
+    ...failures.map((failure) => {
+      const { finding, signatureWithoutPlace } = testFinding(failure, sources);
+      const former = released.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
+      return { ...finding, aliases: [signatureWithoutPlace, ...former] };
+    }),
+    ...reports.flatMap(({ retries }) => retries.map((retry) => testFinding(retry, sources).finding)),
+    ...findingsOfExits(unexplained, outputLines(run), results, crashes),
+    ...reports
+      .flatMap(({ closingErrors }) => closingErrors)
+      .flatMap(({ text }) =>
+        exit ? exitFinding(exit, { text: formatLogLine(text), template: templateOfCrash(text) }, []) : [],
+      ),
+    ...crashes.filter(({ template }) => !explained.has(template)).map(crashFinding),
   ]);
+}
+
+function exitFinding(
+  { code, description }: CommandExit,
+  cause: ExitCause | undefined,
+  traced: readonly TracedCrash[],
+  aliases?: readonly string[],
+): SeedFinding {
+  // If a signal has killed the command, that was the last crash.
+  const name = functionOfCrash(description, cause?.crash, code === undefined ? traced.slice(-1) : traced);
+  return withFunction({ checker: 'exit', ...withCause(description, cause), aliases }, name);
 }
 
 /** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */

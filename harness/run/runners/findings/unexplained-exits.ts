@@ -13,8 +13,8 @@ import { ERROR_LINE, findExitCause, MAX_CRASH_REPORT_LINES, type ExitCause } fro
 export type Exit = Pick<FailedProgram, 'ending' | 'from' | 'to' | 'isTest'>;
 
 /** The lines with which launchers and scripts pass on that tests have failed. */
-const RELAYED_FAILURE =
-  /^(?:g?make(?:\[\d+\])?: |npm (?:ERR!|error)|error Command failed|ninja: build stopped|FAILED: CMakeFiles|error: [Rr]ecipe |task: Failed|error: script |::error |exit status \d+$)|^\W*(?:(?:error|fail|some|the|unit|\d+)\W+)*tests?(?:\(s\)| suite| run)? (?:ha(?:s|ve) )?failed\W*$/i;
+export const RELAYED_FAILURE =
+  /^(?:g?make(?:\[\d+\])?: |rake aborted!|Command failed with status|\S+ruby\S* .*rspec .* failed$|Script .* returned with error code|npm (?:ERR!|error)|error Command failed|ninja: build stopped|FAILED: CMakeFiles|error: [Rr]ecipe |task: Failed|error: script |::error |exit status \d+$)|^\W*(?:(?:error|fail|some|the|unit|\d+)\W+)*tests?(?:\(s\)| suite| run)? (?:ha(?:s|ve) )?failed\W*$/i;
 
 /** The same, in a recording of the first release, whose script printed no exit code. */
 const RELEASED_SCRIPT_FAILURE = /^FAIL \S+ in \S/;

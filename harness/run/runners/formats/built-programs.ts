@@ -19,6 +19,7 @@ export const BUILT_PROGRAMS: TestRunner = {
       const [heading, failure] = [parseHeading(text), parseFailure(text)];
       if (heading !== undefined) {
         finish();
+        report.sections.push({ ...heading, line: number });
         program = { kind: heading.kind, from: number, hasHarness: false };
       } else if (program !== undefined && failure !== undefined) {
         // Cargo ends the name of a program with a hash of the compiler and its settings.

@@ -6,6 +6,9 @@ import type { Place, TestFailure } from '../test-failure.ts';
 const START = /^(?: {4})?running (\d+) tests?$/;
 const RESULT = /^( {4})?test result: (?:ok|FAILED)\. \d+ passed;/;
 const FAILED_TEST = /^test (.+?)(?: - (?:should panic|compile(?: fail)?))? \.\.\. FAILED$/;
+const PASSED_TEST = /^test (.+?)(?: - should panic)? \.\.\. ok$/;
+/** With one thread and `--nocapture`, a test's output lies between its name and its result. */
+const STARTED_TEST = /^test (\S+)(?: - should panic)? \.\.\./;
 const OUTPUT_SECTION = /^---- (.+) stdout ----$/;
 /** Releases before 1.73 print the message in quotes before the place, and those since 1.91 print the thread's id. */
 const PANIC = /thread '(.*?)'(?: \(\d+\))? (panicked at (?:'(.*)', )?(\S+?):(\d+):\d+(:)?)$/;
@@ -13,6 +16,7 @@ const RETURNED_ERROR =
   /^(?:Error: |note: (?=test did not panic|panic did not contain))(.*?)(?: at (\S+):(\d+):\d+)?$/;
 /** The panic with which a test passes on that of another thread. */
 const RELAYED_PANIC = /on an `Err` value: Any \{ \.\. \}|^a scoped thread panicked/;
+const TARGET = /^ +(?:Running (?:unittests )?\S+(?: \(.*\))?|Running `.*`|Doc-tests \S+)$/;
 const FAILED_TARGET = /^error: (?:doc)?test failed, to rerun pass [`'](.*)[`']/;
 
 export const CARGO: TestRunner = {
@@ -22,7 +26,13 @@ export const CARGO: TestRunner = {
   read({ lines }, report) {
     let session: Session | undefined;
     let targetStart = 0;
+    let started: string | undefined;
     for (const { text, number } of lines) {
+      started = STARTED_TEST.exec(text)?.[1] ?? started;
+      const passed = text === 'ok' ? started : PASSED_TEST.exec(text)?.[1];
+      if (passed !== undefined) report.pass(passed, number);
+      if (parseHeading(text) !== undefined || TARGET.test(text))
+        report.hasEndedEarly ||= session?.hasOtherTests === true;
       const count = START.exec(text)?.[1];
       if (count !== undefined || parseHeading(text) !== undefined || /^ +Summary \[/.test(text)) {
         session?.finish(report);
@@ -37,12 +47,13 @@ export const CARGO: TestRunner = {
         session?.finish(report);
         session = undefined;
       }
-      if (/^ +(?:Running|Doc-tests) /.test(text)) targetStart = number;
+      if (TARGET.test(text)) targetStart = number;
       const name = FAILED_TARGET.exec(text)?.[1];
       if (name !== undefined)
         report.failProgram({ name, isTest: false, ending: 'failed', from: targetStart, to: number });
       if (name !== undefined || /^error: \d+ targets? failed/.test(text)) report.end(number);
     }
+    report.hasEndedEarly ||= session?.hasOtherTests === true;
     session?.finish(report);
   },
 };
@@ -71,6 +82,11 @@ class Session {
 
   constructor(tests: number, isIndented: boolean) {
     [this.#tests, this.#isIndented] = [tests, isIndented];
+  }
+
+  /** Whether the end of the program in one test would keep others from ending. */
+  get hasOtherTests(): boolean {
+    return this.#tests > 1;
   }
 
   push(raw: string, number: number): void {

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { readSource } from '../project-files.ts';
 
-const LAUNCHER = /^(?:env|\w+=.*|npx|pnpm|yarn|uv|poetry|exec|run|-m|python[\d.]*)$/;
+const LAUNCHER = /^(?:env|\w+=.*|npx|pnpm|yarn|uv|poetry|bundle|exec|run|-m|python[\d.]*)$/;
 const WRITE_FILE = 'printf %s "$1" >"$0" && shift';
 /** The number of words that `withFile` adds. */
 const WRITER_WORDS = 5;

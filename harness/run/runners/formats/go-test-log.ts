@@ -28,7 +28,11 @@ export class GoTestLog {
   passed = 0;
   skipped = 0;
   readonly passedSubtests = new Set<string>();
+  readonly passedTests: string[] = [];
   hasStarted = false;
+  isVerbose = false;
+  /** The word with which the harness has ended, unless a test has run since. */
+  closingWord: string | undefined;
   /** Whether the last line belongs to the panic of a test. */
   isInPanic = false;
   /** The failed tests, with the numbers of the lines that say so. */
@@ -47,6 +51,7 @@ export class GoTestLog {
 
   push(text: string, number: number): void {
     this.isInPanic &&= STACK_LINE.test(text);
+    this.isVerbose ||= text.startsWith('=== RUN');
     let match: RegExpExecArray | null;
     if (this.isInPanic) {
       if ((match = /^\t(\S+\.go):(\d+)/.exec(text)) && !RUNTIME_FILE.test(match[1]!))
@@ -58,6 +63,7 @@ export class GoTestLog {
     } else if (this.#lastFailed !== undefined && RECOVERED_PANIC.test(text)) this.#addPanic(text, number);
     else if (BENCHMARK_OR_FUZZ.test(text)) [this.hasStarted, this.passed] = [true, this.passed + 1];
     else if (text === 'testing: warning: no tests to run') this.hasStarted = true;
+    else if (/^(?:PASS|FAIL)$/.test(text)) this.closingWord = text;
     else this.#addText(text);
   }
 
@@ -93,6 +99,7 @@ export class GoTestLog {
 
   #enter(depth: number, test: string): void {
     this.hasStarted = true;
+    this.closingWord = undefined;
     this.#owners = this.#owners.slice(0, depth);
     this.#owners[depth] = test;
     [this.#open, this.#lastFailed] = [undefined, undefined];
@@ -105,6 +112,7 @@ export class GoTestLog {
     if (result === 'FAIL') return void this.#failed.set((this.#lastFailed = test), number);
     if (result === 'PASS') this.passed++;
     else this.skipped++;
+    if (result === 'PASS' && !test.includes('/')) this.passedTests.push(test);
     if (result === 'PASS' && test.includes('/') && this.passedSubtests.size < MAX_FAILURES)
       this.passedSubtests.add(test);
     // With `-count`, an earlier run of the test may have failed.

@@ -12,6 +12,7 @@ export const GO: TestRunner = {
   name: 'go test',
   sign: /^=== RUN {3}|--- (?:PASS|FAIL|SKIP): \S+ \(|^(?:ok {2}|FAIL|\? {3})\t\S+[\t ][\d([]|^testing: warning: no tests to run|^\[go test\] |^\{"Time":"[^"]+","Action":"/,
   exitCodes: [1],
+  hasModules: true,
   read({ lines, sources }, report) {
     /** With `-json`, the lines of several packages are interleaved. */
     const packages = new Map<string, GoPackage>();
@@ -29,7 +30,8 @@ export const GO: TestRunner = {
       packages.set(key, current);
       if (test !== undefined) current.log.resume(unquote(test));
       if (heading?.kind === 'go test') current.program = heading;
-      const result = PACKAGE_RESULT.exec(text);
+      // A program that was built once runs without the tool, so such a line is the output of a test.
+      const result = current.program === undefined ? PACKAGE_RESULT.exec(text) : null;
       if (result !== null) {
         current.result = { word: result[1]!.trim(), name: result[2]!, rest: result[3]!, line: number };
         finish(key);
@@ -64,7 +66,13 @@ class GoPackage {
     if (log.hasPanicked) report.exitCodes.add(2);
     report.passed += log.passed;
     for (const name of log.passedSubtests) report.passedSubtests.add(name);
+    for (const name of log.passedTests) report.pass(name, this.#start + 1);
     report.skipped += log.skipped;
+    // Go does not count its failures.
+    if (result?.word === 'FAIL' || (log.closingWord === 'FAIL' && failures.length > 0))
+      report.failureTotals.push(1);
+    const mustClose = log.hasPanicked || result?.word === 'FAIL' || (log.isVerbose && result === undefined);
+    report.hasEndedEarly ||= mustClose && log.closingWord === undefined;
     if (program !== undefined && !log.hasStarted)
       report.notes.add(`${program.label} ended before it ran a test; see its TestMain.`);
     // Without `-v`, the tool says no more about a package that passes.

@@ -34,10 +34,15 @@ export const GOOGLETEST: TestRunner = {
         isInSummary = SUMMARY.test(text) || (isInSummary && !/^\[(?:=| RUN)/.test(text));
       } else if (pending.length > 0 && pending.at(-1)!.texts.length < MAX_MESSAGE_LINES)
         pending.at(-1)!.texts.push(text.trim());
+      const passed = /\[ {7}OK \] (\S+)/.exec(text)?.[1];
+      if (passed !== undefined) report.pass(passed);
+      const total = /^ *(\d+) FAILED TESTS?$/.exec(text)?.[1];
+      if (total !== undefined) report.failureTotals.push(Number(total));
       report.passed += Number(/^\[ {2}PASSED {2}\] (\d+) tests?\./.exec(text)?.[1] ?? 0);
       report.skipped += Number(/^\[ {2}SKIPPED \] (\d+) tests?[,.]/.exec(text)?.[1] ?? 0);
       if (isInSummary && (MARKER.test(text) || /^ *\d+ FAILED TEST/.test(text))) report.end(number);
     }
+    report.hasEndedEarly = running !== undefined;
     flush();
   },
 };

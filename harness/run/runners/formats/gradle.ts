@@ -49,12 +49,17 @@ export const hasInitScript = (argv: readonly string[]): boolean =>
 const OUTPUT = runnerFor({
   name: 'Gradle',
   failure: /^([\w.$]+ > .+) FAILED$/,
-  totals: /^\d+ tests? completed, /,
+  totals: /^\d+ tests? completed, .*/,
+  failed: /(\d+) failed/g,
   epilogue: /^BUILD FAILED/,
 });
 
 export const GRADLE: TestRunner = {
   ...OUTPUT,
+  hasModules: true,
+  closingError:
+    /^(?:> )?Process 'Gradle Test Executor \d+' finished with non-zero exit value|^Execution failed for task '(?!.*[Tt]est')/,
+  earlyEnd: /^(?:> )?Process 'Gradle Test Executor \d+' finished with non-zero exit value/,
   sign: new RegExp(`${OUTPUT.sign.source}|${SKIPPED_TASK.source}`),
   matches: (argv) =>
     hasInitScript(argv) ||

@@ -15,6 +15,7 @@ const AFTER_MESSAGE = /^\s+(?:at |>? *\d+ \|)/;
 /** Vitest writes the same format, with the errors only in `failureMessages`. */
 const jsonReportSchema = z.object({
   numPassedTests: z.number(),
+  numFailedTests: z.number(),
   numPendingTests: z.number(),
   testResults: z.array(
     z.object({
@@ -24,6 +25,8 @@ const jsonReportSchema = z.object({
         z.object({
           ancestorTitles: z.array(z.string()),
           title: z.string(),
+          status: z.string(),
+          invocations: z.number().optional(),
           failureMessages: z.array(z.string()).nullish(),
         }),
       ),
@@ -35,6 +38,9 @@ export const JEST: TestRunner = {
   name: 'Jest',
   sign: /^Test Suites: +\d+ |^Tests: +\d+ .*total$|^No tests found, exiting with code|^ {2}● .* › /,
   exitCodes: [1],
+  closingError:
+    /^Jest: .*(?:[Cc]overage.* (?:not met|not meet|not found)|exceeds)|^(?:\w*Error: )?Jest: Got error running global/,
+  earlyEnd: /^Test Suites: (?!.*skipped).* \d+ of \d+ total$/,
   matches: (argv) => /^jest(?:\.js)?$/.test(programName(argv)),
   withReportFile: (argv, file) =>
     argv.some((word) => /^--(?:json|outputFile|listTests|showConfig)/.test(word))
@@ -43,7 +49,10 @@ export const JEST: TestRunner = {
   read({ lines, reportFile }, report) {
     const json = readJsonReport(reportFile, report);
     if (json === undefined) return readFailures(lines, undefined, report);
-    for (const { name, message } of json) {
+    for (const { name, message, assertionResults } of json) {
+      for (const { ancestorTitles, title, status, invocations = 1 } of assertionResults)
+        if (status === 'passed' && invocations > 1)
+          report.retry([...ancestorTitles, title].join(' › '), '', [{ file: name }]);
       const text = linesOf(stripVTControlCharacters(message));
       readFailures(
         text.map((line) => ({ ...line, number: 1 })),
@@ -55,14 +64,19 @@ export const JEST: TestRunner = {
   },
 };
 
-/** Adds the counts of a JSON report, and returns its files. */
-export function readJsonReport(text: string | undefined, report: TestReport) {
-  let json: z.infer<typeof jsonReportSchema>;
+export function parseJsonReport(text: string | undefined): z.infer<typeof jsonReportSchema> | undefined {
   try {
-    json = jsonReportSchema.parse(JSON.parse(text ?? ''));
+    return jsonReportSchema.parse(JSON.parse(text ?? ''));
   } catch {
     return undefined;
   }
+}
+
+/** Adds the counts of a JSON report, and returns its files. */
+export function readJsonReport(text: string | undefined, report: TestReport) {
+  const json = parseJsonReport(text);
+  if (json === undefined) return undefined;
+  report.failureTotals.push(json.numFailedTests);
   report.passed += json.numPassedTests;
   report.skipped += json.numPendingTests;
   report.end(1);

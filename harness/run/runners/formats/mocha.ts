@@ -2,18 +2,39 @@
 import type { TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
 import { stackPlaces } from './stack-frames.ts';
+import { hasSetting, programName, withFile, withOptions } from './command-line.ts';
 
 const TOTAL = /^ {2}(\d+) (?:(passing) \(.*|(pending)|failing)$/;
 const FAILURE = /^ {2}\d+\) (.*)/;
+const CONFIGURATION_FILES = [
+  'package.json',
+  ...['js', 'cjs', 'json', 'jsonc', 'yml', 'yaml'].map((extension) => `.mocharc.${extension}`),
+];
+
+/** Mocha prints nothing about a retry, so this plugin lists the tests that have needed one. */
+const retryPlugin = (file: string): string => `
+const { appendFileSync } = require('fs');
+exports.mochaHooks = { afterEach() {
+  const test = this.currentTest;
+  if (test && test.state === 'passed' && test.currentRetry() > 0)
+    appendFileSync(${JSON.stringify(file)}, test.titlePath().join(' > ') + '\\n');
+} };`;
 
 export const MOCHA: TestRunner = {
   name: 'Mocha',
   sign: TOTAL,
   exitCodes: [1],
-  read({ lines }, report) {
+  matches: (argv) => /^_?mocha(?:\.js)?$/.test(programName(argv)),
+  mayPrintNoTotals: (argv) => hasSetting(/reporter|^-R|^--config/, argv, CONFIGURATION_FILES),
+  withReportFile: (argv, file) =>
+    withFile(withOptions(argv, `--require=${file}.cjs`), `${file}.cjs`, retryPlugin(file)),
+  read({ lines, reportFile = '' }, report) {
+    for (const test of reportFile.split('\n')) if (test !== '') report.retry(test);
     let remaining = 0;
     for (const { heading, body } of blocksOf(lines, (text) => TOTAL.test(text) || FAILURE.test(text))) {
       const [, count, passing, pending] = TOTAL.exec(heading.text) ?? [];
+      if (count !== undefined && pending === undefined)
+        report.failureTotals.push(passing === undefined ? Number(count) : 0);
       if (passing !== undefined) report.passed += Number(count);
       else if (pending !== undefined) report.skipped += Number(count);
       else if (count !== undefined) report.exitCodes.add(Math.min((remaining = Number(count)), 255));

@@ -9,6 +9,7 @@ export const NEXTEST: TestRunner = {
   name: 'nextest',
   sign: SUMMARY,
   exitCodes: [100],
+  earlyEnd: /^ +Summary \[.*\] \d+\/\d+ tests? run: /,
   read({ lines }, report) {
     const failed = new Map<string, FailedProgram>();
     let open: Omit<FailedProgram, 'to'> | undefined;
@@ -23,7 +24,8 @@ export const NEXTEST: TestRunner = {
         status !== undefined && FAILED_STATUS.test(status)
           ? { name: name!, isTest: true, ending: status.startsWith('FAIL') ? 'failed' : status, from: number }
           : undefined;
-      if (SUMMARY.test(text)) report.addCounts(text);
+      // A flaky test has failed before it passed.
+      if (SUMMARY.test(text)) report.addCounts(text.replace(' flaky', ' failed'));
       if (isEnd) report.end(number);
     }
     for (const program of failed.values()) report.failProgram(program);

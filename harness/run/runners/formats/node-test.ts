@@ -11,7 +11,7 @@ import { javascriptPlaces, stackPlaces } from './stack-frames.ts';
 const TAP_RESULT =
   /^\s*(not )?ok(?: \d+(?: -)?| -|(?= \S))(?: (?!#)(.*?))?(?: # (TODO|SKIP|todo|skip)\b.*| # time=.*)?$/;
 const SPEC_RESULT = /^\s*([✖✔]) (.+?)(?: \([\d.]+ms\))?( # (?:TODO|SKIP).*|(?<=ms\)) # .*)?$/;
-const TOTAL = /^[#ℹ] (tests|pass|skipped) +(\d+)$/;
+const TOTAL = /^[#ℹ] (tests|pass|fail|skipped) +(\d+)$/;
 const OTHER_HEADING =
   /^(?:[#ℹ] (?:tests|suites|pass|fail|cancelled|skipped|todo|duration_ms|Subtest:) |1\.\.\d|test at |Failed tests:$|\s*[▶﹣⚠] )/;
 const FAILURE_LIST = /^(?:✖ failing tests|Failed tests):$/;
@@ -23,6 +23,8 @@ export const NODE_TEST: TestRunner = {
   name: 'node --test',
   sign: /^TAP version \d+$|^1\.\.0\b|^ok \d+\b|^\s*not ok(?: \d+)?(?: -)? |^[#ℹ] (?:pass|fail) +\d+$|^\s*✖ .+ \([\d.]+ms\)$/,
   exitCodes: [1],
+  closingError: /^[#ℹ] Error: [\d.]+% \w+ coverage does not meet|^Bail out!/,
+  earlyEnd: /^Bail out!/,
   matches: (argv) => /^node(?:js)?$/.test(programName(argv)) && hasTestOption(argv),
   withReportFile(argv, file) {
     const words = argv.join(' ');
@@ -60,6 +62,10 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
   let previous: Block | undefined;
   const fileErrors = new Map<string, string>();
   let printedError = '';
+  /** The tests that TAP's plans announce, and those that have a result. Subtests are indented. */
+  const tap = { planned: 0, ended: 0, failed: 0 };
+  /** Node.js also counts a test that has failed only through its subtests. */
+  let failedParents = 0;
   for (const block of blocksOf(lines, (text) =>
     [TAP_RESULT, SPEC_RESULT, OTHER_HEADING].some((one) => one.test(text)),
   )) {
@@ -67,8 +73,14 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     const [, total, count] = TOTAL.exec(text) ?? [];
     const result = FAILURE_LIST.test(text) ? undefined : parseResult(text);
     const isFile = result !== undefined && TEST_FILE.test(result.name) && !text.startsWith(' ');
+    tap.planned += Number(/^1\.\.(\d+)(?: #|$)/.exec(text)?.[1] ?? 0);
+    if (result?.isTap === true && !/^\s/.test(text)) tap.ended++;
+    if (result?.status === 'failed' && text.startsWith('not ok')) tap.failed++;
+    tap.ended += block.body.filter((line) => line === 'ok').length;
     if (total === 'tests') [listStart, runStart, counted.hasTotals] = [runStart, failures.length, true];
     else if (total === 'pass') report.passed += Number(count);
+    else if (total === 'fail')
+      report.failureTotals.push(ownFailures(Number(count), text.startsWith('#') ? failedParents : Infinity));
     else if (total === 'skipped') report.skipped += Number(count);
     else if (FAILURE_LIST.test(text)) failures = failures.slice(0, (runStart = listStart));
     else if (result?.status === 'failed') {
@@ -79,7 +91,9 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
       if (isFile && printedError !== '') fileErrors.set(result.name, printedError);
       const isSilent = isFile && /^(?:test failed)?$/.test(failure.message);
       const message = isSilent ? (fileErrors.get(result.name) ?? failure.message) : failure.message;
-      if (!/^\d+ subtests? failed$/.test(message))
+      report.hasEndedEarly ||= isSilent;
+      if (/^\d+ subtests? failed$/.test(message)) failedParents++;
+      else
         failures.push({
           ...failure,
           message,
@@ -88,6 +102,7 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
       if (previous?.heading.text.startsWith('test at ') === true) runStart = failures.length;
     } else if (result !== undefined) {
       counted[result.status]++;
+      if (result.status === 'pass') report.pass(result.isTap ? unescapeTap(result.name) : result.name);
       if (isFile && result.status === 'pass' && !isPlainScript(result.name, sources)) report.passed--;
     }
     if (result !== undefined) printedError = '';
@@ -103,9 +118,14 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
   // Perl's test modules exit with the number of failed tests.
   if (!counted.hasTotals) {
     report.exitCodes.add(failures.length);
+    report.hasEndedEarly ||= tap.ended < tap.planned;
+    if (tap.planned > 0) report.failureTotals.push(tap.failed);
     [report.passed, report.skipped] = [report.passed + counted.pass, counted.skipped];
   }
 }
+
+/** Returns how many failures must have been read. `spec` does not show how many of the total are `parents`. */
+const ownFailures = (total: number, parents: number): number => Math.min(total, Math.max(1, total - parents));
 
 function parseResult(
   text: string,
@@ -124,7 +144,7 @@ function tapFailure(name: string, { heading, body }: Block): TestFailure {
     [error, message, comment, (error as { message?: unknown } | undefined)?.message].find(isString) ?? '';
   const frames = [stack, at, location].filter(isString).flatMap((lines) => lines.split('\n'));
   return {
-    test: name.replaceAll(/\\([#\\])/g, '$1'),
+    test: unescapeTap(name),
     releasedName: name,
     ...splitMessage(text.split('\n')),
     places: javascriptPlaces(frames),
@@ -132,6 +152,7 @@ function tapFailure(name: string, { heading, body }: Block): TestFailure {
   };
 }
 
+const unescapeTap = (name: string): string => name.replaceAll(/\\([#\\])/g, '$1');
 const isString = (value: unknown): value is string => typeof value === 'string';
 
 /** Reads each field alone, because Node.js writes compared values that are not valid YAML. */

@@ -51,7 +51,10 @@ export function readJunit(xml: string, report: TestReport): readonly Traceback[]
       const title = [attribute('classname'), attribute('name')].filter((name) => name !== '').join('.');
       const failures = [...element.matchAll(/<(failure|error)\b[^>]*>([^<]*)/g)];
       if (/<skipped (?!type="pytest\.xfail")/.test(element)) report.skipped++;
-      else if (failures.length === 0) report.passed++;
+      else if (failures.length === 0) {
+        report.passed++;
+        report.pass(title);
+      }
       return failures.map(([, tag, text]) => {
         const lines = unescapeXml(text!)
           .replaceAll(/#x1B\[[\d;]*m/g, '')

@@ -3,7 +3,7 @@
  * to the width of the terminal, except in CI.
  */
 import { readSource } from '../project-files.ts';
-import type { Line, TestReport, TestRunner } from '../runner.ts';
+import { sumOf, type Line, type TestReport, type TestRunner } from '../runner.ts';
 import { blocksOf } from './blocks.ts';
 import { programName, withOptions } from './command-line.ts';
 import { causeOf, oneLineTracebacks, readJunit, type Traceback } from './pytest-tracebacks.ts';
@@ -31,6 +31,11 @@ export const PYTEST: TestRunner = {
   name: 'pytest',
   sign: /^=+ (?:test session starts|short test summary info) =+$|^(?:=+ )?(?:\d+ (?:passed|failed|skipped|x[fp]a\w+|deselected)\b|no tests (?:ran|collected)|[\d/]+ tests? collected).* in [\d.]+s\b/,
   exitCodes: [1],
+  notFoundCodes: [4, 5],
+  closingError:
+    /^FAIL Required test coverage |^!+ _pytest\.outcomes\.Exit: |^INTERNALERROR> \w+(?:Error|Exception)\b/,
+  earlyEnd:
+    /^!+ (?:stopping after \d+ failures|(?:xdist\.dsession\.)?Interrupted: |KeyboardInterrupt|_pytest\.outcomes\.Exit)|^INTERNALERROR> /,
   matches: (argv) => /^py\.?test(?:-3)?$/.test(programName(argv)),
   withReportFile(argv, file) {
     // The style also applies to the report, which would have no places.
@@ -39,19 +44,24 @@ export const PYTEST: TestRunner = {
     const settings = [...argv, process.env['PYTEST_ADDOPTS'], ...CONFIGURATION_FILES.map(readSource)];
     return /junit-?xml/.test(settings.join(' ')) ? command : withOptions(command, `--junitxml=${file}`);
   },
-  read({ lines, reportFile }, report) {
+  read({ lines, reportFile: xml }, report) {
+    // A report that is cut off lacks failures that the output has.
+    const reportFile = /<\/testsuites?>\s*$/.test(xml?.slice(-100) ?? '') ? xml : undefined;
+    let totals = '';
     let tracebacks: Traceback[] = [];
     let summary: Line[] = [];
     let [part, last, hasTitles] = ['', 0, false];
     for (const { heading, body, end } of blocksOf(lines, (text) => HEADINGS.some((one) => one.test(text)))) {
       const { text, number } = heading;
       [part, last] = [PART.exec(text)?.[1] ?? part, end];
+      for (const line of body) readRetry(line, report);
       const isInTracebacks = part === 'FAILURES' || part === 'ERRORS';
       const title = isInTracebacks ? TRACEBACK_TITLE.exec(text)?.[1] : undefined;
       hasTitles = title !== undefined || (hasTitles && !PART.test(text));
       if (title !== undefined)
         tracebacks.push({ title, isError: part === 'ERRORS', line: number, ...causeOf(body) });
       else if (TOTALS.test(text)) {
+        totals = text;
         if (reportFile === undefined) {
           report.addCounts(text);
           addFailures(tracebacks, summary, report);
@@ -63,12 +73,38 @@ export const PYTEST: TestRunner = {
       else if (!isInTracebacks && SUMMARY_LINE.test(text)) summary.push(heading);
       else if (COLLECTION_FAILED.test(text)) report.exitCodes.add(2);
     }
-    addFailures(reportFile === undefined ? tracebacks : readJunit(reportFile, report), summary, report);
+    const failed = reportFile === undefined ? tracebacks : readJunit(reportFile, report);
+    addFailures(failed, summary, report);
+    if (reportFile !== undefined) report.failureTotals.push(sumOf(/(\d+) (?:failed|errors?)\b/g, totals));
+    if (/\d reruns?\b/.test(totals)) addReruns(failed, reportFile !== undefined, report);
     // `-qq` prints no totals.
     if (report.ends.length === 0 && (reportFile !== undefined || part === 'short test summary info'))
       report.end(last);
   },
 };
+
+/** The plugins flaky and pytest-retry print a line for each attempt that they repeat. */
+function readRetry(line: string, report: TestReport): void {
+  const test = /^\t?(\S.*) failed (?:\(\d+ runs remaining out of|on attempt \d+! Retrying)/.exec(line)?.[1];
+  if (test !== undefined) report.retry(test);
+}
+
+/** In the JUnit report, pytest-rerunfailures lists each repeated attempt as one that has passed. The output only counts them. */
+function addReruns(failed: readonly Traceback[], hasReportFile: boolean, report: TestReport): void {
+  const failedTitles = new Set(failed.map(({ title }) => title));
+  const attempts = report.passedTests.splice(0).filter(({ name }) => !failedTitles.has(name));
+  const seen = new Set<string>();
+  for (const { name } of attempts) {
+    if (seen.has(name)) report.retry(name);
+    else report.pass(name);
+    seen.add(name);
+  }
+  if (report.retries.length > 0 || (hasReportFile && failed.length > 0)) return;
+  report.retry('a test');
+  report.notes.add(
+    'pytest does not name the tests that it has retried; start it directly, without --junitxml.',
+  );
+}
 
 /** Returns as much of a message as the short summary shows after `start`, outside CI. */
 export function cutToTerminal(start: string, message: string): string {

@@ -1,9 +1,10 @@
 /** The output of Python's `unittest`. */
-import type { TestRunner } from '../runner.ts';
+import { sumOf, type TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore } from './blocks.ts';
 import { pythonPlaces } from './stack-frames.ts';
+import { programName } from './command-line.ts';
 
-const FAILURE = /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/;
+const FAILURE = /^(?:FAIL|ERROR|UNEXPECTED SUCCESS): (\w+ \([\w.<>]+\))/;
 const TOTAL = /^Ran (\d+) tests? in /;
 const RESULT = /^(OK|FAILED|NO TESTS RAN)(?: \(.*?(?:skipped=(\d+).*)?\))?$/;
 /** Skipped classes and subtests count as skips but not as tests, so the totals can hide a test that passed. */
@@ -13,6 +14,7 @@ export const UNITTEST: TestRunner = {
   name: 'unittest',
   sign: new RegExp(`${FAILURE.source}|${TOTAL.source}`),
   exitCodes: [1],
+  matches: (argv) => programName(argv) === 'unittest' && argv.includes('-m'),
   read({ lines }, report) {
     let total = 0;
     let hasPassedTest = false;
@@ -27,10 +29,17 @@ export const UNITTEST: TestRunner = {
         const traceback = linesBefore(body, /^Std(?:out|err):$/);
         const lastFrame = traceback.findLastIndex((line) => line.startsWith('  File "'));
         const message = traceback.slice(lastFrame + 1).find((line) => /^[^\s-]/.test(line)) ?? '';
-        report.fail({ test, message, places: pythonPlaces(traceback), line: number });
+        const isUnexpected = text.startsWith('UNEXPECTED');
+        report.fail({
+          test,
+          message: isUnexpected ? 'unexpected success' : message,
+          places: pythonPlaces(traceback),
+          line: number,
+        });
       } else if (result !== undefined) {
         report.skipped += Number(skipped);
         report.passed += Math.max(total - Number(skipped), total > 0 && hasPassedTest ? 1 : 0);
+        report.failureTotals.push(sumOf(/(?:\(|, )(?:failures|errors|unexpected successes)=(\d+)/g, text));
         report.end(number);
         [total, hasPassedTest] = [0, false];
       }

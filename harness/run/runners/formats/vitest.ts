@@ -1,16 +1,19 @@
-/** The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. */
+/** The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. Only that report shows retries. */
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { TestReport, TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
-import { programName } from './command-line.ts';
-import { readJsonReport } from './jest.ts';
+import { hasSetting, programName } from './command-line.ts';
+import { parseJsonReport, readJsonReport } from './jest.ts';
 import { javascriptPlaces, stackPlaces } from './stack-frames.ts';
 
 /** A project's name is between bars, or between spaces if it has a color. */
 const FAILURE = /^ FAIL {2}(?:\|(.+?)\| | (\S+) {2})?(.+)/;
 const UNHANDLED_ERROR = /^⎯+ (Unhandled (?:Rejection|Error)|Uncaught Exception) ⎯+$/;
 const TOTALS = /^ +Tests {2}(?:\d+ |no tests)/;
+const CONFIGURATION_FILES = ['vitest', 'vite'].flatMap((name) =>
+  ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `${name}.config.${extension}`),
+);
 const FRAME = /^ ❯ /;
 
 export const VITEST: TestRunner = {
@@ -18,13 +21,27 @@ export const VITEST: TestRunner = {
   sign: /^ RUN {2}v\d+\.\d+|^ Test Files {2}|^No test files found, exiting with code/,
   exitCodes: [1],
   matches: (argv) => /^vitest(?:\.mjs)?$/.test(programName(argv)),
-  // A reporter on the command line would replace those of the configuration.
-  withReportFile: (argv, file) =>
-    /--reporter[= ](?!default|verbose|dot|tap)/.test(argv.join(' ')) &&
-    !/--outputFile(?!\.)|\bjson\b|(?:^| )-- /.test(argv.join(' '))
-      ? [...argv, '--reporter=json', `--outputFile.json=${file}`]
-      : argv,
+  closingError: /^ERROR: (?:Coverage for|Uncovered) /,
+  earlyEnd: /^(?:Caused by: )?Error: (?:Worker exited unexpectedly|Channel closed)/,
+  withReportFile(argv, file) {
+    const words = argv.join(' ');
+    const hasReporter = words.includes('--reporter');
+    if (/--outputFile(?!\.)|\bjson\b|(?:^| )(?:--|bench|list)(?: |$)/.test(words)) return argv;
+    // A reporter on the command line would replace those of the configuration.
+    if (
+      !hasReporter &&
+      hasSetting(/reporters|outputFile|^(?:-[cr]$|--config|--root)/, argv, CONFIGURATION_FILES)
+    )
+      return argv;
+    return [
+      ...argv,
+      ...(hasReporter ? [] : ['--reporter=default']),
+      '--reporter=json',
+      `--outputFile.json=${file}`,
+    ];
+  },
   read({ lines, reportFile }, report) {
+    readRetries(reportFile, report);
     /** Tests with the same error are listed together above it. */
     let tests: { test: string; releasedName: string }[] = [];
     let last = 0;
@@ -50,6 +67,16 @@ export const VITEST: TestRunner = {
   },
 };
 
+/** A test that has passed keeps the errors of its earlier attempts. */
+function readRetries(text: string | undefined, report: TestReport): void {
+  for (const { name, assertionResults } of parseJsonReport(text)?.testResults ?? [])
+    for (const { ancestorTitles, title, status, failureMessages } of assertionResults) {
+      const lines = stripVTControlCharacters(failureMessages?.[0] ?? '').split('\n');
+      if (status === 'passed' && lines[0] !== '')
+        report.retry([basename(name), ...ancestorTitles, title].join(' > '), lines[0], stackPlaces(lines));
+    }
+}
+
 function readReportFile(text: string | undefined, report: TestReport): boolean {
   const files = readJsonReport(text, report);
   for (const { name, message, assertionResults } of files ?? []) {
@@ -60,8 +87,9 @@ function readReportFile(text: string | undefined, report: TestReport): boolean {
       report.fail({ test, ...splitMessage(linesBefore(lines, /^\s+at /)), places, line: 1 });
     };
     if (message !== '') add([], message);
-    for (const { ancestorTitles, title, failureMessages } of assertionResults)
-      for (const error of failureMessages ?? []) add([...ancestorTitles, title], error);
+    for (const { ancestorTitles, title, status, failureMessages } of assertionResults)
+      for (const error of status === 'passed' ? [] : (failureMessages ?? []))
+        add([...ancestorTitles, title], error);
   }
   return files !== undefined;
 }

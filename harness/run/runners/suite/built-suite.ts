@@ -41,7 +41,8 @@ export function builtTests({ programs }: TestBuild, cwd: string): TestSelector {
         const tests =
           (await selector?.list(args, (words) => run(scriptArguments('only', [[index, words]])))) ?? [];
         if (tests.length === 0) all.push({ name: label, isQuiet: isProgramQuiet });
-        for (const test of tests) all.push({ ...test, name: prefixOf(label) + test.name });
+        for (const test of tests)
+          all.push({ ...test, name: prefixOf(label) + test.name, reportedAs: `${label}:${test.name}` });
       }
       return all;
     },

@@ -18,6 +18,8 @@ import {
   plural,
 } from '../../../../platform/text/text.ts';
 import type { VerboseOptions } from '../verbose.ts';
+import { knownWarnings } from '../known-lines.ts';
+import { unmetLines } from './test-lines.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
 const MAX_SEEDS = 10;
@@ -42,7 +44,9 @@ export function explorationLines(
     ...resultLines(report),
     ...unknownVerdictLines(report),
     ...knownFindingLines(report),
+    ...knownWarnings((report.known ?? []).map((group) => ({ ...group, signature: signatureOf(group) }))),
     ...earlierLines(report),
+    ...(verbose ? [] : unmetLines(report)),
     ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
     ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),

@@ -18,8 +18,11 @@ import { formatPathArgument } from '../../../store/follow-up-commands.ts';
 import { explanationLines, repetitionLines } from '../seed-lines.ts';
 import { earlierLines } from './earlier-lines.ts';
 import { searchedLines } from './searched-lines.ts';
+import { knownWarnings } from '../known-lines.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
 
 const SHOWN_SEEDS = 8;
+const SHOWN_ASSERTIONS = 20;
 
 export function seedList(seeds: readonly number[], maxCount = SHOWN_SEEDS): string {
   return [...seeds.slice(0, maxCount), ...(seeds.length > maxCount ? ['…'] : [])].join(', ');
@@ -43,17 +46,30 @@ export function caveatLines(report: CampaignReport, notes = report.tests?.notes 
     ...testFindings(report)
       .filter(({ isKnown }) => isKnown)
       .map((group) => chalk.dim(`known, in ${plural(seedsOf(group).length, 'seed')}: ${signatureOf(group)}`)),
+    ...knownWarnings((report.known ?? []).map((group) => ({ ...group, signature: signatureOf(group) }))),
+    ...unmetLines(report),
     ...earlierLines(report),
     ...notes,
-    ...(firstUnknown === undefined || isSingle
+    ...(firstUnknown === undefined || (isSingle && report.known === undefined)
       ? []
       : [
           `${plural(unknown, unit)} ${unknown === 1 ? 'was' : 'were'} unknown, such as ${firstUnknown}`,
           `At most ${Number((100 * maxUnknown).toFixed(2))}% of the ${unit}s may be unknown (--max-unknown).`,
         ]),
-    ...(reason === undefined || isSingle
+    ...(reason === undefined || (isSingle && reason !== report.tests?.gap)
       ? []
       : [`${report.tally.invalid > 0 ? 'Other failures may be missing' : 'No verdict'}: ${reason}.`]),
+  ];
+}
+
+/** The marks that a plan or a system declares have a description, and those of assertions do not. */
+export function unmetLines({ marks }: CampaignReport): readonly string[] {
+  const unmet = marks.filter(({ seeds, about }) => seeds === 0 && about === undefined);
+  if (unmet.length === 0) return [];
+  return [
+    `${plural(unmet.length, '"sometimes" or "reachable" assertion')} ${unmet.length === 1 ? 'was' : 'were'} never met:`,
+    ...unmet.slice(0, SHOWN_ASSERTIONS).map(({ mark }) => `  ${printableLine(mark)}`),
+    ...(unmet.length > SHOWN_ASSERTIONS ? ['  … (see `marks` in report.json)'] : []),
   ];
 }
 

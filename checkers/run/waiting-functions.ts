@@ -1,0 +1,36 @@
+/**
+ * Names the functions in which a stalled program waits, so that a known stall covers no other.
+ *
+ * Each thread gives its innermost function that belongs to the program and is more than a wrapper of a lock or a wait. If
+ * some threads wait for a lock, only they count: the others are idle or wait for them, in places that vary between seeds.
+ */
+import { crc32 } from 'node:zlib';
+import { SHARED_FRAME, stableName } from './crashes/crashing-function.ts';
+
+interface WaitingThread {
+  /** The program's own functions on its stack, innermost first. */
+  readonly functions: readonly string[];
+  readonly awaitsLock: boolean;
+}
+
+/** Such as `lock`, `uv_mutex_lock`, `port::CondVar::Wait` or `sleep_ms`, but not `lock_account`. */
+const WRAPPER =
+  /(?:^|[.:_]|mutex|cond)(?:[rwx]|rd|wr|timed|[mu])?(?:lock|acquire|a?wait|sleep|park|join)(?:_?(?:ms|for|until|slow))?$|(?:MutexLock|Guard|__enter__)$/i;
+const LIBRARY =
+  /^<?(?:testing|tokio|mio|parking_lot\w*|crossbeam\w*|boost|absl)::|^test::(?:run_test|test_main|console|__rust)/;
+const MAX_SHOWN = 4;
+
+/** Returns undefined if no function has a name. */
+export function waitingFunctions(threads: readonly WaitingThread[]): string | undefined {
+  const named = threads.flatMap(({ functions, awaitsLock }) => {
+    const own = functions.filter((name) => !SHARED_FRAME.test(name) && !LIBRARY.test(name)).map(stableName);
+    const first = own.findIndex((name) => !WRAPPER.test(name));
+    // A function may only be named like a wrapper, so the outermost of those stays.
+    const name = first <= 0 ? own[0] : `${own[first]}>${own[first - 1]}`;
+    return name === undefined ? [] : [{ name, awaitsLock }];
+  });
+  const blocked = named.filter(({ awaitsLock }) => awaitsLock);
+  const names = [...new Set((blocked.length > 0 ? blocked : named).map(({ name }) => name))].sort();
+  if (names.length <= MAX_SHOWN) return names.join(',') || undefined;
+  return `${names.slice(0, MAX_SHOWN - 1).join(',')},others@${crc32(names.join()).toString(16)}`;
+}

@@ -1,0 +1,24 @@
+/** Orders the checks of a run that have no verdict, so that a cause comes before its effects. */
+import { detailsOf } from '../../../checkers/details.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+
+/** Checks that are often unknown only because another is. */
+const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
+
+export function undecidedChecks<Check extends CheckResult>(checks: readonly Check[]): readonly Check[] {
+  const load = detailsOf(checks, 'non-vacuity');
+  const rank = ({ checker }: Check): number => {
+    if (checker === 'nodes' || checker === 'lockstep') return -2;
+    // The diagnosis says why the other checks had no operations.
+    if (checker === 'non-vacuity' && (load?.isCause === true || load?.diagnosis !== undefined)) return -1;
+    return Number(SECONDARY_CHECKS.includes(checker));
+  };
+  return checks.filter(({ verdict }) => verdict === 'unknown').sort((a, b) => rank(a) - rank(b));
+}
+
+/** Returns the checks that did not pass. A node that died usually explains the other findings, so it comes first. */
+export function unpassedChecks(checks: readonly CheckResult[]): readonly CheckResult[] {
+  return [...checks.filter(({ verdict }) => verdict === 'invalid'), ...undecidedChecks(checks)].sort(
+    (a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'),
+  );
+}

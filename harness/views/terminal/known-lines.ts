@@ -1,0 +1,30 @@
+/** Warns of known findings that may hide other defects. */
+import chalk from 'chalk';
+import { printableLine } from '../../../platform/text/printable.ts';
+
+interface MatchedFinding {
+  readonly signature: string;
+  readonly wideEntries?: readonly string[] | undefined;
+}
+
+/** Signatures that say neither what has failed nor where. */
+const VAGUE_SIGNATURE = /^stall: (?!.*\(in \S+\)$)|unnamed failures? \(output@\w+\)$/;
+
+export function knownWarnings(known: readonly MatchedFinding[]): readonly string[] {
+  const wide = new Set(known.flatMap(({ wideEntries = [] }) => wideEntries));
+  const vague = new Set(
+    known.map(({ signature }) => signature).filter((signature) => VAGUE_SIGNATURE.test(signature)),
+  );
+  return [
+    ...[...wide].map(
+      (entry) =>
+        `the known finding '${entry}' is too wide, and may hide other defects; a search with --update-known narrows it`,
+    ),
+    ...[...vague].map(
+      (entry) => `the known finding '${entry}' names no test or function, so it may hide other defects`,
+    ),
+  ].map((text) => chalk.yellow(`warning: ${printableLine(text)}`));
+}
+
+export const narrowedLine = (entry: string): string =>
+  `narrowed '${printableLine(entry)}' to the findings that it has matched`;

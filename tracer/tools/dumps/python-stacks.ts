@@ -1,0 +1,132 @@
+/**
+ * Reads the functions on the stacks of CPython 3.8 to 3.14. It needs no symbols: a waiting thread has the address of its
+ * `PyThreadState` on its native stack, and a layout is the right one if it leads from there to an object of type `code`.
+ */
+import { basename } from 'node:path';
+import { readLong } from '../../kernel/memory.ts';
+import { frameRegisters, generalRegisters } from '../../kernel/registers.ts';
+import type { Thread } from '../../world/thread.ts';
+
+type Memory = Thread['memory'];
+
+interface Layout {
+  /** The offsets of the pointers that lead from a thread's state to its innermost frame. */
+  readonly frame: readonly number[];
+  /** Offsets in a frame. */
+  readonly code: number;
+  readonly caller: number;
+  /** The offset of the characters in an ASCII string. */
+  readonly text: number;
+}
+
+const LAYOUTS: readonly Layout[] = [
+  { frame: [72], code: 0, caller: 8, text: 40 }, // 3.13 and 3.14
+  { frame: [56, 0], code: 0, caller: 8, text: 40 }, // 3.12
+  { frame: [56, 8], code: 32, caller: 48, text: 48 }, // 3.11
+  { frame: [24], code: 32, caller: 24, text: 48 }, // up to 3.10
+];
+const STATE = { previous: 0, next: 8, interpreter: 16 } as const;
+const OBJECT = { type: 8, length: 16, typeName: 24, stringState: 32 } as const;
+const WORD_BYTES = 8;
+const SEARCHED_STACK_BYTES = 8192;
+/** The file and the name are the first two strings in a code object, somewhere in this range. */
+const CODE_STRINGS = { from: 96, to: 136 } as const;
+const ASCII_FLAG = 0x40;
+const MAX_DEPTH = 200;
+const MAX_TEXT_LENGTH = 1000;
+const LIBRARY_FILE = /^<(?!string|stdin)|\/lib(?:64)?\/python[\d.]+t?\/|-packages\/|\/bin\/py\.?test/;
+
+/** Returns the program's own functions for each thread, innermost first. Returns none for an unknown version. */
+export function pythonStacks(threads: readonly Thread[]): readonly (readonly string[])[] {
+  for (const thread of threads) {
+    const { memory } = thread;
+    for (const state of stackWords(thread)) {
+      const layout = LAYOUTS.find(
+        (one) => typeOf(memory, codeOf(memory, follow(memory, state, one.frame), one)) === 'code',
+      );
+      const states = layout && linkedStates(memory, state);
+      if (layout && states) return states.map((one) => functionsOf(memory, one, layout));
+    }
+  }
+  return [];
+}
+
+const isPointer = (word: number): boolean => word > 0xffff && word < 2 ** 48 && word % WORD_BYTES === 0;
+
+/** Returns 0 if an address on the way is not valid. */
+function follow(memory: Memory, start: number, offsets: readonly number[]): number {
+  return offsets.reduce(
+    (at, offset) => (isPointer(at) ? readLong(memory.readStruct(at + offset, WORD_BYTES)) : 0),
+    start,
+  );
+}
+
+function stackWords({ tid, memory }: Thread): ReadonlySet<number> {
+  const registers = generalRegisters(tid);
+  if (registers === undefined) return new Set();
+  const { sp } = frameRegisters((index) => readLong(registers, index * WORD_BYTES));
+  const bytes = memory.readStruct(sp, SEARCHED_STACK_BYTES);
+  return new Set(
+    Array.from({ length: bytes.length / WORD_BYTES }, (_, index) =>
+      readLong(bytes, index * WORD_BYTES),
+    ).filter(isPointer),
+  );
+}
+
+/** Returns the states of all threads, or undefined if `state` is not in such a list. */
+function linkedStates(memory: Memory, state: number): readonly number[] | undefined {
+  const interpreter = follow(memory, state, [STATE.interpreter]);
+  const states = new Set([state]);
+  for (const one of states) {
+    if (!isPointer(interpreter) || follow(memory, one, [STATE.interpreter]) !== interpreter) return undefined;
+    for (const link of [STATE.previous, STATE.next]) states.add(follow(memory, one, [link]) || state);
+  }
+  return [...states];
+}
+
+/** Since 3.14, the low bits of the pointer are flags. */
+function codeOf(memory: Memory, frame: number, layout: Layout): number {
+  const pointer = follow(memory, frame, [layout.code]);
+  return pointer - (pointer % WORD_BYTES);
+}
+
+function typeOf(memory: Memory, object: number): string | undefined {
+  const name = follow(memory, object, [OBJECT.type, OBJECT.typeName]);
+  return name > 0 && name < 2 ** 48
+    ? memory.read(name, WORD_BYTES).toString('latin1').split('\0', 1)[0]
+    : undefined;
+}
+
+function functionsOf(memory: Memory, state: number, layout: Layout): readonly string[] {
+  const functions: string[] = [];
+  let frame = follow(memory, state, layout.frame);
+  for (let depth = 0; frame !== 0 && depth < MAX_DEPTH; depth++) {
+    const code = codeOf(memory, frame, layout);
+    const [file, name] = typeOf(memory, code) === 'code' ? stringsOf(memory, code, layout) : [];
+    if (file !== undefined && name !== undefined && !LIBRARY_FILE.test(file))
+      functions.push(`${basename(file, '.py')}:${name}`);
+    frame = follow(memory, frame, [layout.caller]);
+  }
+  return functions;
+}
+
+function stringsOf(memory: Memory, code: number, layout: Layout): readonly string[] {
+  const strings: string[] = [];
+  for (let offset: number = CODE_STRINGS.from; offset < CODE_STRINGS.to; offset += WORD_BYTES) {
+    const object = follow(memory, code, [offset]);
+    if (typeOf(memory, object) === 'str') strings.push(textOf(memory, object, layout));
+  }
+  return strings;
+}
+
+function textOf(memory: Memory, object: number, { text }: Layout): string {
+  const length = Math.min(follow(memory, object, [OBJECT.length]), MAX_TEXT_LENGTH);
+  const state = memory.readStruct(object + OBJECT.stringState, 1).readUInt8();
+  const width = (state >> 2) & 7;
+  // Any other string has a longer header: by two words, and by three before 3.12.
+  const start = (state & ASCII_FLAG) !== 0 ? text : text + (text === 40 ? 2 : 3) * WORD_BYTES;
+  return memory
+    .read(object + start, length * width)
+    .toString(width === 1 ? 'latin1' : 'utf16le')
+    .replaceAll('\0', '');
+}

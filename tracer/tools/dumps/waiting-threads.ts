@@ -1,0 +1,59 @@
+/** Records where the threads of a stalled run wait. Signatures use that, so it must not depend on gdb. */
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { isLauncher } from '../../client/launchers.ts';
+import { WAITING_FILE, type WaitingThread } from '../../client/stacks/traced-crashes.ts';
+import { readJavaThreads } from '../../java/hotspot/threads.ts';
+import { isProgramFrame } from '../../java/stacks.ts';
+import { executableOf } from '../../kernel/maps.ts';
+import { StackWalker, type StackFrame } from '../../probes/stack-walker.ts';
+import type { Process } from '../../world/thread.ts';
+import type { World } from '../../world/world.ts';
+import { waitingGoroutines } from './goroutines.ts';
+import { pythonStacks } from './python-stacks.ts';
+import { ownFunctions } from './traced-crashes.ts';
+
+/** The native functions of these are the same for every program that they run. */
+const INTERPRETER = /^(?:node(?:js)?|bun|deno|ruby|perl|php|beam\.smp|erl_child_setup|ctest)[\d.]*$/;
+const NATIVE_LOCK =
+  /pthread_(?:mutex_|rwlock_(?:rd|wr))lock|(?:Mutex|RwLock)>?::(?:lock|read|write)_(?:contended|slow)/;
+const JAVA_LOCK = /^java\.util\.concurrent\.locks\..*\.lock(?:Interruptibly)?$/;
+const MAX_FUNCTIONS = 8;
+
+export function writeWaitingThreads(folder: string, processes: readonly Process[], world: World): void {
+  const walker = new StackWalker();
+  try {
+    const threads = processes
+      .flatMap((process) => waitingThreads(process, world, walker))
+      .map((thread) => JSON.stringify({ ...thread, functions: thread.functions.slice(0, MAX_FUNCTIONS) }));
+    writeFileSync(join(folder, WAITING_FILE), `[${[...new Set(threads)].join(',\n')}]\n`);
+  } catch (error) {
+    // A full disk, for example, must not change the result of the run.
+    if (!(error instanceof Error && 'syscall' in error)) throw error;
+  } finally {
+    walker.close();
+  }
+}
+
+function waitingThreads(process: Process, world: World, walker: StackWalker): readonly WaitingThread[] {
+  const vm = world.jvms.hotSpotOf(process);
+  if (vm !== undefined)
+    return [...readJavaThreads(vm, process).values()].map(({ frames: readFrames, blockedAt }) => {
+      const frames = readFrames();
+      return {
+        functions: frames.filter(isProgramFrame).flatMap((frame) => frame.function ?? []),
+        awaitsLock: blockedAt !== undefined || frames.some((frame) => JAVA_LOCK.test(frame.function ?? '')),
+      };
+    });
+  const executable = executableOf(process.memory.tid);
+  if (INTERPRETER.test(basename(executable)) || isLauncher(executable)) return [];
+  const threads = [...process.threads];
+  if (basename(executable).startsWith('python'))
+    return pythonStacks(threads).map((functions) => ({ functions, awaitsLock: false }));
+  const stacks = threads.map((thread) => walker.walk(thread, false) ?? []);
+  if (stacks.flat().some(({ file }) => file.isGo)) return waitingGoroutines(threads[0]!, stacks, walker);
+  return stacks.map((frames) => ({ functions: ownFunctions(frames), awaitsLock: frames.some(isNativeLock) }));
+}
+
+const isNativeLock = ({ file, address }: StackFrame): boolean =>
+  NATIVE_LOCK.test(file.symbolAt(address, true).function ?? '');
