@@ -1,10 +1,13 @@
 /** Reads the vDSO, the library of clock functions that the kernel maps into every process. */
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 
+/** Whether there is machine code to replace the vDSO's functions on this processor. */
+export const CAN_PATCH_VDSO = process.arch === 'x64' || process.arch === 'arm64';
+
 /** Returns the image that every 64-bit process gets. */
 export function readOwnVdso(): Buffer {
-  const place = process.arch === 'x64' ? readVdso(process.pid) : undefined;
-  if (place === undefined) throw new Error('clocks of programs can be set on Linux and x86-64 only');
+  const place = CAN_PATCH_VDSO ? readVdso(process.pid) : undefined;
+  if (place === undefined) throw new Error('clocks of programs can be set only on Linux, on x86-64 or arm64');
   const bytes = Buffer.alloc(place.size);
   const memory = openSync('/proc/self/mem', 'r');
   readSync(memory, bytes, 0, bytes.length, place.start);

@@ -51,8 +51,12 @@ export interface Architecture {
   /** As in `process.arch`, and as people write it. */
   readonly id: string;
   readonly name: string;
+  /** Whether the port has run only in an emulator. */
+  readonly isExperimental: boolean;
   readonly requirements: {
     readonly linux: readonly [major: number, minor: number];
+    /** Whether an older kernel is refused untried. Otherwise it may do, because distributions port features back. */
+    readonly refusesOlderLinux: boolean;
     /** The description of each feature of the processor, by its name in `/proc/cpuinfo`. */
     readonly features: Readonly<Record<string, string>>;
   };
@@ -66,7 +70,7 @@ export interface Architecture {
   /** `e_machine` in ELF files, and `arch` in `seccomp_data`. */
   readonly elfMachine: number;
   readonly seccompId: number;
-  /** The names of the system calls from number 0 on. Those from 424 on are the same everywhere. */
+  /** The names of the system calls from number 0 on, with `-` for an unused number. Those from 424 on are the same everywhere. */
   readonly syscallNames: string;
   /** Calls that have a handler but exist only on other processors, as `open` and `fork` do for arm64. */
   readonly absentSyscalls: readonly string[];

@@ -45,7 +45,7 @@ export class CodeFile {
     const { pc, sp, fp, link } = registers;
     const func = this.#functionAt(pc);
     if (func === undefined || !isGoFunction(func)) return this.#stepFrame(registers, load);
-    if (/^runtime\.(?:goexit|mstart|mcall|systemstack)/.test(func.name)) return undefined;
+    if (/^runtime\.(?:goexit|rt0_go|mstart|mcall|systemstack)/.test(func.name)) return undefined;
     const { goReturnOffset, pushedBytes } = this.elf.arch.stacks;
     for (const [size, end] of this.#goTable!.frameSizes(func)) {
       if (pc - func.start >= end) continue;

@@ -13,7 +13,7 @@ const FIRST_HIGH_CALL_NUMBER = 424;
 const FIRST_ABSENT_CALL_NUMBER = 0x7000;
 
 const assignCallNumbers = (list: string, start: number): [string, number][] =>
-  splitWords(list).map((name, index) => [name, start + index]);
+  splitWords(list).flatMap((name, index) => (name === '-' ? [] : [[name, start + index]]));
 
 const CALL_NUMBERS = new Map([
   ...assignCallNumbers(arch.syscallNames, 0),

@@ -1,4 +1,5 @@
 /** Validates a plan whose nodes run from container images (`system.compose` or `system.image`). */
+import { CAN_PATCH_VDSO } from '../../../platform/os/vdso-image.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { hasImages } from '../system/fields/container-fields.ts';
@@ -73,9 +74,9 @@ export function checkContainers(
       'remove one of them',
     ),
     ...refuseFault(data, 'upgrade', 'nodes that run from images cannot be upgraded', 'use `shutdown`'),
-    ...(isForReading || process.arch === 'x64'
+    ...(isForReading || CAN_PATCH_VDSO
       ? []
-      : refuseFault(data, 'clock', 'clock faults need an x86-64 processor', 'remove this fault')),
+      : refuseFault(data, 'clock', 'clock faults need an x86-64 or arm64 processor', 'remove this fault')),
     ...(isComposed && namedEntry?.isProgram === true && !describesProgram(system)
       ? checkBuiltInSystem(system, namedEntry)
       : []),

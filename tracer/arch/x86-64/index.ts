@@ -14,7 +14,8 @@ const { rip, rsp, rbp, fsBase, originalRax, rax } = REGISTERS;
 export const x86_64: Architecture = {
   id: 'x64',
   name: 'x86-64',
-  requirements: { linux: [5, 9], features: {} },
+  isExperimental: false,
+  requirements: { linux: [5, 9], refusesOlderLinux: false, features: {} },
   hiddenFeatures: { names: ['rdrand', 'rdseed', 'rdpid'], bits: new Map() },
   elfMachine: 62,
   seccompId: 0xc000003e,

@@ -2,7 +2,7 @@
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { findExecutable } from '../../../../platform/os/executables.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
-import { coreLines, type Comparison } from '../../../../tracer/index.ts';
+import { arch, coreLines, type Comparison } from '../../../../tracer/index.ts';
 import { writeCoreFiles, type CoreRequest } from '../../../diagnose/debug/core-files.ts';
 import { debugWithGdb } from '../../../diagnose/debug/gdb-session.ts';
 import { dumpGoroutines } from '../../../diagnose/debug/goroutines.ts';
@@ -37,6 +37,10 @@ export function debug(
       if (gdbArguments.length > 0) throw needsNativeRun('gdb');
       return interruptibly((signal) => printGoroutines(recording, options, signal));
     }
+    if (arch.gdb === undefined)
+      throw new SetupError(
+        `debug is not supported on ${arch.name}; "faultline trace" and "faultline why" work here`,
+      );
     if (core !== undefined)
       return interruptibly((signal) => saveCores(recording, { ...options, file: core }, signal));
     if (startsGdb && findExecutable('gdb', process.env['PATH'] ?? '') === undefined)

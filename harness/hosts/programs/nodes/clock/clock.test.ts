@@ -11,7 +11,7 @@ import { buildFixtures, isInstalled } from '../../../../../tracer/client/holds/t
 import { ProgramClock } from './clock.ts';
 import { ProcessClock } from './vdso.ts';
 
-const isSupported = process.platform === 'linux' && process.arch === 'x64';
+const isSupported = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 
 const childProcesses: ChildProcess[] = [];
 const clocks: ProgramClock[] = [];
