@@ -8,7 +8,7 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
-import { readSummary } from '../../../tracer/index.ts';
+import { readSummary, type SiteReaches } from '../../../tracer/index.ts';
 import { readFileOperations } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines } from '../../run/plan/trial/marks.ts';
@@ -38,6 +38,7 @@ export interface RunObservations {
   readonly start?: number;
   /** The number of steps, if the run was in lockstep. */
   readonly steps?: number | undefined;
+  readonly reaches?: SiteReaches | undefined;
 }
 
 /** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
@@ -52,6 +53,7 @@ const TEMPLATE_LENGTH = 60;
 /** `time` is the planned length of the workload, in ms. */
 export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
+  const summary = readSummary(path);
   const traces = readFileOperations(folder);
   const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
   const [disruptions, takeovers] = [findDisruptions(history), findTakeovers(samples)];
@@ -69,7 +71,8 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     reactions: measureReactions(history, disruptions, takeovers),
     situations: findSituations(history, samples, takeovers),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
-    steps: readSummary(path)?.steps,
+    steps: summary?.steps,
+    reaches: summary?.holds?.reaches,
   };
 }
 

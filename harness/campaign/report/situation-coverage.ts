@@ -1,4 +1,5 @@
 /** Counts the seeds of a program that reached each situation, and says what a plan needs to reach the others. */
+import { UnheldPrograms } from '../../../tracer/index.ts';
 import type { SearchSpace } from '../space/space.ts';
 import type { Situation } from './history/situations.ts';
 import type { RunObservations } from './observed.ts';
@@ -11,19 +12,21 @@ export interface CoveredSituation {
   readonly advice: string;
 }
 
-type Name = Situation | 'restart' | 'power loss';
+type Name = Situation | 'restart' | 'power loss' | `hold ${string}`;
 
 export class SituationCoverage {
   readonly #space: SearchSpace;
   readonly #seeds = new Map<Name, number>();
+  readonly #unheldPrograms = new UnheldPrograms();
 
   constructor(space: SearchSpace) {
     this.#space = space;
   }
 
-  add({ situations, restart }: RunObservations): void {
+  add({ situations, restart, reaches }: RunObservations): void {
     const { isProgram, base, faults } = this.#space;
     if (!isProgram) return;
+    this.#unheldPrograms.add(reaches);
     const actions = Object.keys((base.system.described ?? base.system.extension)?.actions ?? {});
     const all = {
       ...Object.fromEntries(actions.map((action) => [`action ${action}`, false])),
@@ -36,7 +39,8 @@ export class SituationCoverage {
   }
 
   get items(): readonly CoveredSituation[] {
-    return [...this.#seeds].map(([name, seeds]) => {
+    const unheld = this.#unheldPrograms.names.map((program): [Name, number] => [`hold ${program}`, 0]);
+    return [...this.#seeds, ...unheld].map(([name, seeds]) => {
       const [gap, advice] = describeGap(name, this.#space);
       return { name, seeds, gap, advice };
     });
@@ -76,6 +80,11 @@ function describeGap(name: Name, { base, faults }: SearchSpace): readonly [gap: 
       return ['no node lost power', allow('power-loss')];
   }
   const subject = name.slice(name.indexOf(' ') + 1);
+  if (name.startsWith('hold '))
+    return [
+      `no hold could be placed in the threads of \`${subject}\``,
+      'use a readable executable with symbols or unwinding tables',
+    ];
   if (name.startsWith('operation '))
     return [`no \`${subject}\` succeeded`, 'run the plan once, and look at its errors in the history'];
   const isNeverDrawn = subject in (own?.actions ?? {}) && !faults?.program?.dense?.actions.includes(subject);

@@ -1,5 +1,11 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
-import { unmatchedText, type HoldOptions } from '../../../tracer/index.ts';
+import {
+  unheldProgramLines,
+  UnheldPrograms,
+  unmatchedText,
+  type HoldOptions,
+  type SiteReaches,
+} from '../../../tracer/index.ts';
 import { plural } from '../../../platform/text/text.ts';
 import type { JudgedRun } from './loop-runs.ts';
 import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
@@ -12,6 +18,7 @@ export interface HoldNote {
   readonly dropReason?: HoldDropReason | undefined;
   readonly compilers?: readonly string[] | undefined;
   readonly withoutSites?: readonly string[] | undefined;
+  readonly reaches?: SiteReaches | undefined;
   readonly unmatched?: readonly string[] | undefined;
 }
 
@@ -21,6 +28,7 @@ export class HoldNotes {
   readonly #droppedCounts = new Map<HoldDropReason, number>();
   readonly #compilers = new Set<string>();
   readonly #withoutSites = new Set<string>();
+  readonly #unheldPrograms = new UnheldPrograms();
   readonly #failedSeeds = new Set<string>();
   readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
@@ -45,6 +53,7 @@ export class HoldNotes {
       dropReason: holdDropReason,
       compilers: summary?.compilers,
       withoutSites: summary?.withoutSites,
+      reaches: summary?.reaches,
       unmatched: summary?.unmatched,
     };
     this.#undrained.push(note);
@@ -68,6 +77,7 @@ export class HoldNotes {
     dropReason,
     compilers = [],
     withoutSites = [],
+    reaches,
     unmatched,
   }: HoldNote): void {
     if (isPreempted) this.#preemptedSeeds++;
@@ -76,6 +86,7 @@ export class HoldNotes {
       this.#droppedCounts.set(dropReason, (this.#droppedCounts.get(dropReason) ?? 0) + 1);
     for (const compiler of compilers) this.#compilers.add(compiler);
     for (const line of withoutSites) this.#withoutSites.add(line);
+    this.#unheldPrograms.add(reaches);
     this.#hasHeld ||= hasHeld;
     if (unmatched !== undefined)
       this.#unmatchedNames = unmatched.filter((name) => this.#unmatchedNames?.includes(name) ?? true);
@@ -104,6 +115,7 @@ export class HoldNotes {
             `In ${plural(this.#slowedFailureCount, 'failing seed')}, a busy loop was slowed down, because it outlasted --limit at full speed. Raise --limit if it may end later.`,
           ]),
       ...this.#withoutSites,
+      ...unheldProgramLines(this.#unheldPrograms.names),
       ...(compilers === ''
         ? []
         : [`The seeds also ran ${compilers}. Build first and run only the tests, which is faster.`]),

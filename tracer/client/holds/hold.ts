@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EndlessLoop, Hold, LoopOptions } from '../settings/holds.ts';
 import type { Location } from '../../binaries/locate.ts';
+import type { SiteReaches } from './unheld-programs.ts';
 
 export type { EndlessLoop, Hold, HoldOptions } from '../settings/holds.ts';
 
@@ -63,6 +64,7 @@ export interface HoldSummary {
   readonly stalledLoop?: EndlessLoop | undefined;
   /** The patterns of `only` that matched no code in which threads can be held. Absent if the seed has no holds. */
   readonly unmatched?: readonly string[] | undefined;
+  readonly reaches?: SiteReaches | undefined;
   /** The compilers and linkers that ran. */
   readonly compilers: readonly string[];
   /** Sentences about Java code that had no sites. */

@@ -9,6 +9,7 @@ import {
   type HoldOptions,
   type HoldSummary,
 } from '../../client/holds/hold.ts';
+import type { SiteReach } from '../../client/holds/unheld-programs.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
@@ -37,7 +38,7 @@ import { RandomHoldsWithJava } from './java-holds.ts';
 import { LateCalls, type HoldControl } from './late-calls.ts';
 import { LateEvents } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
-import { isCompiler, Scope, servesRuntime } from './scope.ts';
+import { isCompiler, originalPath, Scope, servesRuntime } from './scope.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
@@ -93,6 +94,8 @@ export class Holds implements Probe, Observer {
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
   readonly #budgetsByProgram = new WeakMap<object, HoldBudget>();
   readonly #compilers = new Set<string>();
+  /** By the path of the executable. */
+  readonly #reaches = new Map<string, SiteReach>();
   readonly #exitingThreads = new WeakSet<Thread>();
   #lastHoldBudget: HoldBudget | undefined;
   readonly #busyLoops: BusyLoops | undefined;
@@ -154,6 +157,7 @@ export class Holds implements Probe, Observer {
     [state.version, state.validUntil] = [space.version, Infinity];
     if (this.#getHoldBudget(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
+    if (!source.isFixed && thread.process.threads.size > 1) this.#expectHits(space, state.files);
     const { group } = thread.process;
     const { armedSites, steps } = this.#groupOf(group);
     const processes = [...this.#world.threads.processes.values()].filter(
@@ -187,6 +191,7 @@ export class Holds implements Probe, Observer {
       if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
+    if (this.#reaches.has(space.executable)) this.#reaches.set(space.executable, 'hit');
     armed?.onPass(site, (request) =>
       this.#tryHold(thread, file, file.binary.sites.addresses[site]!, request),
     );
@@ -266,9 +271,21 @@ export class Holds implements Probe, Observer {
       hasPreemptedLoops: this.loopPreemption?.hasPreempted,
       stalledLoop: this.#stalledLoop,
       unmatched: this.#holdSource?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
+      reaches: Object.fromEntries(
+        [...this.#reaches].map(([path, reach]) => [basename(originalPath(path)), reach]),
+      ),
       compilers: [...this.#compilers],
       withoutSites: this.#world.jvms.describeOmissions(),
     };
+  }
+
+  /** Runtimes such as Node.js are meant to have no sites, and a limited scope reports its own misses. */
+  #expectHits({ executable }: AddressSpace, files: readonly LoadedFile[]): void {
+    if (this.#reaches.has(executable) || this.#scope.isLimited || !this.#scope.includes(executable)) return;
+    this.#reaches.set(
+      executable,
+      files.some(({ binary }) => binary.sites.flags.length > 0) ? 'missed' : 'no sites',
+    );
   }
 
   #createLateCalls(events: LateEvents): LateCalls {

@@ -27,6 +27,9 @@ export const isBuildTool = (path: string): boolean => isCompiler(path) || BUILD_
 export const isRuntimeLibrary = (path: string): boolean =>
   RUNTIME_LIBRARIES.test(basename(path)) || JDK_FILE.test(path);
 
+/** A program that cargo has built runs as a copy with this suffix. */
+export const originalPath = (path: string): string => path.replace(/\.faultline-[\da-f]+$/, '');
+
 /** Returns whether a library is part of the runtime in this process. Distributions link dynamically what other builds contain. */
 export function servesRuntime(path: string, { executable }: AddressSpace, isJvm: boolean): boolean {
   if (isJvm) return basename(path).startsWith('libz.so');
@@ -101,8 +104,7 @@ export class Scope {
 
   /** Returns the patterns that name a file. `libsqlite3` and `libsqlite*` both name `libsqlite3.so.0.8.6`. */
   #findMatchingPatterns(path: string): string[] {
-    // A program that cargo has built runs as a copy with this suffix.
-    const original = path.replace(/\.faultline-[\da-f]+$/, '');
+    const original = originalPath(path);
     return (this.#patterns ?? []).filter((pattern) => {
       const parts = pattern.replace(/^\.\//, '').split('*');
       const source = parts.map((text) => text.replaceAll(/[^\w]/g, '\\$&')).join('[^/]*');
