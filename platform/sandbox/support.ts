@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import type { Availability } from '../os/availability.ts';
+import { containerAdvice } from './container-command.ts';
 import { sandboxCommand, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */
@@ -21,7 +22,7 @@ export interface SandboxSupport {
 }
 
 const LINUX_REQUIRED_MESSAGE =
-  'programs of this machine can be tested only on Linux; use `system.compose` or `system.image` with Docker, `system.at`, or a virtual machine';
+  'programs of this machine can be tested only on Linux; use `system.compose` or `system.image` with Docker, or `system.at`';
 
 /** Yarn resolves packages through `NODE_OPTIONS`, which must not reach the programs under test. */
 export const PLUG_AND_PLAY_PROBLEM =
@@ -37,7 +38,7 @@ export function linuxAvailability(): Availability {
     return { available: false, why: `${PLUG_AND_PLAY_PROBLEM.reason} (${PLUG_AND_PLAY_PROBLEM.hint})` };
   return process.platform === 'linux'
     ? { available: true }
-    : { available: false, why: LINUX_REQUIRED_MESSAGE };
+    : { available: false, why: `${LINUX_REQUIRED_MESSAGE}, or ${containerAdvice()}` };
 }
 
 export async function sandboxAvailability(): Promise<Availability> {

@@ -23,7 +23,7 @@ import type { SettleScope } from '../../platform/disk/command-writes.ts';
 import type { FlippedBit } from '../../platform/disk/flip.ts';
 import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
-import type { ToolOptions } from './settings/tools.ts';
+import type { BreakpointTrialResult, ToolOptions } from './settings/tools.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -143,6 +143,9 @@ export interface TracerSummary {
   readonly cpus?: number;
   readonly holds?: HoldSummary | undefined;
   readonly activity?: Activity | undefined;
+  readonly breakpointTrial?: BreakpointTrialResult | undefined;
+  /** Absent in the runs of earlier versions, which ran only on x86-64. */
+  readonly architecture?: string;
   readonly virtualMs: number;
   /** CPU time of the tracer and all programs. */
   readonly cpuMs: number;

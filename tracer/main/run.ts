@@ -2,6 +2,7 @@
 import { constants, fstatSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { arch } from '../arch/index.ts';
 import { processor } from '../arch/processor.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
 import {
@@ -44,6 +45,7 @@ import { Descriptor } from '../world/descriptors.ts';
 import { MemoryFolders } from '../world/files/memory-folders.ts';
 import { UnsupportedError, World } from '../world/world.ts';
 import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
+import { BreakpointTrial } from '../tools/breakpoint-trial.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
@@ -131,6 +133,8 @@ export class Run {
     });
     const activity = this.#options.measuresActivity === true ? new ActivityCounter(world.jvms) : undefined;
     if (activity !== undefined) world.breakpoints.add(activity);
+    const trial = this.#options.tools?.triesBreakpoints === true ? new BreakpointTrial() : undefined;
+    if (trial !== undefined) world.breakpoints.add(trial);
     observers.push(this.#inputs, ...(activity ? [activity] : []));
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
@@ -157,6 +161,8 @@ export class Run {
       cpus: world.processors.count,
       holds: world.holds?.close(folder),
       activity: activity?.result(world.processors.count),
+      breakpointTrial: trial?.result(world.breakpoints.stepCount),
+      architecture: arch.name,
       virtualMs: clock.now / MILLISECOND,
       cpuMs: cpuTime(this.#driver) - this.#startCpu,
       groups: [...threads.groups.keys()],

@@ -12,7 +12,7 @@ import { locateRecording } from './locate.ts';
 import { planRecording, type PlanRecording } from './plan-recording.ts';
 import type { SeedRecording } from './seed-recording.ts';
 import type { WasmRecording } from './wasm-seed.ts';
-import { readSummary } from '../../../tracer/index.ts';
+import { arch, readSummary, type TracerSummary } from '../../../tracer/index.ts';
 import { openSeed } from './open-seed.ts';
 
 export type AnyRecording = PlanRecording | SeedRecording;
@@ -29,7 +29,18 @@ export interface OpenOptions {
 /** Throws `SetupError` or `InvalidPlanError`. The caller closes the recording. */
 export async function openRecording(path: string, options: OpenOptions = {}): Promise<AnyRecording> {
   const stored = locateRecording(path, options);
+  // With another host or other binaries, the user has asked for a run that differs.
+  if (options.host === undefined && options.bin === undefined)
+    refuseOtherProcessor(path, stored.kind === 'plan' ? readSummary(stored.run.path) : stored.seed.summary);
   return stored.kind === 'plan' ? openPlanRun(stored.run, path, options) : openSeed(stored.seed, path);
+}
+
+function refuseOtherProcessor(path: string, summary: TracerSummary | undefined): void {
+  const recorded = summary?.architecture ?? 'x86-64';
+  if (summary !== undefined && recorded !== arch.name)
+    throw new SetupError(
+      `${path} was recorded on ${recorded} and cannot run again on ${arch.name}; use an ${recorded} machine, or repeat the search here`,
+    );
 }
 
 export const isWasm = (recording: AnyRecording): recording is WasmRecording => 'timedReplay' in recording;

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import { execa } from 'execa';
 import { findExecutable } from '../../../platform/os/executables.ts';
+import { arch } from '../../../tracer/index.ts';
 import type { Diagnostic } from './finding.ts';
 
 const MIN_NODE_VERSION = [20, 19] as const;
@@ -29,6 +30,8 @@ export async function diagnoseMachine(): Promise<readonly Diagnostic[]> {
 }
 
 function diagnoseDebugger(): Diagnostic {
+  if (arch.gdb === undefined)
+    return { name: 'gdb', state: 'note', found: `\`debug\` is not supported on ${arch.name}` };
   const path = findExecutable('gdb', process.env['PATH'] ?? '');
   return path === undefined
     ? { name: 'gdb', state: 'note', found: 'not installed; `debug` needs it', hint: 'apt-get install gdb' }

@@ -14,12 +14,17 @@ export interface ToolOptions {
   readonly timeline?: TimelineOptions | undefined;
   /** Writes `ORDER_FILE`. Cannot be combined with `debugSocket` or `timeline`. */
   readonly order?: OrderOptions | undefined;
+  /** Gives the summary a `breakpointTrial`. */
+  readonly triesBreakpoints?: boolean | undefined;
   /** For a plan: writes `ORIGINALS_FILE`, and gives a rerun copies of the user's files. */
   readonly userFiles?: UserFileOptions | undefined;
   /** For a command with a view: logs its file operations, and may inject a disk error. */
   readonly fileLog?: FileLogOptions | undefined;
   readonly restart?: RestartOptions | undefined;
 }
+
+/** How many breakpoints were set, how often one was hit, and how often a single step then passed it. */
+export type BreakpointTrialResult = Readonly<Record<'sites' | 'hits' | 'steps', number>>;
 
 export interface TimelineOptions {
   /** Whether to list system calls. The output of a command is always listed. */

@@ -13,6 +13,8 @@ const [MMAP, SHMAT] = [syscallNumber('mmap'), syscallNumber('shmat')];
 const [PROT_EXEC, MAP_SHARED] = [4, 1];
 
 export class Breakpoints {
+  /** How often a thread has passed a breakpoint with a single step. */
+  stepCount = 0;
   readonly #probes: Probe[] = [];
   readonly #binaries: BinaryCache;
   readonly #addressSpaces = new WeakMap<Process, AddressSpace>();
@@ -105,7 +107,9 @@ export class Breakpoints {
     // The check for spinning interrupts threads at real times. Such a stop may be left over, and must have no effect.
     while (isTrap(status, PTRACE_EVENT.stop)) status = thread.singleStep();
     file.rearm(thread.memory, site);
-    return isTrap(status, 0) && thread.hasStepped() ? undefined : status;
+    if (!isTrap(status, 0) || !thread.hasStepped()) return status;
+    this.stepCount++;
+    return undefined;
   }
 
   /** Returns the program's own bytes at an address, if a breakpoint may have replaced them. */

@@ -51,7 +51,7 @@ export function execCommand(): Command {
 The command and its child processes run one thread at a time. The seed determines that order and all random
 bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks,
 exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The command has its own loopback
-network and /tmp, no other network, and no input. Requires Linux on x86-64.
+network and /tmp, no other network, and no input. Requires Linux.
 
 Every seed starts from the same files, in a copy-on-write view. At the end, the changes of the only seed, or else
 of the first whole run that passed, are applied, except to files that have changed meanwhile.

@@ -22,8 +22,7 @@ export function goTestCommand(): Command {
     jobs: 'number of tests to run at a time',
     timeout: 'virtual time limit per test',
     limit: 'CPU time for which a goroutine may run without blocking',
-    holds:
-      'run the tests natively, and hold threads at instructions that the seed picks; needs Linux on x86-64',
+    holds: 'run the tests natively, and hold threads at instructions that the seed picks; needs Linux',
   })
     .addHelpText(
       'after',

@@ -1,29 +1,48 @@
 /** Checks whether this machine can run the tracer. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
 import type { Availability, Diagnosis, MachineNeeds } from '../../../../platform/os/availability.ts';
+import { readPageSize } from '../../../../platform/os/page-size.ts';
+import { containerAdvice } from '../../../../platform/sandbox/container-command.ts';
 import { missingIsolationNote } from '../../../../platform/sandbox/isolation.ts';
 import { PLUG_AND_PLAY_PROBLEM } from '../../../../platform/sandbox/support.ts';
-import { arch, OUTPUT_FILE, runInLockstep } from '../../../../tracer/index.ts';
+import {
+  arch,
+  enableTracerReuse,
+  OUTPUT_FILE,
+  runInLockstep,
+  type ToolOptions,
+  type TracerSummary,
+} from '../../../../tracer/index.ts';
+import { failedTrial, unmetRequirement, type Machine, type SupportProblem } from './requirements.ts';
 
-interface SupportProblem {
-  readonly reason: string;
-  readonly hint: string;
-}
-
-/** A test command that ends at once if virtual time works. */
-const TRIAL_COMMAND = ['sh', '-c', 'sleep 3600'];
+/** Ends at once if virtual time works, and prints the same twice if the clock and chance are under control. */
+const TRIAL_COMMAND = ['sh', '-c', 'sleep 3600 && date +%N && cat /proc/sys/kernel/random/uuid'];
 const TRIAL_TIMEOUT_MS = 60_000;
+
+const THIS_MACHINE: Machine = {
+  processor: process.arch,
+  release: release(),
+  pageBytes: readPageSize,
+  hasFeature: (feature) => readFileSync('/proc/cpuinfo', 'latin1').split(/\s/).includes(feature),
+};
 
 /**
  * A quick check that does not start the tracer, because it is called for every plan with a program. Without `needs`, the
  * tracer must run directly on this machine, not in a container.
  */
 export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
-  const problem = missingRequirement();
-  if (problem !== undefined) return { available: false, why: `${problem.reason} (${problem.hint})` };
+  const problem = missingRequirement(needs);
+  if (problem !== undefined) {
+    const { reason, hint } = problem;
+    // Outside Linux, the hint ends with a command to copy.
+    return {
+      available: false,
+      why: process.platform === 'linux' ? `${reason} (${hint})` : `${reason}; ${hint}`,
+    };
+  }
   return needs === undefined
     ? { available: true }
     : (await import('../containers/place.ts')).sandboxRuntimeAvailability(needs, true);
@@ -34,22 +53,26 @@ export async function diagnose(): Promise<Diagnosis> {
   return problem === undefined
     ? {
         state: 'ok',
-        found: ['programs can run deterministically, in virtual time', missingIsolationNote() ?? []]
+        found: [
+          'programs can run deterministically, in virtual time',
+          `a breakpoint, a single step and an exact replay work on Linux ${release()}`,
+          arch.isExperimental ? `support for ${arch.name} is experimental` : [],
+          missingIsolationNote() ?? [],
+        ]
           .flat()
           .join('; '),
       }
     : { state: 'poor', found: problem.reason, hint: problem.hint };
 }
 
-function missingRequirement(): SupportProblem | undefined {
-  if (process.platform !== 'linux' || process.arch !== arch.id) {
-    const reason = `the tracer needs Linux on ${arch.name}, and this is ${process.platform} on ${process.arch}`;
-    const hint =
-      process.platform === 'linux'
-        ? `use a machine with ${arch.name}, not an emulator; checking histories, simulation and plans in real time work here`
-        : `use Linux on ${arch.name}, not an emulator; checking histories, simulation, JavaScript systems and images work here`;
-    return { reason, hint };
-  }
+function missingRequirement(needs?: MachineNeeds): SupportProblem | undefined {
+  if (process.platform !== 'linux')
+    return {
+      reason: `the tracer needs Linux, and this is ${process.platform}`,
+      hint: needs?.hasImages === true ? 'images run here in real time' : containerAdvice(),
+    };
+  const unmet = unmetRequirement(THIS_MACHINE, arch);
+  if (unmet !== undefined) return unmet;
   if (!isFfiInstalled())
     return {
       reason: `the optional package ${FFI_PACKAGE} is not installed`,
@@ -59,22 +82,35 @@ function missingRequirement(): SupportProblem | undefined {
 }
 
 async function tryTracer(): Promise<SupportProblem | undefined> {
+  const closeTracers = enableTracerReuse();
+  try {
+    const plain = await runTrial({});
+    if ('failure' in plain)
+      return {
+        reason: `the tracer does not work here: ${plain.failure}`,
+        hint: `it needs Linux ${arch.requirements.linux.join('.')} or later, ptrace, and a /tmp from which programs may run`,
+      };
+    const probed = await runTrial({ triesBreakpoints: true });
+    const failure = 'failure' in probed ? `with breakpoints, ${probed.failure}` : failedTrial(plain, probed);
+    if (failure === undefined) return undefined;
+    return {
+      reason: `the tracer is not reliable here: ${failure}`,
+      hint: 'please report it, with the output of "uname -a" and the kind of virtual machine',
+    };
+  } finally {
+    await closeTracers();
+  }
+}
+
+async function runTrial(tools: ToolOptions): Promise<TracerSummary | { readonly failure: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
   try {
-    const summary = await runInLockstep(TRIAL_COMMAND, {
-      seed: 1,
-      folder,
-      signal: AbortSignal.timeout(TRIAL_TIMEOUT_MS),
-    });
-    const end = summary?.end;
-    if (end?.kind === 'exited' && end.code === 0) return undefined;
+    const signal = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
+    const summary = await runInLockstep(TRIAL_COMMAND, { seed: 1, folder, tools, signal });
+    if (summary?.end.kind === 'exited' && summary.end.code === 0) return summary;
+    if (summary?.end.kind === 'unsupported') return { failure: summary.end.reason };
     const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
-    const reason =
-      end?.kind === 'unsupported' ? end.reason : (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]);
-    return {
-      reason: `the tracer does not work here: ${reason || 'it did not finish'}`,
-      hint: 'it needs Linux 5.9 or later, ptrace, and a /tmp from which programs may run',
-    };
+    return { failure: (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]) || 'it did not finish' };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

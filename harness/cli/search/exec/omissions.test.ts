@@ -1,0 +1,59 @@
+/** What the tracer cannot do for a command is said, not passed over. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { buildFixtures, isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
+import { arch, SUMMARY_FILE } from '../../../../tracer/index.ts';
+import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
+import { faultlineIn } from '../../testing/in-process.ts';
+
+const canRun = (await lockstepAvailability()).available && isInstalled('cc');
+
+describe.runIf(canRun)('omissions', { tags: ['deep'] }, () => {
+  test('a search names the program in whose threads it could place no hold, and no other', async () => {
+    const cwd = await buildFixtures(
+      'cc -O2 -s -pthread -o usual correct.c',
+      'cc -O2 -s -pthread -fno-asynchronous-unwind-tables -fno-unwind-tables -o bare correct.c',
+    );
+    const options = ['--seed', '1', '--seeds', '12', '--jobs', '1', '--json'];
+    const { stdout } = await faultlineIn(
+      cwd,
+      'exec',
+      ...options,
+      '--',
+      'sh',
+      '-c',
+      './usual mutex && ./bare mutex',
+    );
+    expect(JSON.parse(stdout).notes).toEqual([
+      expect.stringContaining('No hold could be placed in the threads of bare,'),
+    ]);
+  });
+
+  test('a recording from the other processor is refused in one sentence', async () => {
+    const cwd = await buildFixtures();
+    const { stdout } = await faultlineIn(
+      cwd,
+      'exec',
+      '--seeds',
+      '2',
+      '--jobs',
+      '1',
+      '--no-shrink',
+      '--json',
+      '--',
+      'false',
+    );
+    const folder = dirname(JSON.parse(stdout).findings[0].output);
+    const file = join(cwd, folder, SUMMARY_FILE);
+    const other = arch.name === 'arm64' ? 'x86-64' : 'arm64';
+    writeFileSync(file, readFileSync(file, 'utf8').replace(`"${arch.name}"`, `"${other}"`));
+    for (const command of ['replay', 'shrink', 'why', 'trace', 'debug']) {
+      const { stderr, exitCode } = await faultlineIn(cwd, command, folder);
+      expect(stderr.trim()).toMatch(
+        new RegExp(`^.* was recorded on ${other} and cannot run again on ${arch.name};.*$`),
+      );
+      expect(exitCode).toBe(254);
+    }
+  });
+});

@@ -1,0 +1,118 @@
+/**
+ * Writes the `docker run` command that repeats a command line of macOS or Windows on Linux. The container runs the user's own
+ * installation of Faultline on the user's own project, in an image that `templates/container` builds.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { posix, win32, type PlatformPath } from 'node:path';
+import { packagePath } from '../node/built.ts';
+import { shellWord } from '../text/shell-words.ts';
+
+export interface Invocation {
+  readonly platform: NodeJS.Platform;
+  /** The arguments after `faultline`. */
+  readonly args: readonly string[];
+  readonly cwd: string;
+  /** The folder of Faultline's `package.json`. */
+  readonly installation: string;
+  readonly isTerminal: boolean;
+  readonly exists: (path: string) => boolean;
+}
+
+interface Toolchain {
+  /** An argument, or else a file of the project, that shows the need for it. */
+  readonly argument: RegExp;
+  readonly file?: string;
+  readonly buildArgument: string;
+}
+
+/** The default image has Node.js, Python and compilers for C and C++. */
+const TOOLCHAINS: readonly Toolchain[] = [
+  { argument: /^go(-test)?$/, file: 'go.mod', buildArgument: 'TOOLCHAIN=golang:1' },
+  { argument: /^cargo$/, file: 'Cargo.toml', buildArgument: 'TOOLCHAIN=rust:1' },
+  { argument: /^(java|mvn)$|[/\\](mvnw|gradlew)$/, file: 'pom.xml', buildArgument: 'TOOLCHAIN=maven:3' },
+  { argument: /^gradle$/, buildArgument: 'TOOLCHAIN=gradle:jdk21' },
+  { argument: /^(pytest|python)$/, buildArgument: 'PACKAGES=python3-pytest python-is-python3' },
+  { argument: /^etcd$/, buildArgument: 'PACKAGES=etcd-server' },
+  { argument: /^redis(-sentinel|-cluster)?$/, buildArgument: 'PACKAGES=redis-server redis-sentinel' },
+  { argument: /^postgres$/, buildArgument: 'PACKAGES=postgresql' },
+];
+const MAIN = 'dist/harness/cli/main.js';
+const GUIDE = 'docs/guides/macos-and-windows.md';
+
+/** Ends with the command if this process is Faultline's command line, and not a program that imports the package. */
+export function containerAdvice(): string {
+  const [, script = '', ...args] = process.argv;
+  const advice = `run it in a Linux container (${GUIDE})`;
+  if (!existsSync(script) || realpathSync(script) !== packagePath(MAIN)) return advice;
+  const command = containerCommand({
+    platform: process.platform,
+    args,
+    cwd: process.cwd(),
+    installation: packagePath('.'),
+    isTerminal: process.stdin.isTTY && process.stdout.isTTY,
+    exists: existsSync,
+  });
+  return `${advice}: ${command}`;
+}
+
+/** The command is for a POSIX shell, and on Windows for PowerShell. */
+export function containerCommand({
+  platform,
+  args,
+  cwd,
+  installation,
+  isTerminal,
+  exists,
+}: Invocation): string {
+  const isWindows = platform === 'win32';
+  const path = isWindows ? win32 : posix;
+  const quote = (words: readonly string[]): string =>
+    words.map(isWindows ? powerShellWord : shellWord).join(' ');
+  const onLinux = (file: string): string =>
+    isWindows ? file.replace(/^(\w):/, '/$1').replaceAll('\\', '/') : file;
+  const folders = ancestorsOf(cwd, path);
+  const folderWith = (file: string | undefined): string | undefined =>
+    folders.find((folder) => file !== undefined && exists(path.join(folder, file)));
+
+  const toolchain =
+    TOOLCHAINS.find(({ argument }) => args.some((arg) => argument.test(arg))) ??
+    TOOLCHAINS.find(({ file }) => folderWith(file) !== undefined);
+  const project = folderWith('.git') ?? folderWith(toolchain?.file) ?? cwd;
+  // Faultline's dependencies lie beside it, or with pnpm further up.
+  const ownFolders = ancestorsOf(installation, path);
+  const packages =
+    ownFolders.findLast((folder) => path.basename(folder) === 'node_modules') ?? ownFolders[0]!;
+  const volumes = [
+    `${project}:${onLinux(project)}`,
+    ...(ownFolders.includes(project) ? [] : [`${packages}:${onLinux(packages)}:ro`]),
+    'faultline-cache:/root/.cache',
+  ];
+  const options = [
+    ...(isTerminal ? ['-it'] : []),
+    ...volumes.flatMap((volume) => ['-v', volume]),
+    '-w',
+    onLinux(cwd),
+  ];
+  const build = [
+    ...(toolchain ? ['--build-arg', toolchain.buildArgument] : []),
+    path.join(installation, 'templates/container'),
+  ];
+  // Other arguments, such as regular expressions, keep their backslashes.
+  const isPath = (arg: string): boolean => /^(\.\.?|\w:)\\/.test(arg) || exists(path.join(cwd, arg));
+  const command = [
+    onLinux(path.join(installation, MAIN)),
+    ...args.map((arg) => (isPath(arg) ? onLinux(arg) : arg)),
+  ];
+  return `docker run --rm --init ${quote(options)} "$(docker build -q ${quote(build)})" node ${quote(command)}`;
+}
+
+/** Returns the folder and those above it, innermost first. */
+function ancestorsOf(folder: string, path: PlatformPath): string[] {
+  const parent = path.dirname(folder);
+  return [path.resolve(folder), ...(parent === folder ? [] : ancestorsOf(parent, path))];
+}
+
+/** PowerShell splits an option such as `-test.v` at its dot, and may drop a bare `--`. */
+function powerShellWord(text: string): string {
+  return /^(--?\w[\w-]*|[\w./][\w./:=\\-]*)$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`;
+}
