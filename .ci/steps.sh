@@ -1,6 +1,7 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
 PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
-  docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless libsqlite3-dev gdb elfutils lcov)
+  docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless libsqlite3-dev gdb elfutils lcov
+  gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 # Each commit runs one of these two groups. The tests cover the same code on smaller inputs.
@@ -109,6 +110,19 @@ races() {
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
+# CI may see only the last of several commits, so the changes of the day before it count too.
+has_changed() {
+  local last
+  last=$(git log -1 --format=%ct 2>/dev/null) || return 0
+  [ -n "$(git status --porcelain -- "$@")$(git log -1 --format=%h --since="@$((last - 86400))" -- "$@")" ]
+}
+arm64() {
+  if [ "$share" != all ] && [ ${#selected[@]} -eq 0 ] && ! has_changed tracer/arch tracer/kernel .ci/arm64; then
+    echo 'tracer/arch and tracer/kernel are unchanged'
+    return 77
+  fi
+  bash .ci/arm64/emulate.sh
+}
 # Cases that end at once run at every commit.
 guards() {
   local slow
@@ -132,6 +146,7 @@ step computes releases 'the fixtures of each release still work' \
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
 step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
+step computes arm64 'the tracer works in an emulated arm64 machine' arm64
 step computes travel 'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
 step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
 step computes simulated 'every shipped plan in simulation' niced simulated_plans

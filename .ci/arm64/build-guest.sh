@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds an arm64 machine for boot.sh from the packages of Debian 13 and the arm64 binary of Koffi.
 #
-#   build-guest.sh FOLDER [DEBIAN PACKAGE...]
+#   [PAGES=4k|16k] build-guest.sh FOLDER [DEBIAN PACKAGE...]
 #
 # apt keeps all its state in FOLDER, and the packages are only unpacked, so this machine's settings stay as they are.
 set -euo pipefail
@@ -89,4 +89,4 @@ END
 
 configure_apt
 build_root
-for pages in "${!KERNELS[@]}"; do build_kernel "$pages"; done
+for pages in ${PAGES:-${!KERNELS[*]}}; do build_kernel "$pages"; done

@@ -1,0 +1,166 @@
+/**
+ * Tests the tracer on arm64. Run it in the folder of build-programs.sh, with a pattern to select checks by name. In an
+ * emulator, starting Node.js costs more than dozens of runs, so these checks share one process and one tracer.
+ */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readFunctions } from '../../dist/tracer/binaries/binary.js';
+import { OUTPUT_FILE, runInLockstep } from '../../dist/tracer/client/command.js';
+import { readCoverage } from '../../dist/tracer/client/coverage/run-coverage.js';
+import { readHolds } from '../../dist/tracer/client/holds/hold.js';
+import { readOrder } from '../../dist/tracer/client/order/protocol.js';
+import { enableTracerReuse } from '../../dist/tracer/client/pool.js';
+import { CRASHES_FILE } from '../../dist/tracer/client/stacks/traced-crashes.js';
+
+const CLI = join(import.meta.dirname, '../../dist/harness/cli/main.js');
+const SUCCESS = { kind: 'exited', code: 0 };
+const selected = new RegExp(process.argv[2] ?? '');
+const scratch = mkdtempSync('/var/tmp/faultline-arm64-');
+const closeTracers = enableTracerReuse();
+
+async function check(name, work) {
+  if (!selected.test(name)) return;
+  try {
+    await work();
+    console.log(`ok ${name}`);
+  } catch (error) {
+    console.log(`FAILED ${name}: ${error.stack}`);
+    process.exitCode = 1;
+  }
+}
+
+async function trace(argv, options) {
+  const folder = mkdtempSync(join(scratch, 'run-'));
+  const summary = await runInLockstep(argv, { seed: 1, cpus: 4, folder, ...options });
+  const output = readFileSync(join(folder, OUTPUT_FILE), 'utf8');
+  assert.ok(summary, output);
+  return { ...summary, output, folder };
+}
+
+/** Runs a program that must succeed twice, the second time with the listed holds of the first. */
+async function traceTwice(argv, options) {
+  const first = await trace(argv, options);
+  assert.deepEqual(first.end, SUCCESS, JSON.stringify(first.end) + first.output);
+  const list = readHolds(first.folder)?.held.map(({ hold }) => hold);
+  const second = await trace(argv, { ...options, holds: list && { ...options.holds, list } });
+  assert.equal(second.output, first.output);
+  assert.equal(second.hash, first.hash);
+  return { ...first, list };
+}
+
+function plantedLines(source) {
+  const lines = readFileSync(source, 'utf8').split('\n');
+  return lines.flatMap((line, index) => (line.endsWith('// race') ? [index + 1] : []));
+}
+
+for (const name of readdirSync('calls'))
+  await check(`calls: ${name} behaves as without the tracer`, async () => {
+    const argv = [`calls/${name}`, `/tmp/faultline-arm64-${name}`];
+    // A traced program writes to a file too.
+    const file = join(scratch, 'native');
+    spawnSync('sh', ['-c', '"$@" >"$0" 2>&1', file, ...argv], { stdio: 'ignore' });
+    const stdout = readFileSync(file, 'utf8');
+    rmSync(argv[1], { recursive: true, force: true });
+    assert.match(stdout, /^done$/m);
+    assert.equal((await traceTwice(argv)).output, stdout);
+  });
+
+await check('chance: the counter, RNDR, signatures and addresses follow the seed', async () => {
+  const { output } = await traceTwice(['./chance']);
+  assert.equal(
+    output.match(/^signed 4096, frequency 25000000\noffers rng 0, atomics 1$/gm)?.length,
+    2,
+    output,
+  );
+  const other = await trace(['./chance'], { seed: 2 });
+  assert.notEqual(/random \w+/.exec(other.output)[0], /random \w+/.exec(output)[0]);
+});
+
+for (const command of [
+  'exclusive add',
+  'exclusive swap',
+  'exclusive spin',
+  'tickets-c locked',
+  'tickets-go locked',
+])
+  await check(`holds: ${command} passes and repeats`, async () => {
+    let holdsAtSites = 0;
+    for (let seed = 1; holdsAtSites < 5; seed++) {
+      assert.ok(seed <= 40, 'threads are held');
+      const { list } = await traceTwice(`./${command}`.split(' '), { seed, holds: {} });
+      holdsAtSites += list.filter(({ at }) => typeof at === 'number').length;
+    }
+  });
+
+await check(
+  'loops: an endless loop is preempted in its own function, not in the leaf that it calls',
+  async () => {
+    const argv = ['./exclusive', 'endless'];
+    const { stalledLoop } = (
+      await trace(argv, { spinLimit: 0.1, holds: { list: [], loops: { endless: [] } } })
+    ).holds;
+    const { start, end } = readFunctions('exclusive').find(({ name }) => name === 'endless');
+    assert.deepEqual(
+      stalledLoop.sites.filter((site) => site < start || site >= end),
+      [],
+    );
+    assert.deepEqual(
+      (await trace(argv, { holds: { list: [], loops: { endless: [stalledLoop] } } })).end,
+      SUCCESS,
+    );
+  },
+);
+
+await check('stacks: a crash is traced through its signal handler and a leaf function', async () => {
+  const { folder } = await trace(['./tickets-c', 'crash'], { tools: { dumps: true } });
+  const [{ functions }] = JSON.parse(readFileSync(join(folder, CRASHES_FILE), 'utf8'));
+  assert.deepEqual(functions, ['leaf', 'branch', 'main']);
+});
+
+await check('coverage: it lists the functions that ran, and does not change the run', async () => {
+  const { folder, hash } = await trace(['./exclusive', 'swap'], { coverage: { level: 'blocks' } });
+  const { functions } = readCoverage(folder).binaries.find(({ path }) => path.endsWith('/exclusive'));
+  const entered = functions.map(({ name }) => name);
+  assert.ok(entered.includes('swap') && !entered.includes('spin'), entered.join());
+  assert.equal(hash, (await trace(['./exclusive', 'swap'])).hash);
+});
+
+await check(
+  'order: the call of an outlined atomic is an operation on its variable, at its line',
+  async () => {
+    const operationsOf = async (locates) => {
+      const order = { window: { from: 0, until: 1000 }, listsFrom: 0, locates };
+      return readOrder((await trace(['./tickets-c'], { tools: { order } })).folder).operations;
+    };
+    const index = (await operationsOf()).findIndex(({ kind }) => kind === 'atomic');
+    const { variable, stack } = (await operationsOf({ operations: [index] }))[index].place;
+    assert.deepEqual(
+      [variable, stack[0].function, stack[0].line],
+      ['tickets', 'take', plantedLines('tickets.c')[1]],
+    );
+  },
+);
+
+for (const language of ['c', 'go'])
+  await check(`cause: exec explains the race in tickets.${language} with both lines`, () => {
+    const options = ['--seed', '1', '--seeds', '200', '--fail-fast', '--cpus', '4', '--jobs', '1', '--json'];
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [CLI, 'exec', ...options, '--', `./tickets-${language}`],
+      { encoding: 'utf8' },
+    );
+    console.log(stderr);
+    assert.equal(status, 1);
+    const cause = JSON.parse(
+      readFileSync(join(dirname(JSON.parse(stdout).findings[0].output), 'cause.json'), 'utf8'),
+    );
+    assert.deepEqual(
+      new Set(cause.steps.map(({ stack }) => stack[0].line)),
+      new Set(plantedLines(`tickets.${language}`)),
+    );
+  });
+
+await closeTracers();
+rmSync(scratch, { recursive: true });

@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Runs the checks of checks.mjs whose names match PATTERN in an emulated arm64 machine. The checkout must be built.
+#
+#   [GUEST=FOLDER] [PAGES=4k|16k] [CPU=MODEL] emulate.sh [PATTERN]
+#
+# The default pattern selects what fits into five minutes. A machine in GUEST is reused.
+set -eu
+cd "$(dirname "$0")/../.."
+pattern=${1:-'^(calls: (attributes|locks|poll|signals) |chance|holds|stacks|coverage|order)'}
+pages=${PAGES:-16k}
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+guest=${GUEST:-$scratch/guest}
+# Only to end a machine that hangs. A busy host needs several times the usual time.
+LIMIT=20m
+
+[ -f "$guest/$pages.initrd" ] || PAGES=$pages bash .ci/arm64/build-guest.sh "$guest"
+bash .ci/arm64/build-programs.sh "$scratch/programs"
+mkdir "$scratch/host"
+tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} package.json .ci/arm64 \
+  dist/{bundled,tracer,platform,nemesis,history,harness/cli/main.js,harness/views/html} -C "$scratch" programs
+cat >"$scratch/host/main.sh" <<END
+mkdir /work && tar -xf /host/work.tar -C /work && cd /work/programs &&
+  NO_COLOR=1 node ../.ci/arm64/checks.mjs ${pattern@Q} </dev/null
+END
+timeout --foreground $LIMIT bash .ci/arm64/boot.sh "$guest" "$scratch/host" "$pages" "${CPU:-max,pauth-impdef=on,sve=off,sme=off}" </dev/null
+exit "$(cat "$scratch/host/status" || echo 1)"
