@@ -14,6 +14,7 @@ import {
   type TracerEnd,
   type TracerSummary,
 } from '../../tracer/index.ts';
+import { readCrash, type CrashRecord } from '../store/crash.ts';
 import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
 import { COMMAND_FILE, SHRUNK_FOLDER, folderSeries, isShrunkFolder } from '../store/seed-folders.ts';
 import { readAssertions } from './command/assertion-findings.ts';
@@ -45,6 +46,8 @@ export interface StoredSeed extends SeedJudgement, Pick<TracerSummary, 'virtualM
   readonly recordedAt: Date;
   readonly outputFile: string;
   readonly held: readonly HeldThread[];
+  /** Present for a seed of `exec --faults`. */
+  readonly crash?: CrashRecord | undefined;
   /** Undefined for a test that ran as WebAssembly. */
   readonly summary: TracerSummary | undefined;
 }
@@ -74,6 +77,7 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
     isShrunk: isShrunkFolder(folder),
     recordedAt: statSync(outputFile).mtime,
     held: readHolds(folder)?.held ?? [],
+    crash: readCrash(folder),
   } as const;
   if (goTest?.module !== undefined) {
     const instance = readInstanceSummary(folder);
@@ -108,6 +112,8 @@ export function judgeTracedSeed(
   { goTest, settings, cwd }: SavedCommand,
   run: { readonly end: TracerEnd; readonly folder: string; readonly outputFile: string },
 ): SeedJudgement {
+  const crash = readCrash(run.folder);
+  if (crash !== undefined) return { status: crash.status, reason: crash.reason, findings: crash.findings };
   if (goTest !== undefined)
     return judgeTest(
       nativeTestResult(goTest.test, run, { timeout: settings.timeout, cwd: resolve(cwd, goTest.package) }),

@@ -11,6 +11,7 @@ import {
   type TestsReport,
 } from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
+import { mergedStates } from './searched-states.ts';
 import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
@@ -61,6 +62,7 @@ function mergedTests(reports: readonly CampaignReport[], shards: readonly number
   return {
     command: all[0]!.command,
     folder: all[0]!.folder,
+    states: mergedStates(all.flatMap(({ states }) => states ?? [])),
     ...(all.some(({ searched }) => searched) && {
       searched: mergedSearches(all.flatMap(({ searched }) => searched ?? [])),
     }),

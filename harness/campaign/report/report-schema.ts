@@ -5,6 +5,7 @@ import { RESTART_KINDS } from './history/disruptions.ts';
 import type { CampaignReport } from './report.ts';
 import { searchedTestSchema, selectionSchema } from './searched-tests.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
+import { searchedStatesSchema } from './searched-states.ts';
 
 const wholeNumber = z.number().int().min(0);
 const groupSchema = z.object({
@@ -129,6 +130,7 @@ export const campaignReportSchema = z.object({
       command: z.enum(['exec', 'go-test']),
       folder: z.string(),
       total: wholeNumber.optional(),
+      states: searchedStatesSchema.optional(),
       searched: z.array(searchedTestSchema).readonly().optional(),
       gap: z.string().optional(),
       notes: z.array(z.string()).readonly(),

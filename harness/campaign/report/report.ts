@@ -12,6 +12,7 @@ import type { CoveredSituation } from './situation-coverage.ts';
 import type { SearchedTest } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
+import type { SearchedStates } from './searched-states.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface RecordedFailure {
@@ -52,6 +53,8 @@ export interface TestsReport {
   readonly searched?: readonly SearchedTest[] | undefined;
   /** Why some tests have no result in any run. */
   readonly gap?: string | undefined;
+  /** Present for `exec --faults`. */
+  readonly states?: SearchedStates | undefined;
   /** Warnings for the summary, such as which tests were skipped. */
   readonly notes: readonly string[];
   /** The same about holds. */
@@ -142,7 +145,8 @@ export function buildReport(
 }
 
 /** Returns what the report calls one case. A seed of `go-test` or of a suite has many runs. */
-export function unitOf({ tests }: Pick<CampaignReport, 'tests'>): 'seed' | 'run' {
+export function unitOf({ tests }: Pick<CampaignReport, 'tests'>): 'seed' | 'run' | 'state' {
+  if (tests?.states !== undefined) return 'state';
   return tests?.command === 'go-test' || tests?.searched !== undefined ? 'run' : 'seed';
 }
 

@@ -5,7 +5,7 @@ import { formatWithCommas } from '../../../platform/text/text.ts';
 import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { TestCase } from '../../run/command/engine.ts';
-import { optionsOf, type JudgedTest, type TestSubject } from '../../run/command/test-subject.ts';
+import { hasFaults, optionsOf, type JudgedTest, type TestSubject } from '../../run/command/test-subject.ts';
 import { runCampaign, type CampaignResults, type CountedCase } from '../campaign.ts';
 import { localExecutor } from '../executor.ts';
 import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
@@ -16,6 +16,8 @@ import { runLifeCycle, type Examination, type SearchContext, type SearchResult }
 import type { CampaignReport, EarlierFinding } from '../report/report.ts';
 import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
+import { stateNotes } from '../report/searched-states.ts';
+import { CrashStrategy } from './crash-strategy.ts';
 import type { ExaminationListener } from './examine-failures.ts';
 import { queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
@@ -143,7 +145,16 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     subject.suite && seedsOfShard(range) + carryOver.reruns.length > 0
       ? new SuiteStrategy(subject.tests[0]!, subject.suite, range, carryOver.reruns, hooks.listener.onNote)
       : undefined;
-  const strategy = suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
+  const crashes = hasFaults(subject.spec)
+    ? new CrashStrategy({
+        ...range,
+        test: subject.tests[0]!,
+        hasTimeLimit: duration < Infinity,
+        reduces: settings.shrink !== false,
+        reruns: carryOver.reruns,
+      })
+    : undefined;
+  const strategy = crashes ?? suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
   const { total, required } = strategy;
   const holdNotes = subject.holdNotes?.emptyCopy();
   const account = new SuiteAccount(subject);
@@ -156,12 +167,21 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   // A seed of a suite has many runs, whose number is not known in advance.
   const limits = { total: suite ? seedsOfShard(range) : total, replayed: journal?.size ?? 0 };
   const showProgress = (): void =>
-    hooks.listener.onProgress({ ...limits, tally, suite, workerStatus: executor.queue?.workerStatus() });
+    hooks.listener.onProgress({
+      ...limits,
+      ...(crashes && duration === Infinity && { total: crashes.planned }),
+      tally,
+      suite,
+      workerStatus: executor.queue?.workerStatus(),
+    });
   // The workers of a queue finish the batches that they hold.
   const timeLimit = new TimeLimit(executor.queue === undefined ? duration : Infinity);
   const limited = timeLimit.applyTo(
     executor,
-    ({ seed }) => tally.seeds < required && carryOver.reruns.some((rerun) => rerun.seed === seed),
+    // A fault has its own limit, and may have failed already and be under examination.
+    ({ seed, crash }) =>
+      crash?.fault !== undefined ||
+      (tally.seeds < required && carryOver.reruns.some((rerun) => rerun.seed === seed)),
   );
   // Slow tests must not delay the report of a failure, but a file of known findings needs theirs too.
   const wantsClosing = (): boolean =>
@@ -208,9 +228,10 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       account.add(testCase, outcome);
       coverage.add(outcome.marks ?? {});
       for (const note of outcome.holdNotes ?? []) holdNotes?.addNote(note);
+      crashes?.add(testCase, outcome);
       carryOver.add(counted);
       hooks.onRun({ ...counted, outcome }, soFar);
-      if (index === required - 1) hooks.listener.onRerun(carryOver.rerunFindings);
+      if (index === required - 1 && crashes === undefined) hooks.listener.onRerun(carryOver.rerunFindings);
       showProgress();
     },
   });
@@ -233,6 +254,10 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       ...(suite && { searched: account.corrected(suite.searched) }),
       gap: isClosing || tally.invalid === 0 ? account.gap : undefined,
       notes: hooks.notes(),
+      ...(crashes && {
+        states: crashes.searched,
+        notes: [...crashes.notes, ...stateNotes(crashes.searched)],
+      }),
       holdNotes: holdNotes?.lines ?? [],
       overdue: timeLimit.overdue,
       optionError: tally.seeds === 0 ? undefined : holdNotes?.ineffectiveOptionError,
@@ -263,6 +288,10 @@ function startOf(
       Object.entries(optionsOf(spec)).map(([option, value]) => [`--${option}`, String(value)]),
     ),
     ...(sources !== undefined && { 'the source code': sources }),
+    ...(hasFaults(spec) && {
+      '--seeds': String(settings.seeds),
+      'the use of --for': String(settings.for !== undefined),
+    }),
     ...(shard && { 'the shard': shardName(shard) }),
     // The journal has outcomes by the index of their case, and these decide the cases of a suite.
     ...(suite && {

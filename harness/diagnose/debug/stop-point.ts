@@ -52,8 +52,14 @@ export function resolveStopPoint(recording: AnyRecording, options: StopPointOpti
   const { folder } = recording;
   const dump = readDumps(folder).findLast(({ node }) => (options.node ?? node) === node);
   if (recording.kind === 'seed') {
+    const step = recording.seed.crash?.explanation?.step;
+    const atFault =
+      step === undefined
+        ? undefined
+        : { moment: { step }, description: 'the call at which the fault occurs' };
     return {
-      ...(requestedLocation(recording, options) ?? { moment: START_MOMENT, description: 'the start' }),
+      ...(requestedLocation(recording, options) ??
+        atFault ?? { moment: START_MOMENT, description: 'the start' }),
       target: { program: options.program ?? dump?.executable },
     };
   }

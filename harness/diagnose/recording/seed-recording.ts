@@ -21,6 +21,8 @@ import type { Finding } from '../../judge/findings/finding.ts';
 
 export interface SeedCase extends BranchableCase {
   readonly holds: HoldOptions | undefined;
+  /** For a seed of `exec --faults`: asks for the smallest fault that still has this finding. */
+  readonly reducesFaultFor?: Finding;
 }
 
 export interface SeedRecording extends Recording<SeedCase> {

@@ -21,6 +21,7 @@ import {
   type TracedRuns,
   type TracedRunOptions,
 } from '../../run/command/traced-runs.ts';
+import { withFault } from '../../run/crash/with-fault.ts';
 import { stageTests } from '../../run/go/exec/stage.ts';
 import { openPackage } from '../../run/go/go-package.ts';
 import { judgeTracedSeed, type StoredSeed } from '../../run/stored-seed.ts';
@@ -55,7 +56,7 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
   const loops = summary.holds?.loops;
 
   function withRuns<Result>(
-    { branches }: SeedCase,
+    { branches, reducesFaultFor }: SeedCase,
     options: Partial<TracedRunOptions>,
     work: (runs: TracedRuns) => Promise<Result>,
   ): Promise<Result> {
@@ -66,7 +67,14 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
       parent: options.parent ?? context.scratchFolder,
     };
     const runs = createTracedRuns({ ...command.settings, branches }, { ...options, ...place });
-    return work(runs).finally(runs.close);
+    const fault = seed.crash && {
+      recorded: seed.crash,
+      command,
+      cpuMs: summary.cpuMs,
+      explains: options.dumps === true,
+      reducesFor: reducesFaultFor,
+    };
+    return work(fault ? withFault(runs, fault) : runs).finally(runs.close);
   }
 
   /** Runs a case once, with the loops of the recording. */

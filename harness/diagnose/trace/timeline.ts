@@ -12,6 +12,7 @@ import { untilExact } from '../recording/recording.ts';
 import { mergeByTime, type Kind, type TraceEvent } from './event.ts';
 import { dumpEvents, historyEvents, holdEvents, logEvents } from './recorded.ts';
 import { replayedEvents } from './replayed.ts';
+import { withCrashEvents } from './crash-events.ts';
 
 export interface EventFilter {
   readonly node?: readonly string[];
@@ -68,7 +69,9 @@ export async function replayTimeline(
           recording.kind === 'plan'
             ? storedEvents(recording.run)
             : [holdEvents(folder), dumpEvents(recording.folder)];
-        await use(selected([replayedEvents(folder), ...stored], filter));
+        const crash = recording.kind === 'seed' ? recording.seed.crash : undefined;
+        const sources = [replayedEvents(folder), ...stored];
+        await use(selected(crash === undefined ? sources : withCrashEvents(sources, crash), filter));
         return comparison;
       },
     );

@@ -1,5 +1,6 @@
 /** The interface between the seed loop and a way of running tests. */
 import type { Finding } from '../../judge/findings/finding.ts';
+import type { Fault } from '../../store/crash.ts';
 import type { Selection } from '../runners/suite/suite.ts';
 import type { Activity } from '../runners/suite/test-selector.ts';
 
@@ -7,6 +8,13 @@ export interface TestCase {
   /** A top-level Go test, or the name of a command. */
   readonly test: string;
   readonly seed: number;
+  /** For a search of crashes: a fault to try, or else the batch of faults to list. */
+  readonly crash?: {
+    readonly fault?: Fault;
+    readonly reduces?: boolean;
+    readonly repetition?: number;
+    readonly batch?: number;
+  };
   /** This field and the following are for the search of a suite. */
   readonly selection?: Selection | undefined;
   /** A run that reaches the limit is unknown if it `isFinal`, and otherwise does not count. */

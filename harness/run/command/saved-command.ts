@@ -10,6 +10,7 @@ import {
   compareRuns,
   hashOfFile,
 } from '../../../tracer/index.ts';
+import { CRASH_FILE } from '../../store/crash.ts';
 import { locateProject, replaceFolderInPaths } from '../../store/project.ts';
 import { COMMAND_FILE, keepFolder, recordHolderOf, type KeptFolder } from '../../store/seed-folders.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
@@ -92,7 +93,7 @@ export function keepSeed(
         surroundings.save(draft, destination);
       },
       isSameAs: (earlier) =>
-        [COMMAND_FILE, INPUTS_FILE, OUTPUT_FILE].every((name) => isSameFile(earlier, name)) &&
+        [COMMAND_FILE, CRASH_FILE, INPUTS_FILE, OUTPUT_FILE].every((name) => isSameFile(earlier, name)) &&
         (compareRuns(earlier, draft)?.isExact ?? !existsSync(join(draft, SUMMARY_FILE))),
     },
     first,

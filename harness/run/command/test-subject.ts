@@ -17,6 +17,9 @@ export type TestSpec =
       readonly settings: RunSettings;
     };
 
+export const hasFaults = (spec: TestSpec): boolean =>
+  spec.command === 'exec' && spec.settings.faults !== undefined;
+
 /** Returns the options that decide what a seed runs, by their names on the command line. */
 export function optionsOf(spec: TestSpec): { readonly [option: string]: string } {
   const values = { ...spec.settings, ...(spec.command === 'go-test' && { run: spec.pattern }) };

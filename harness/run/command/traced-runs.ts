@@ -23,6 +23,7 @@ import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-ru
 import { followOutput, lastLines } from './output-file.ts';
 import { SeedFiles } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
+import type { FaultName } from '../../store/crash.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
 export interface SeedSettings extends RunSettings, Selection, Pick<CommandOptions, 'branches'> {
@@ -30,6 +31,9 @@ export interface SeedSettings extends RunSettings, Selection, Pick<CommandOption
   readonly failOnCrash?: boolean;
   /** Whether the seeds work on the real files. Runs with other holds, and those of a recording, never do. */
   readonly shareFiles?: boolean;
+  /** For a search of crashes: the faults, and the shell command that judges each state. */
+  readonly faults?: readonly FaultName[];
+  readonly check?: string;
 }
 
 export interface TracedRun extends JudgedRun {
@@ -69,7 +73,7 @@ type RunVariation = Pick<
   'branches' | 'coverage' | 'timeout' | 'tools' | 'cpuLimit' | 'measuresActivity'
 >;
 
-interface SeedOptions extends Pick<RunVariation, 'cpuLimit' | 'measuresActivity'> {
+interface SeedOptions extends Pick<RunVariation, 'cpuLimit' | 'measuresActivity' | 'tools'> {
   /** The changes of a `part` of the command are never applied to the user's files. A `control` adds no notes either. */
   readonly role?: 'part' | 'control' | undefined;
 }

@@ -21,6 +21,7 @@ import {
 } from './components.ts';
 import { readCause } from '../../store/cause.ts';
 import { causeLines } from '../terminal/cause-lines.ts';
+import { crashLines } from '../terminal/crash-lines.ts';
 import { pageHtml, type Section, type Status } from './document.ts';
 import { filesSection } from './files-section.ts';
 import type { Links } from './links.ts';
@@ -66,6 +67,11 @@ export function seedPageHtml(seed: StoredSeed, links: Links): string {
         id: cause.kind,
         title: cause.kind === 'race' ? 'Race' : 'Timing',
         body: codeBlock(causeLines({ cause })),
+      },
+      seed.crash?.explanation && {
+        id: 'fault',
+        title: 'Fault',
+        body: codeBlock(crashLines(seed.crash.explanation, true)),
       },
       why && whySection(why),
       holdsSection(seed),

@@ -20,6 +20,7 @@ import { seedCommands } from '../report/seed-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { readCause } from '../../store/cause.ts';
 import { causeLines } from './cause-lines.ts';
+import { crashLines } from './crash-lines.ts';
 import { changedInputLines } from './change-lines.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { dirname } from 'node:path';
@@ -55,7 +56,7 @@ export function storedSeedLines(seed: StoredSeed, outputLines = SHOWN_LINES): re
 }
 
 /** Returns the cause, the stacks and the holds. */
-export function seedDetailLines({ folder, held, isShrunk, findings }: StoredSeed): readonly string[] {
+export function seedDetailLines({ folder, held, isShrunk, findings, crash }: StoredSeed): readonly string[] {
   const cause = readCause(folder);
   const shrunk = isShrunk ? held : shrunkHoldsOf(folder);
   const holds =
@@ -67,6 +68,7 @@ export function seedDetailLines({ folder, held, isShrunk, findings }: StoredSeed
       ? [printableLine(`The cause of '${cause.signature}':`)]
       : []),
     ...causeLines({ cause }),
+    ...crashLines(crash?.explanation),
     ...readStackLines(folder),
     ...holds.map(printableLine),
   ];

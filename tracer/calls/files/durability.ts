@@ -216,7 +216,7 @@ function* syncLoggedFile(thread: Thread, world: World, sync: Omit<Sync, 'kind' |
   const attempt = thread.syscall === SYNC ? fileLog.begin(thread) : fileLog.attempt(thread);
   const covers = fileLog.length;
   yield* syncFile(world, undefined);
-  fileLog.add(attempt, { kind: 'sync', covers, ...sync });
+  fileLog.add({ ...attempt, time: world.clock.now / MILLISECOND }, { kind: 'sync', covers, ...sync });
   return attempt.error === undefined ? 0 : -errno.EIO;
 }
 

@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { OUTPUT_FILE, hashOfFile } from '../../../../tracer/index.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import type { JudgedTest, TestSpec, TestSubject } from '../../../run/command/test-subject.ts';
+import { CRASH_FILE } from '../../../store/crash.ts';
 import { pathsChangedSince, type InputDigests } from '../../../store/inputs.ts';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { replaceFolderInPaths } from '../../../store/project.ts';
@@ -75,6 +76,8 @@ async function openSubject(spec: TestSpec, jobs: number, signal: AbortSignal): P
   const { openCommand, whyCannotRun } = await import('../../../run/command/subject.ts');
   const problem = await whyCannotRun(spec.argv[0] ?? '');
   if (problem !== undefined) throw new Error(problem);
+  if (spec.settings.faults !== undefined)
+    return (await import('../../../run/crash/subject.ts')).openCrashSubject(spec, options);
   return openCommand(spec, options);
 }
 
@@ -106,7 +109,7 @@ export function receiveTest(
     if (!existsSync(join(draft, OUTPUT_FILE)))
       writeFileSync(join(draft, OUTPUT_FILE), `the output is in ${remoteFolder} on ${worker}\n`);
     const isSameAs = (earlier: string): boolean =>
-      [COMMAND_FILE, OUTPUT_FILE].every(
+      [COMMAND_FILE, CRASH_FILE, OUTPUT_FILE].every(
         (file) => hashOfFile(join(earlier, file)) === hashOfFile(join(draft, file)),
       );
     const { path: folder } = keepFolder({ path: draft, complete() {}, isSameAs }, first);

@@ -9,6 +9,7 @@ import { followOutput } from '../../../run/command/output-file.ts';
 import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
 import { restoredFiles } from '../../../store/files/differences.ts';
 import { changedInputLines, restoredFileLines } from '../../../views/terminal/change-lines.ts';
+import { crashLines } from '../../../views/terminal/crash-lines.ts';
 import { plainPrinter } from '../../../views/terminal/plain.ts';
 import { repetitionLine, replayLines } from '../../../views/terminal/replay-lines.ts';
 import { seedDetailLines } from '../../../views/terminal/seed-lines.ts';
@@ -38,6 +39,9 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
       if (recording.kind === 'seed')
         output.lines([
           printableLine(`replaying seed ${recording.seed.seed} of: ${recording.seed.title}`),
+          ...[recording.seed.crash?.check ?? []]
+            .flat()
+            .map((check) => printableLine(`with the check: ${check}`)),
           ...restoredFileLines(restoredFiles(recording.folder)),
         ]);
       const result = await replayRecording(recording, {
@@ -56,6 +60,7 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
       if (seed !== undefined) {
         followOutput(seed.outputFile, output.printProgramOutput)();
         if (verbose) output.lines(seedDetailLines(seed));
+        else output.lines(crashLines(seed.crash?.explanation));
         output.line(
           `seed ${seed.seed} ${STATUS_TEXTS[seed.status]}: ${printableLine(elideMiddle(seed.reason))} · ${relative(process.cwd(), seed.folder)}`,
         );
@@ -63,6 +68,9 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
       if (options.json) stdout.json(jsonOf(result, recording, seed));
       if (result.kind === 'nearby' || result.kind === 'repeated' || !signal.aborted)
         output.lines(replayLines(result, recording, options.bin));
+      // No command of `exec` repeats a single fault, so its replay serves as the regression test.
+      if (seed?.crash !== undefined)
+        return EXIT[seed.status === 'failed' ? 'violated' : seed.status === 'passed' ? 'met' : 'unknown'];
       return exitCodeOf(result, recording);
     }, output.line),
   );

@@ -20,6 +20,7 @@ import { explanationLines, shrinkProgressText } from '../../../views/terminal/se
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { formatExecCommand } from '../../search/exec/rerun-command.ts';
+import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
 import { DEFAULT_BUDGET_MS, type ShrinkCliOptions } from './options.ts';
@@ -41,6 +42,8 @@ export function shrinkStoredSeed(
         ...changedInputLines(recording.changedInputs()),
         ...recordedBuildLines(recording),
       ]);
+      if (recording.seed.crash !== undefined)
+        return reduceCrash(recording, finding, { ...options, budget, signal });
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       const deadline = performance.now() + budget;
       const shrunk = await shrinkSeed(recording, {

@@ -25,6 +25,7 @@ import {
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseBudget } from '../../options/budget-option.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
+import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
 
@@ -49,6 +50,12 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
       const finding = chosenFinding(path, recording.findings, options.finding);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       stderr.lines([...changedInputLines(recording.changedInputs()), ...recordedBuildLines(recording)]);
+      if (recording.kind === 'seed' && recording.seed.crash !== undefined)
+        return reduceCrash(recording, finding, {
+          budget: givenBudget ?? DEFAULT_BUDGET_MS.costly,
+          signal,
+          json: options.json,
+        });
       const start = performance.now();
       const cause =
         recording.kind === 'seed'

@@ -3,6 +3,7 @@ import { Command, Option } from 'commander';
 import { addSeedOptions } from '../../options/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import type { ExecOptions } from './exec.ts';
+import { checkOption, faultsOption } from './fault-options.ts';
 
 export function execCommand(): Command {
   const command = new Command('exec')
@@ -19,6 +20,8 @@ export function execCommand(): Command {
     limit: 'CPU time for which a thread may run without a system call',
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
   })
+    .addOption(faultsOption())
+    .addOption(checkOption())
     .addOption(
       new Option('--only <test>', 'run only this test of a suite, as the summary names it').conflicts('skip'),
     )
@@ -63,12 +66,18 @@ it needs. "go test" and "cargo test" build once, and each seed runs only the tes
 With enough seeds, the tests of Go, cargo, GoogleTest, CTest, JUnit, pytest and "node --test" run one by one, and
 together in every fourth seed. Slow tests, and those without threads or waits, get fewer seeds.
 
+With --faults, the command's file operations are logged, and each distinct state that a kill, a power loss or a disk
+error could leave is judged: by --check, or else by whether a file that the command replaces is lost. Each seed gets
+about 1,000 states, simplest first; --for tries more. Your files stay as they are.
+
 Examples:
   faultline exec --seeds 200 -- ./server.test -test.run Election
   faultline exec --seed 17 -- ./server.test -test.run Election    # repeat one seed
   faultline exec --seeds 100 -- go test ./...
   faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
   faultline exec --seeds 50 -- python3 -m unittest
+  faultline exec --faults power-loss -- gzip data.txt
+  faultline exec --faults crash,power-loss,disk --check './store verify' -- ./store add 5
   faultline exec --for 10m --shard 3/8 -- ./server.test           # then: faultline merge
   faultline exec --for 1h --from results -- ./server.test         # continue last night's seeds
   faultline exec --seeds 50 --discard-changes -- make test          # change no file

@@ -19,6 +19,7 @@ import { runSettingsOf, type SeedOptions } from '../../options/seed-options.ts';
 import { campaignErrorExitCode } from '../campaign-exit.ts';
 import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
 import { applyChanges, type FileOptions } from './apply-changes.ts';
+import { faultOptionsProblem, type FaultOptions } from './fault-options.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
 import { failedSeedLines } from '../../../views/terminal/seed-lines.ts';
@@ -31,14 +32,14 @@ import {
   skipNotes,
 } from '../../../views/terminal/campaign/exec-lines.ts';
 
-export interface ExecOptions extends SeedOptions, FileOptions, Selection {
+export interface ExecOptions extends SeedOptions, FileOptions, FaultOptions, Selection {
   readonly split?: boolean;
   readonly failOnCrash?: boolean;
 }
 
 export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
-  const problem = await whyCannotRun(argv[0]!);
-  const settings = problem === undefined ? campaignSettingsOf(options, undefined) : { problem };
+  const problem = faultOptionsProblem(options) ?? (await whyCannotRun(argv[0]!));
+  const settings = problem === undefined ? campaignSettingsOf(options, options.faults && 1) : { problem };
   if ('problem' in settings) {
     printError(settings.problem);
     return EXIT.usage;
@@ -48,27 +49,29 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   const output = humanOutput(options.json);
   let subject: CommandSubject | undefined;
   try {
-    const { failOnCrash, shareFiles, only, skip } = options;
-    subject = await openCommand(
-      {
-        command: 'exec',
-        argv,
-        settings: {
-          ...runSettingsOf(options),
-          ...(failOnCrash && { failOnCrash }),
-          ...(shareFiles && { shareFiles }),
-          ...(only !== undefined && { only }),
-          ...(skip && { skip }),
-        },
+    const { failOnCrash, shareFiles, only, skip, faults, check } = options;
+    const spec = {
+      command: 'exec',
+      argv,
+      settings: {
+        ...runSettingsOf(options),
+        ...(failOnCrash && { failOnCrash }),
+        ...(shareFiles && { shareFiles }),
+        ...(only !== undefined && { only }),
+        ...(skip && { skip }),
+        ...(faults && { faults }),
+        ...(check !== undefined && { check }),
       },
-      {
-        ...settings,
-        signal,
-        splits: isSplit(options, settings),
-        onNote: output.line,
-        onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
-      },
-    );
+    } as const;
+    if (faults !== undefined)
+      return await (await import('./search-crashes.ts')).searchCrashes(spec, settings, options, signal);
+    subject = await openCommand(spec, {
+      ...settings,
+      signal,
+      splits: isSplit(options, settings),
+      onNote: output.line,
+      onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
+    });
     const code = await runAndReport({ subject, argv, settings, signal }, options);
     if (!signal.aborted) await applyChanges(subject.files, options);
     return code;

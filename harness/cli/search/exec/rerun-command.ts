@@ -2,17 +2,21 @@ import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { formatRerunCommand } from '../../options/seed-options.ts';
 import type { FileOptions } from './apply-changes.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
+import type { FaultOptions } from './fault-options.ts';
 
 /** Returns the command line that runs one seed of `argv` again. */
 export function formatExecCommand(
   argv: readonly string[],
   seed: number,
   options: Parameters<typeof formatRerunCommand>[2] &
+    FaultOptions &
     FileOptions &
     Selection & { readonly failOnCrash?: boolean },
 ): string {
   const head = [
     'exec',
+    ...(options.faults === undefined ? [] : ['--faults', options.faults.join(',')]),
+    ...(options.check === undefined ? [] : ['--check', options.check]),
     ...(options.only === undefined ? [] : ['--only', options.only]),
     ...(options.skip ?? []).flatMap((name) => ['--skip', name]),
     ...(options.failOnCrash === true ? ['--fail-on-crash'] : []),

@@ -33,7 +33,10 @@ export function testFindingSection(
   const { excerpt = [], repeat, failures } = group;
   const stored = firstStoredSeed(campaign, group);
   const page = stored && links.run(stored.folder);
-  const details = stored === undefined ? [] : seedDetailLines(stored).map(stripVTControlCharacters);
+  const details =
+    stored === undefined
+      ? []
+      : seedDetailLines({ ...stored, crash: undefined }).map(stripVTControlCharacters);
   // A seed with several findings stores the cause of only one.
   const cause = stored && readCause(stored.folder);
   const share = `${formatWithCommas(group.count)} of ${plural(report.tally.seeds, unitOf(report))}`;
@@ -48,7 +51,7 @@ export function testFindingSection(
       ]),
     ],
     excerpt.length > 0 && [
-      markup`<h3>From its output</h3>`,
+      markup`<h3>${report.tests?.states === undefined ? 'From its output' : 'The fault and its cause'}</h3>`,
       codeBlock(excerpt.map((line) => printableProgramLine(stripVTControlCharacters(line)))),
     ],
     details.length > 0 && collapsible('The stacks and holds of this run', codeBlock(details)),

@@ -75,7 +75,7 @@ export function skipNotes(results: readonly SeedResult[]): readonly string[] {
   return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
-function verdictHeading(report: CampaignReport): string {
+export function verdictHeading(report: CampaignReport): string {
   const verdict = verdictOf(report);
   if (verdict === 'invalid') return chalk.red('FAILED');
   return report.interrupted

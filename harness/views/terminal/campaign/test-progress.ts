@@ -13,7 +13,10 @@ const LOG_EVERY_MS = 10_000;
 export function createTestProgress(
   terminal: StatusOutput,
   write: (line: string) => void,
-  { unit, duration = Infinity }: { readonly unit: 'seed' | 'run'; readonly duration?: number | undefined },
+  {
+    unit,
+    duration = Infinity,
+  }: { readonly unit: 'seed' | 'run' | 'state'; readonly duration?: number | undefined },
 ): TestListener {
   const status = statusLine(terminal, { logEveryMs: LOG_EVERY_MS });
   const start = performance.now();

@@ -1,0 +1,65 @@
+/**
+ * Keeps one recording for each finding: that of the first state that shows it. A formatter that empties 500 files has 500
+ * findings, so once three files have broken a rule for the same cause, the others share their recording.
+ */
+import { join } from 'node:path';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { saveCrash, type Fault } from '../../store/crash.ts';
+import { keepSeed, type SavedCommand } from '../command/saved-command.ts';
+import type { TracedRun } from '../command/traced-runs.ts';
+import { examineFault } from './examine.ts';
+import { cpuLimitOf } from './runner.ts';
+import type { StateFinding, Trials } from './trials.ts';
+
+const FILES_PER_CAUSE = 3;
+/** Later findings are recorded as they were found. `shrink` reduces them. */
+const MAX_REDUCED_FINDINGS = 30;
+
+const ruleOf = ({ checker, breach }: StateFinding): string => `${checker} ${breach?.rule}`;
+
+export class Recordings {
+  readonly #command: Omit<SavedCommand, 'seed'>;
+  readonly #parent: string;
+  readonly #bySignature = new Map<string, string>();
+  readonly #byRule = new Map<string, string>();
+  readonly #filesByCause = new Map<string, number>();
+
+  constructor(command: Omit<SavedCommand, 'seed'>, parent: string) {
+    this.#command = command;
+    this.#parent = parent;
+  }
+
+  folderOf(finding: StateFinding): string | undefined {
+    return this.#bySignature.get(signatureOf(finding)) ?? this.#byRule.get(ruleOf(finding));
+  }
+
+  /** Returns the new folder. */
+  async add(trials: Trials, fault: Fault, finding: StateFinding, reduces: boolean): Promise<string> {
+    const { runner, seed, holds, normal } = trials;
+    const { runs, signal } = runner;
+    const { argv, settings } = this.#command;
+    const reduction = reduces && this.#bySignature.size < MAX_REDUCED_FINDINGS ? 'wanted' : 'none';
+    const record = await examineFault(trials, fault, { finding, reduction, explains: true });
+    const keep = ({ folder }: TracedRun): string => {
+      saveCrash(folder, record);
+      return keepSeed(
+        folder,
+        join(this.#parent, `seed-${seed}-${finding.checker}`),
+        { ...this.#command, seed },
+        runs.surroundings,
+      ).path;
+    };
+    const kept = await runner.withFolder((folder) =>
+      runs.runWithHolds(argv, seed, holds, signal, keep, {
+        tools: { fileLog: { folder, error: fault.error } },
+        cpuLimit: cpuLimitOf(settings, normal.summary.cpuMs),
+      }),
+    );
+    this.#bySignature.set(signatureOf(finding), kept);
+    const cause = `${ruleOf(finding)} ${record.explanation?.cause?.name}`;
+    const files = (this.#filesByCause.get(cause) ?? 0) + 1;
+    this.#filesByCause.set(cause, files);
+    if (finding.breach !== undefined && files >= FILES_PER_CAUSE) this.#byRule.set(ruleOf(finding), kept);
+    return kept;
+  }
+}

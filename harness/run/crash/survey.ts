@@ -1,0 +1,117 @@
+/** Decides from a seed's normal run whether faults can test anything, and lists the faults that follow from others. */
+import { formatList } from '../../../platform/text/text.ts';
+import type { Fault, FaultName } from '../../store/crash.ts';
+import {
+  faultsAfterFailedSync,
+  faultsInRecovery,
+  faultsOfSeed,
+  type Batch,
+  type FaultList,
+} from './fault-list.ts';
+import { LoggedRun, Undecided, type StoppedRun } from './logged-run.ts';
+import type { Rules } from './rules.ts';
+import type { Trials } from './trials.ts';
+
+const MAX_NAMED_FILES = 5;
+
+export class Survey {
+  readonly trials: Trials;
+  readonly faults: FaultList;
+  /** Sentences about what the search does not test. */
+  readonly notes = new Set<string>();
+  readonly #names: readonly FaultName[];
+  #interruptsCheck = false;
+
+  /** Rejects with `Undecided` if no fault could fail, or if every fault would. */
+  static async of(trials: Trials, names: readonly FaultName[]): Promise<Survey> {
+    if (!trials.normal.changesFiles)
+      throw new Undecided('the command changes no file, so nothing was tested');
+    const survey = new Survey(trials, names);
+    if (trials.rules === undefined) await survey.#examineCheck();
+    else survey.#examineRules(trials.rules);
+    return survey;
+  }
+
+  private constructor(trials: Trials, names: readonly FaultName[]) {
+    this.trials = trials;
+    this.faults = faultsOfSeed(trials, names);
+    this.#names = names;
+  }
+
+  /** Returns the second faults for a first one that has done no harm. */
+  async followUps(fault: Fault, command: StoppedRun): Promise<Batch | undefined> {
+    const { trials } = this;
+    const { run } = command;
+    if (fault.error !== undefined) {
+      const isFailedSync =
+        fault.stop === undefined && run.history.operations[run.firstError]?.kind === 'sync';
+      return isFailedSync && this.#names.includes('power-loss')
+        ? faultsAfterFailedSync(trials, fault, run).batch(0)
+        : undefined;
+    }
+    if (!this.#interruptsCheck || fault.secondStop !== undefined) return undefined;
+    const recovery = await trials.recoveryFrom(command);
+    if (recovery instanceof Undecided)
+      this.notes.add(`Some recoveries got no second fault: ${recovery.message}.`);
+    return recovery instanceof LoggedRun && recovery.changesFiles
+      ? faultsInRecovery(trials, this.#names, fault, command, recovery).batch(0)
+      : undefined;
+  }
+
+  async #examineCheck(): Promise<void> {
+    const { trials } = this;
+    const { history, record } = trials.normal;
+    await trials.verifyCheck();
+    if (record.errorOutput !== 0 && history.printedAt(history.end).length === 0)
+      this.notes.add("The check's input was always empty: the command printed only to standard error.");
+    if (this.#names.every((name) => name === 'disk')) return;
+    this.#interruptsCheck = (await this.#passesTwice(history.end)) && (await this.#passesTwice(0));
+    if (!this.#interruptsCheck)
+      this.notes.add(
+        'No second fault was tried in the recovery, because the check fails when it runs twice.',
+      );
+  }
+
+  /** A check that adds a record and expects a count fails after itself, whatever happens in between. */
+  async #passesTwice(moment: number): Promise<boolean> {
+    const stop = { kind: 'crash', moment } as const;
+    const recovery = await this.trials.recoveryFrom(this.trials.normal.stoppedAt(stop));
+    if (!(recovery instanceof LoggedRun)) return true;
+    return (
+      (await this.trials.judge({ stop, secondStop: { ...stop, moment: recovery.history.end } })).findings
+        .length === 0
+    );
+  }
+
+  #examineRules({ editedInPlace, guardsOldData, outputs }: Rules): void {
+    const { normal } = this.trials;
+    const isAnyJudged =
+      guardsOldData || (outputs.length > 0 && (this.#names.includes('disk') || editedInPlace.length === 0));
+    if (!isAnyJudged)
+      throw new Undecided(
+        editedInPlace.length > 0
+          ? `the command edits ${this.#list(editedInPlace)} in place, which only --check can judge`
+          : 'the command leaves no new data in any file, so only --check can judge it',
+      );
+    if (editedInPlace.length > 0)
+      this.notes.add(`Not judged without --check, because edited in place: ${this.#list(editedInPlace)}.`);
+    const newFiles = outputs.filter((path) => !normal.initial.has(path));
+    if (newFiles.length > 0 && !guardsOldData && this.#names.some((name) => name !== 'disk'))
+      this.notes.add(`Not judged after a crash without --check, because new: ${this.#list(newFiles)}.`);
+    const { history, final } = normal;
+    const cut = history.journal.find((index) => history.committedAt(index) > history.end);
+    const { state } = normal.stoppedAt({ moment: history.end, cut, lost: [{ from: 0 }] });
+    const unsynced = outputs.filter(
+      (path) => state.get(path)?.contents.digest !== final.get(path)?.contents.digest,
+    );
+    if (unsynced.length > 0 && this.#names.includes('power-loss'))
+      this.notes.add(
+        `Not yet durable when the command exits, which alone is no finding: ${this.#list(unsynced)}.`,
+      );
+  }
+
+  #list(paths: readonly string[]): string {
+    const more = paths.length > MAX_NAMED_FILES ? [`${paths.length - MAX_NAMED_FILES} more`] : [];
+    return formatList([...paths.slice(0, MAX_NAMED_FILES).map(this.trials.runner.nameOf), ...more]);
+  }
+}
