@@ -64,7 +64,12 @@ function withEarlierMoment(history: DiskHistory, stop: Stop, fails: StopTest, fi
 async function withSmallerLoss(history: DiskHistory, failing: Stop, fails: StopTest): Promise<Stop> {
   const { moment, cut, lost = [] } = failing;
   if (await fails({ moment })) return { moment };
-  if (cut === undefined) return withLessData(history, failing, fails);
+  // A loss of the last calls may only lead back to the state of an earlier crash.
+const { undone, versions } = lossAt(history, failing);
+const firstLost = Math.min(undone[0] ?? moment, versions[0]?.operation ?? moment);
+const isAfterError = history.operations.slice(firstLost, moment).every(({ error }) => error === undefined);
+if (isAfterError && history.isMoment(firstLost) && (await fails({ moment: firstLost }))) return { moment: firstLost };
+if (cut === undefined) return withLessData(history, failing, fails);
   const withNames = await firstFailing(
     [
       { moment, lost },
