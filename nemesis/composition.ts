@@ -41,7 +41,7 @@ export function combineSkews(skews: readonly TimestampedSkew[], now: number): Ti
 
 /** Returns the most severe disk fault. If all are `slow`, their delays are added. */
 export function combineDiskFaults(troubles: readonly DiskFault[]): DiskFault {
-  const worst = troubles.find(({ kind }) => kind === 'fail') ?? troubles.find(({ kind }) => kind === 'full');
+  const [worst] = ['broken', 'fail', 'full'].flatMap((name) => troubles.filter(({ kind }) => kind === name));
   if (worst !== undefined) return worst;
   const delay = troubles.reduce(
     (sum, diskFault) => sum + (diskFault.kind === 'slow' ? diskFault.delay : 0),

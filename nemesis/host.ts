@@ -58,22 +58,25 @@ export interface Skew {
  * A disk fault.
  *  - `slow`: every sync and replace takes `delay` ms longer.
  *  - `fail`: every sync and replace fails (EIO) and makes nothing durable.
+ *  - `broken`: as `fail`, and a program's writes, creations, renames and removals fail too.
  *  - `full`: every sync of an append and every replace fails (ENOSPC); existing data stays readable.
  */
 export type DiskFault =
   | { readonly kind: 'slow'; readonly delay: number }
   | { readonly kind: 'fail' }
-  | { readonly kind: 'full' };
+  | { readonly kind: 'broken' }
+| { readonly kind: 'full' };
 
 /**
  * What a power loss may undo.
  *  - `unsynced`: everything written to a file since its last sync.
  *  - `torn`: the same, except for some of the first pages.
- *  - `names`: as `torn`, and the last creations, removals and renames since any sync.
+ *  - `names`: as `torn`, and the last creations, removals and renames that no sync has committed.
  *  - `pages`: any of the unsynced pages.
+ *  - `any`: as `pages` and `names` together.
  *  - `folders`: as `names`, but only a sync of its folder makes a name durable.
  */
-export type Losses = 'unsynced' | 'torn' | 'names' | 'pages' | 'folders';
+export type Losses = 'unsynced' | 'torn' | 'names' | 'pages' | 'any' | 'folders';
 
 /** What a crash or a power loss undid on one node. */
 export type DataLoss = {

@@ -30,7 +30,7 @@ export interface SlowDiskEntry {
 export interface FailingDiskEntry {
   readonly fault: 'disk';
   readonly target: Target;
-  readonly trouble: 'fail' | 'full';
+  readonly trouble: 'fail' | 'full' | 'broken';
   readonly timing: Timing;
 }
 
@@ -44,6 +44,7 @@ const effectSchema = z
       z.strictObject({ kind: z.literal('slow'), delay: z.number().positive() }).readonly(),
       z.strictObject({ kind: z.literal('fail') }).readonly(),
       z.strictObject({ kind: z.literal('full') }).readonly(),
+z.strictObject({ kind: z.literal('broken') }).readonly(),
     ]),
   })
   .readonly();
@@ -53,7 +54,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   about: 'make the disks of nodes slow, failing or full',
   parameters: [
     { name: 'target', about: 'which nodes' },
-    { name: 'trouble', about: 'slow: every sync is delayed; fail: every sync fails; full: no free space' },
+    { name: 'trouble', about: 'slow: every sync is delayed; fail: every sync fails; full: no free space; broken: every change fails' },
     { name: 'delay', about: 'latency added to each sync on a slow disk' },
   ],
   defaults: { target: 'one', trouble: 'slow', delay: DEFAULT_SYNC_DELAY_MS, every: 10_000, for: 3000 },

@@ -37,7 +37,7 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effectSchema>> = {
   about: 'kill nodes, undo what they had not synced, and restart them',
   parameters: [
     { name: 'target', about: 'which nodes' },
-    { name: 'loses', about: 'what may be undone: unsynced, torn, names, pages or folders' },
+    { name: 'loses', about: 'what may be undone: unsynced, torn, names, pages, any or folders' },
   ],
   defaults: { target: 'one', loses: 'unsynced', every: 10_000, for: 2000 },
   needs: ['powerLoss', 'restart', 'state'],

@@ -337,7 +337,7 @@ export class MemoryHost implements NemesisHost {
     disk.counters = {
       syncs: disk.counters.syncs + syncs,
       slowed: disk.counters.slowed + (kind === 'slow' ? syncs : 0),
-      failed: disk.counters.failed + (kind === 'fail' || kind === 'full' ? syncs : 0),
+      failed: disk.counters.failed + (kind === 'fail' || kind === 'broken' || kind === 'full' ? syncs : 0),
     };
   }
 

@@ -26,9 +26,7 @@ export class Durability {
     this.nameLog = new NameLog(inodes, journal, logsNames, (inode) => this.discard(inode));
   }
 
-  get isSynced(): boolean {
-    return this.#unsyncedInodes.size === 0;
-  }
+  get unsyncedLogs(): readonly UndoLog[] { return [...this.#unsyncedInodes].map(({ undoLog }) => undoLog); }
 
   /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed permanently. */
   markUnsynced(inode: Inode): UndoLog | undefined {
@@ -44,17 +42,21 @@ export class Durability {
   }
 
   /** `data` is the result of starting the sync in the file's undo log. */
-  syncFile(inode: Inode, data: SyncCommitCallback): SyncCommitCallback {
-    return this.#sync([inode], [data]);
+  syncFile(inode: Inode, data: SyncCommitCallback, isDataOnly: boolean): SyncCommitCallback {
+    const { changedAt, writtenAt } = inode.undoLog;
+    const last = Math.max(changedAt, writtenAt);
+    return this.#sync([inode], [data], isDataOnly ? changedAt : last, last);
   }
 
   syncFolder(folder: Inode): SyncCommitCallback {
-    return this.#sync([], [this.nameLog.sync(folder)]);
+    return this.#sync([], [this.nameLog.sync(folder)], this.#journal.nextPosition, folder.undoLog.changedAt);
   }
 
   /** Syncs all names, and the data of `inodes`. */
   syncAll(inodes: readonly Inode[] = [...this.#unsyncedInodes]): SyncCommitCallback {
-    return this.#sync(inodes, [...inodes.map(({ undoLog: undo }) => undo.sync()), this.nameLog.sync('all')]);
+    const { nextPosition } = this.#journal;
+    const commits = [...inodes.map(({ undoLog }) => undoLog.sync()), this.nameLog.sync('all')];
+    return this.#sync(inodes, commits, nextPosition, nextPosition);
   }
 
   /** Simulates a power loss, and returns what it undid. */
@@ -82,11 +84,9 @@ export class Durability {
     return { files, names };
   }
 
-  /** Every sync commits the journal. */
-  #sync(inodes: readonly Inode[], commits: readonly SyncCommitCallback[]): SyncCommitCallback {
-    const position = this.#journal.nextPosition;
+  #sync(inodes: readonly Inode[], commits: readonly SyncCommitCallback[], onExt4: number, onXfs: number): SyncCommitCallback {
     return () => {
-      this.#journal.commit(position);
+      this.#journal.commitSync(onExt4, onXfs);
       for (const commit of commits) commit();
       for (const inode of inodes) if (inode.undoLog.isEmpty) this.#unsyncedInodes.delete(inode);
     };

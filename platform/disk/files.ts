@@ -140,18 +140,20 @@ export class Files {
     record?.();
   }
 
-  /** Whether the file of `handle`, or by default every file, is durable. */
-  isSynced(handle?: number): boolean {
-    return handle === undefined ? this.#durability.isSynced : this.#inodeOfHandle(handle).undoLog.isEmpty;
+  /** Starts a sync of a file, or of the pages that `range` touches. `isDataOnly` is set for `fdatasync`. */
+  sync(handle: number, range?: Range, isDataOnly = range !== undefined): SyncCommitCallback {
+    const inode = this.#inodeOfHandle(handle);
+    return this.#durability.syncFile(inode, range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(), isDataOnly);
   }
 
-  /** Starts a sync of a file, or of the pages that `range` touches. */
-  sync(handle: number, range?: Range): SyncCommitCallback {
-    const inode = this.#inodeOfHandle(handle);
-    return this.#durability.syncFile(
-      inode,
-      range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(),
-    );
+  /** Call when the sync of a file has failed. */
+  failSync(handle: number, range?: Range): void {
+    this.#openFiles.get(handle)?.undoLog.failSync(range);
+  }
+
+  /** Call before a program starts. One that exits at a failed sync has done all that it can, so it loses nothing by that. */
+  forgetFailedSyncs(): void {
+    for (const log of this.#durability.unsyncedLogs) log.forgetFailedSyncs();
   }
 
   syncFolder(id: number): SyncCommitCallback {

@@ -102,7 +102,9 @@ export class Folders {
   /** Records a name that has just been created. */
   recordCreation(folder: number, name: string): FolderEntry {
     this.#durability.nameLog.recordCreation({ folder: this.#inodes.get(folder), name });
-    return this.lookup(folder, name);
+const entry = this.lookup(folder, name);
+this.#inodes.get(entry.id).undoLog.onNameChange();
+return entry;
   }
 
   rmdir(folder: number, name: string): void {
@@ -140,6 +142,7 @@ export class Folders {
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);
+inode.undoLog.onNameChange();
   }
 
   #path(folder: number, name: string): string {
@@ -160,7 +163,8 @@ export class Folders {
 
   /** Drops a name, and the undo log if the file is gone permanently. `stat` must predate the removal. */
   #dropName(inode: Inode, { folder, name }: NameInFolder, stat: BigIntStats): void {
-    const isLast = stat.nlink === 1n || stat.isDirectory();
+    inode.undoLog.onNameChange();
+const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.removeName(inode, folder, name, isLast);
     if (isLast && !this.#durability.nameLog.mayRestore(inode)) this.#durability.discard(inode);
   }

@@ -4,6 +4,7 @@
  */
 import type { DiskCounters, DiskFault } from '../../nemesis/host.ts';
 import { SystemError, throwErrno } from './errno.ts';
+import { PAGE_BYTES, type Range } from './pages.ts';
 import { REAL_TIME, type DiskTime } from './time.ts';
 
 export class DiskHealth {
@@ -12,6 +13,8 @@ export class DiskHealth {
   /** Callbacks that wake delayed syncs. */
   readonly #delayedSyncs = new Set<(isLost: boolean) => void>();
   #hasPower = true;
+/** What is left when the disk becomes full. It lets the first write be short, also one to a new file. */
+#room: 'a file and a page' | 'a page' | 'nothing' = 'nothing';
   readonly #latency: number;
   readonly #time: DiskTime;
 
@@ -29,9 +32,12 @@ export class DiskHealth {
     return this.#fault?.kind === 'full';
   }
 
-  /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
+  get failsSyncs(): boolean { return this.#fault?.kind === 'fail' || this.#fault?.kind === 'broken'; }
+
+/** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
   setFault(diskFault: DiskFault | null): void {
-    this.#fault = diskFault;
+    if (!this.isFull) this.#room = 'a file and a page';
+this.#fault = diskFault;
     if (diskFault?.kind !== 'slow') this.#wakeWaiters(false);
   }
 
@@ -51,26 +57,37 @@ export class DiskHealth {
     if (!this.#hasPower) throwErrno('EIO');
   }
 
-  /** Call before each request that needs space. Throws ENOSPC if the disk is full. */
-  checkSpace(): void {
+  /** Call before each request that changes a file or a folder. Throws EIO if the disk is broken. */
+  checkChange(): void {
+    if (this.#fault?.kind === 'broken') this.#refuse('EIO');
+  }
+
+  /** Call before each request that needs space, other than a write. Throws ENOSPC if the disk is full. */
+  checkSpace(isNewFile = false): void {
     if (!this.isFull) return;
+    if (!isNewFile || this.#room !== 'a file and a page') this.#refuse('ENOSPC');
+    this.#room = 'a page';
+  }
+
+  /** Call before a write that needs space. Returns how many of its bytes fit, or throws ENOSPC. */
+  takeSpace({ from, to }: Range): number {
+    if (!this.isFull) return to - from;
+    const fitting = PAGE_BYTES - (from % PAGE_BYTES);
+    if (this.#room === 'nothing' || from + fitting >= to) this.#refuse('ENOSPC');
+    this.#room = 'nothing';
     this.#addToCounters({ failed: 1 });
-    throwErrno('ENOSPC');
+    return fitting;
   }
 
   /**
    * Calls `done` when the sync succeeds. Throws if it fails immediately, and calls `fail` if it is aborted while
-   * delayed. On a full disk, a sync succeeds only if there is nothing to write (`isSynced`).
+   * delayed. A full disk has room for all data that it has accepted.
    */
-  sync(isSynced: boolean, done: () => void, fail: (error: unknown) => void): void {
+  sync(done: () => void, fail: (error: unknown) => void): void {
     const diskFault = this.#fault;
-    if (diskFault?.kind === 'full' && isSynced) return done();
-    if (diskFault?.kind === 'full') this.checkSpace();
-    this.#addToCounters({
-      failed: diskFault?.kind === 'fail' ? 1 : 0,
-      slowed: diskFault?.kind === 'slow' ? 1 : 0,
-    });
-    if (diskFault?.kind === 'fail') throwErrno('EIO');
+    if (this.isFull) return done();
+    if (this.failsSyncs) this.#refuse('EIO');
+    this.#addToCounters({ slowed: diskFault?.kind === 'slow' ? 1 : 0 });
     const delay = this.#latency + (diskFault?.kind === 'slow' ? diskFault.delay : 0);
     if (delay === 0) return done();
     const wake = (isLost: boolean): void => {
@@ -83,7 +100,13 @@ export class DiskHealth {
     this.#delayedSyncs.add(wake);
   }
 
-  #addToCounters({ slowed = 0, failed = 0 }): void {
+  #refuse(error: 'EIO' | 'ENOSPC'): never {
+this.#room = 'nothing';
+this.#addToCounters({ failed: 1 });
+throwErrno(error);
+}
+
+#addToCounters({ slowed = 0, failed = 0 }): void {
     const { counters } = this;
     this.#counters = {
       syncs: counters.syncs + 1,

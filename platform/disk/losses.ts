@@ -13,7 +13,7 @@ export interface UndoneChanges {
 
 export function survivingPageSelector(loses: Losses, random: Random): SelectSurvivingPages {
   if (loses === 'unsynced') return () => [];
-  if (loses === 'pages') return (pages) => pages.filter(() => random.int(2) === 0);
+  if (loses === 'pages' || loses === 'any') return (pages) => pages.filter(() => random.int(2) === 0);
   return (pages) => pages.slice(0, random.int(pages.length + 1));
 }
 

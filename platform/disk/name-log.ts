@@ -170,13 +170,14 @@ export class NameLog {
     };
   }
 
-  /** If `loses` concerns names, chooses a random number of the last pending changes, at least one. */
+  /** If `loses` concerns names, chooses a random number of the last pending changes: at least one, except with `any`. */
   chooseLoss(loses: Losses, random: Random): NameLoss {
     const { committedPosition, nextPosition } = this.#journal;
-    const pending = this.#changes.filter(
-      ({ position }) => loses === 'folders' || (loses === 'names' && position >= committedPosition),
+    const isOrdered = loses === 'names' || loses === 'any';
+const pending = this.#changes.filter(
+      ({ position }) => loses === 'folders' || (isOrdered && position >= committedPosition),
     );
-    const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length));
+    const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length + Number(loses === 'any')));
     const [first] = lost;
     return {
       earliestPosition: Math.max(
@@ -184,7 +185,7 @@ export class NameLog {
         first?.positionAfterPrevious ?? this.#positionAfterLastChange,
       ),
       // With `folders`, names are not ordered with other changes.
-      latest: loses === 'names' ? (first?.position ?? nextPosition) : nextPosition,
+      latest: isOrdered ? (first?.position ?? nextPosition) : nextPosition,
       undo: () =>
         lost.toReversed().map((change) => {
           change.undo();
@@ -207,6 +208,7 @@ export class NameLog {
   ): void {
     if (!this.#isEnabled) return this.#journal.commit();
     const position = this.#journal.add();
+for (const { undoLog } of folders) undoLog.onNameChange();
     this.#changes.push({
       position,
       positionAfterPrevious: this.#positionAfterLastChange,

@@ -5,7 +5,7 @@ import { OPCODES, SETATTR_FLAGS, type Request } from './protocol.ts';
 import { IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 /** Flag of a write that the kernel sends for a mapped page. No thread of the program waits for such a write. */
-const WRITE_BACK_FLAG = 1;
+export const WRITE_BACK_FLAG = 1;
 
 /** Returns undefined for a request that changes neither data nor names, or that concerns a removed file. */
 export function toFileOperation({ op, node, body }: Request, files: Files): FileOperation | undefined {

@@ -16,6 +16,8 @@ export interface Range {
   readonly to: number;
 }
 
+export const WHOLE_FILE: Range = { from: 0, to: Infinity };
+
 /** Yields the numbers of the pages that a range touches. */
 export function* pagesInRange({ from, to }: Range): Generator<number> {
   if (from < to) for (let page = Math.floor(from / PAGE_BYTES); page * PAGE_BYTES < to; page++) yield page;

@@ -6,7 +6,7 @@ import type { FolderEntry } from './folders.ts';
 import type { OperationGate } from './gate.ts';
 import type { DiskHealth } from './health.ts';
 import { canLinkOpenFiles } from './native.ts';
-import { toFileOperation } from './operations.ts';
+import { toFileOperation, WRITE_BACK_FLAG } from './operations.ts';
 import {
   RequestBody,
   OPCODES,
@@ -35,6 +35,8 @@ const FALLOC_FL_PUNCH_HOLE = 2;
 const NO_REPLACE = 1;
 /** A `fuse_ioctl_out` with result 0. */
 const IOCTL_SUCCESS_REPLY = new Uint8Array(16);
+/** Marks the request of an `fdatasync`. */
+const DATA_ONLY_FLAG = 1;
 /** Mask of the access mode in open flags. */
 const ACCESS_MODE_MASK = constants.O_WRONLY | constants.O_RDWR;
 
@@ -77,7 +79,8 @@ export class FuseRequestHandler {
         this.#diskHealth.checkPower();
       const operation = toFileOperation(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
-      if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
+      if (operation.operation !== 'sync') this.#diskHealth.checkChange();
+if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
       // The request may outlive the buffer that it was read into.
       const copy = { ...request, body: new RequestBody(Buffer.from(body.bytes)) };
       const gate = this.#gate;
@@ -95,18 +98,19 @@ export class FuseRequestHandler {
   #execute(request: Request, succeed: SuccessCallback, fail: ErrorCallback): void {
     const { op, node, body } = request;
     const files = this.#files;
-    const sync = (isSynced: boolean, commit: () => void, answer?: ReplyBody): void => {
+    const sync = (commit: () => void, answer?: ReplyBody): void => {
       const done = (): void => {
         commit();
         succeed(answer);
       };
-      this.#diskHealth.sync(isSynced, done, fail);
+      this.#diskHealth.sync(done, fail);
     };
     try {
-      if (op === OPCODES.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
-      else if (op === OPCODES.fsyncdir) sync(true, files.syncFolder(node));
+      if (op === OPCODES.fsync && this.#diskHealth.failsSyncs) files.failSync(body.u64(0));
+if (op === OPCODES.fsync) sync(files.sync(body.u64(0), undefined, (body.u32(8) & DATA_ONLY_FLAG) !== 0));
+      else if (op === OPCODES.fsyncdir) sync(files.syncFolder(node));
       else if (op === OPCODES.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
-        sync(files.isSynced(), files.syncAll(), IOCTL_SUCCESS_REPLY);
+        sync(files.syncAll(), IOCTL_SUCCESS_REPLY);
       else succeed(this.#handleRequest(request));
     } catch (error) {
       fail(error);
@@ -118,7 +122,7 @@ export class FuseRequestHandler {
     const disk = this.#files;
     const { folders } = disk;
     const owner = { uid, gid };
-    if (SPACE_CONSUMING_OPCODES.has(op)) this.#diskHealth.checkSpace();
+    if (SPACE_CONSUMING_OPCODES.has(op)) this.#diskHealth.checkSpace(op === OPCODES.create);
     switch (op) {
       case OPCODES.init:
         return initReply(body);
@@ -194,7 +198,10 @@ export class FuseRequestHandler {
 
   #write({ body }: Request): ReplyBody {
     const [handle, offset, size] = [body.u64(0), body.u64(8), body.u32(16)];
-    const written = this.#files.write(handle, offset, body.bytes.subarray(40, 40 + size));
+    // The kernel would not notice a short write of mapped pages.
+if ((body.u32(20) & WRITE_BACK_FLAG) !== 0) this.#diskHealth.checkSpace();
+const fitting = this.#diskHealth.takeSpace({ from: offset, to: offset + size });
+const written = this.#files.write(handle, offset, body.bytes.subarray(40, 40 + fitting));
     return writeReply(written);
   }
 
@@ -220,7 +227,6 @@ export class FuseRequestHandler {
 
 /** Operations that need space and fail on a full disk. */
 const SPACE_CONSUMING_OPCODES: ReadonlySet<number> = new Set([
-  OPCODES.write,
   OPCODES.create,
   OPCODES.tmpfile,
   OPCODES.mknod,

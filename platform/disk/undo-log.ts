@@ -3,7 +3,8 @@
  *
  * Written pages reach the disk one by one, and an append grows the file on the disk only as far as its pages have. A
  * resize or a punched hole is a change in the journal, so it is kept or undone as a whole. A sync covers the changes
- * made before it was requested, not those made while it is pending.
+ * made before it was requested, not those made while it is pending. A sync that fails marks its pages as clean, so a
+ * later one saves only those that were written again.
  */
 import { ftruncateSync, fstatSync, writeSync } from 'node:fs';
 import type { Journal } from './journal.ts';
@@ -14,7 +15,7 @@ import {
   pagesInRange,
   readPage,
   overlapsPage,
-  ZERO_PAGE,
+  WHOLE_FILE, ZERO_PAGE,
   type Pages,
   type Range,
 } from './pages.ts';
@@ -50,10 +51,16 @@ interface WriteEpoch {
 }
 
 export class UndoLog {
+/** The positions of the journal after the last change to a name or the size, and at the last write. */
+changedAt = 0;
+writtenAt = 0;
   readonly #journal: Journal;
   /** Oldest first. */
   #epochs: WriteEpoch[] = [];
   #nextEpoch = 0;
+/** What the disk has of the pages whose sync has failed, before and after a later sync has passed them over. */
+readonly #failedPages: Pages = new Map();
+readonly #droppedPages: Pages = new Map();
 
   constructor(journal: Journal) {
     this.#journal = journal;
@@ -61,18 +68,21 @@ export class UndoLog {
 
   /** Whether the whole file is durable. */
   get isEmpty(): boolean {
-    return this.#epochs.length === 0;
+    return this.#epochs.length === 0 && this.#droppedPages.size === 0;
   }
 
   beforeWrite(file: number, range: Range): void {
     const { size } = fstatSync(file);
     const last = this.#epochs.at(-1);
     const epoch = last === undefined || last.isClosed ? this.#beginEpoch(size) : last;
-    for (const page of pagesInRange(range))
-      if (!epoch.pages.has(page))
-        epoch.pages.set(page, page * PAGE_BYTES < size ? readPage(file, page) : ZERO_PAGE);
+    for (const page of pagesInRange(range)) { if (!epoch.pages.has(page)) epoch.pages.set(page, this.#droppedPages.get(page) ?? (page * PAGE_BYTES < size ? readPage(file, page) : ZERO_PAGE));
+this.#failedPages.delete(page);
+this.#droppedPages.delete(page);
+}
     const { nextPosition: position, committedPosition } = this.#journal;
-    if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
+    this.writtenAt = position;
+if (range.to > size) this.changedAt = position;
+if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
     while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committedPosition) epoch.appends.shift();
     epoch.appends.push({ position, size });
   }
@@ -91,15 +101,39 @@ export class UndoLog {
   /** Call when a sync is requested, and call the result if the sync succeeds. */
   sync(): () => void {
     const limit = this.#closeEpoch();
-    return () => void (this.#epochs = this.#epochs.filter(({ number }) => number >= limit));
-  }
+    return () => {
+this.#epochs = this.#epochs.filter(({ number }) => number >= limit);
+this.#dropFailedPages(WHOLE_FILE);
+};
+}
+
+/** Call when a sync has failed. */
+failSync(range = WHOLE_FILE): void {
+const old: Pages = new Map();
+for (const { erasedRanges, pages } of this.#epochs) {
+for (const erased of erasedRanges) eraseRange(old, erased);
+for (const [page, bytes] of pages) if (!old.has(page)) old.set(page, bytes);
+}
+for (const [page, bytes] of old) if (overlapsPage(page, range)) this.#failedPages.set(page, bytes);
+}
+
+/** Makes the pages of failed syncs dirty again, unless a later sync has already passed them over. */
+forgetFailedSyncs(): void {
+this.#failedPages.clear();
+}
+
+/** Call when the file has gained or lost a name, or the folder an entry. */
+onNameChange(): void {
+this.changedAt = this.#journal.nextPosition;
+}
 
   /** Like `sync`, for the pages of one range, as `msync` and `O_DSYNC` sync them. */
   syncRange(file: number, range: Range): () => void {
     const limit = this.#closeEpoch();
     const { size } = fstatSync(file);
     return () => {
-      const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
+      this.#dropFailedPages(range);
+const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
       if (epoch === undefined) return;
       for (const page of epoch.pages.keys()) {
         if (!overlapsPage(page, range)) continue;
@@ -117,13 +151,15 @@ export class UndoLog {
    */
   undo(file: number, cut: number, survivors: SelectSurvivingPages): number {
     const epochs = this.#epochs;
-    this.clear();
+const droppedPages = [...this.#droppedPages];
+this.clear();
     const firstLost = epochs.findIndex(({ change }) => change !== undefined && change.position >= cut);
     const lost = firstLost < 0 ? [] : epochs.splice(firstLost);
     const restoredPages: Pages = new Map(
       lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removedPages ?? [])]),
     );
-    const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
+    for (const [page, bytes] of droppedPages) restoredPages.set(page, bytes);
+const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
     const epoch = mergeEpochs(epochs);
     if (epoch === undefined) return restorePages(file, restoredPages, sizeAtCut);
 
@@ -140,9 +176,15 @@ export class UndoLog {
   }
 
   /** Makes the file's current contents durable. */
-  clear(): void {
-    this.#epochs = [];
-  }
+  clear(): void { this.#epochs = [];
+this.#failedPages.clear();
+this.#droppedPages.clear();
+}
+
+#dropFailedPages(range: Range): void {
+for (const [page, bytes] of this.#failedPages)
+if (overlapsPage(page, range) && this.#failedPages.delete(page)) this.#droppedPages.set(page, bytes);
+}
 
   #beforeChange(file: number, erasedRange: Range, size: number | undefined): () => void {
     const before = fstatSync(file).size;
@@ -150,7 +192,10 @@ export class UndoLog {
     return () => {
       const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removedPages });
       [epoch.newSize, epoch.erasedRanges] = [size, [erasedRange]];
-      this.#compact();
+      this.changedAt = this.#journal.nextPosition;
+for (const pages of [this.#failedPages, this.#droppedPages])
+for (const page of pages.keys()) if (overlapsPage(page, erasedRange)) pages.delete(page);
+this.#compact();
     };
   }
 

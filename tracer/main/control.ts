@@ -107,7 +107,7 @@ function createControlMethods(
     diskCounters: (node) => disks.get(node).diskHealth.counters,
     settle: (node, scope) => disks.get(node).makeDurable(scope),
     powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
-    powerOn: (node) => disks.get(node).diskHealth.setPower(true),
+    powerOn: (node) => disks.get(node).powerOn(),
     failWaitingSyncs: (node) => disks.get(node).abortRequests(),
     flip: (node, relativePosition, options) =>
       flipStoredBit(disks.get(node).folder, relativePosition, options) ?? null,

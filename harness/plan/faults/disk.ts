@@ -24,7 +24,9 @@ import {
 import { describeTarget } from './words.ts';
 
 const { defaults } = faults.disk;
-const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
+const KINDS = '`slow` delays every sync, `fail` makes every sync fail, `broken` every change too, and `full` leaves no free space.';
+/** The writes of a JavaScript system cannot fail, so `broken` is the same as `fail` there. */
+const MODULE_FAULT_KINDS = ['slow', 'fail', 'full'] as const;
 const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(DEFAULT_SYNC_DELAY_MS)}.`;
 
 const planEntrySchema = strictObjectSchema({
@@ -73,7 +75,7 @@ export const disk: FaultDefinition<
   }),
 
   describe(entry) {
-    const faultText = { slow: 'slow', fail: 'fails', full: 'is full' }[entry.trouble];
+    const faultText = { slow: 'slow', fail: 'fails', full: 'is full', broken: 'is broken' }[entry.trouble];
     const delaySuffix = entry.trouble === 'slow' ? ` by ${formatMilliseconds(entry.delay)}` : '';
     return `disk of ${describeTarget(entry.target)} ${faultText}${delaySuffix}`;
   },
@@ -92,7 +94,7 @@ export const disk: FaultDefinition<
           trouble: 'slow',
           delay: drawnDuration(logUniform(5, 1500, random)),
         };
-      const faultKind = pick(DISK_FAULT_KINDS, random);
+      const faultKind = pick(space.program === undefined ? MODULE_FAULT_KINDS : DISK_FAULT_KINDS, random);
       const delay = drawnDuration(logUniform(1, Math.min(300, dimensions.time / 20), random));
       return { target: drawTarget(drawing), trouble: faultKind, ...(faultKind === 'slow' && { delay }) };
     },
@@ -129,7 +131,7 @@ function sumDiskCounter(disks: { readonly [node: string]: Json }, name: string):
 
 function checkDelay(entry: object, validationContext: ValidationContext): Diagnostic[] {
   const faultKind = ownProperty(entry, 'trouble') ?? defaults.trouble;
-  if (faultKind !== 'fail' && faultKind !== 'full') return [];
+  if (faultKind !== 'fail' && faultKind !== 'full' && faultKind !== 'broken') return [];
   return rejectFieldOfOtherMode(entry, validationContext, 'delay', {
     what: `trouble ${inBackticks(faultKind)}`,
     only: 'trouble slow',

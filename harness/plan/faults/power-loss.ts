@@ -24,7 +24,7 @@ const lossesSchema = z
   .enum(DATA_LOSS_KINDS)
   .prefault(defaults.loses)
   .describe(
-    'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',
+    'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `any` combines `pages` and `names`. `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
 const planEntrySchema = strictObjectSchema({

@@ -1,6 +1,7 @@
 /** Changing and syncing the contents of files. A sync takes virtual time and never reaches the machine's disk. */
 import { constants, fstatSync } from 'node:fs';
 import type { FileOperation } from '../../../nemesis/moments/moment.ts';
+import { dataRanges } from '../../../platform/disk/native.ts';
 import type { Range } from '../../../platform/disk/pages.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { MILLISECOND } from '../../world/clock.ts';
@@ -63,7 +64,7 @@ export const durabilityCalls: HandlerTable = {
     const node = world.fileLog?.nodes.ofDescriptor(descriptor);
     if (node !== undefined)
       return syncLoggedFile(thread, world, { node, isDataOnly: thread.syscall === FDATASYNC });
-    return syncFile(world, world.disks.openFileOf(descriptor));
+    return syncFile(world, world.disks.openFileOf(descriptor), undefined, thread.syscall === FDATASYNC);
   }),
   'sync syncfs': stepHandler((thread, world) => {
     if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
@@ -135,16 +136,19 @@ export function writeFile(
     let pending: PendingWrite | undefined;
     const written = yield* disk.runOperation(toFileOperation(file, 'write'), () => {
       pending = pendingWrite(thread, descriptor, bytes, write);
-      if (pending.to > pending.size) disk.diskHealth.checkSpace();
+      const count = disk.diskHealth.isFull && addsData(handle, pending) ? disk.diskHealth.takeSpace(pending) : length;
       disk.files.noteWriter(file.id, thread.process.pid);
-      disk.files.beforeWrite(handle, pending.from, pending.to);
-      return pending.execute(length);
+      disk.files.beforeWrite(handle, pending.from, pending.from + count);
+return pending.execute(count);
     });
     if (written < 0 || pending?.isSynced !== true) return written;
     // A synchronous write makes only its own pages durable.
     return (yield* syncFile(world, file, { from: pending.from, to: pending.from + written })) || written;
   })();
 }
+
+/** Whether a write ends beyond the file, or in a hole. */
+const addsData = (handle: number, { to, size }: PendingWrite): boolean => to > size || dataRanges(handle, to - 1, to).next().done === true;
 
 interface PendingWrite extends Range {
   readonly bytes: Buffer;
@@ -281,10 +285,10 @@ function* syncMappings(thread: Thread, world: World): Task {
   return result;
 }
 
-function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
+function* syncFile(world: World, file: OpenFile | undefined, range?: Range, isDataOnly?: boolean): Task<number> {
   if (file !== undefined)
     return yield* file.disk.runOperation(toFileOperation(file, 'sync'), () =>
-      file.disk.sync(file, randomSyncDeadline(world), range),
+      file.disk.sync(file, randomSyncDeadline(world), range, isDataOnly),
     );
   yield { deadline: randomSyncDeadline(world), ignoresSignals: true };
   return 0;

@@ -119,7 +119,7 @@ function diskChangeOf(
     return (flags & O_TRUNC) === 0 || (flags & O_EXCL) !== 0 ? undefined : resizeFile(place, 0, execute);
   if ((flags & O_CREAT) === 0) return undefined;
   // Another thread may create the file while this thread is held at a moment.
-  const create = (): number => (disk.stat(file) === undefined ? disk.create(file, execute) : execute());
+  const create = (): number => (disk.stat(file) === undefined ? disk.create(file, execute, true) : execute());
   return disk.runOperation({ operation: 'create', file }, create);
 }
 

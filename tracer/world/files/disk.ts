@@ -70,7 +70,12 @@ export class TracedDisk {
     return summarizeDataLoss(loses, this.files.losePower(loses, seed), false);
   }
 
-  /** Fails the requests of a program that was killed. */
+  powerOn(): void {
+this.diskHealth.setPower(true);
+this.files.forgetFailedSyncs();
+}
+
+/** Fails the requests of a program that was killed. */
   abortRequests(): void {
     this.gate.releaseAll(true);
     this.diskHealth.failWaitingSyncs();
@@ -124,6 +129,7 @@ export class TracedDisk {
     let result: number;
     try {
       this.diskHealth.checkPower();
+if (operation !== undefined && operation.operation !== 'sync') this.diskHealth.checkChange();
       const started = perform();
       result = typeof started === 'number' ? started : yield* started;
     } catch (error) {
@@ -140,19 +146,19 @@ export class TracedDisk {
    * Makes a file, a range of it, a folder or everything durable once the virtual time `deadline` and the disk's delay have
    * passed.
    */
-  *sync(file: OpenFile | undefined, deadline: number, range?: Range): Task<number> {
+  *sync(file: OpenFile | undefined, deadline: number, range?: Range, isDataOnly?: boolean): Task<number> {
     const { files } = this;
     const handle = file?.handle;
-    const isSynced = (file !== undefined && handle === undefined) || files.isSynced(handle);
     const commit =
       file === undefined
         ? files.syncAll()
         : handle === undefined
           ? files.syncFolder(file.id)
-          : files.sync(handle, range);
+          : files.sync(handle, range, isDataOnly);
     yield { deadline, ignoresSignals: true };
-    const error = yield* this.#parkUntil<unknown>((done) =>
-      this.diskHealth.sync(isSynced, () => done(null), done),
+    if (handle !== undefined && this.diskHealth.failsSyncs) files.failSync(handle, range);
+const error = yield* this.#parkUntil<unknown>((done) =>
+      this.diskHealth.sync(() => done(null), done),
     );
     if (error !== null) throw error;
     commit();
@@ -172,8 +178,7 @@ export class TracedDisk {
     return this.#eraseRange(id, hole, execute, (perform) => this.files.punchHole(handle, hole, perform));
   }
 
-  create(file: string, execute: () => number): number {
-    this.diskHealth.checkSpace();
+  create(file: string, execute: () => number, isRegular = false): number { this.diskHealth.checkSpace(isRegular);
     const result = execute();
     if (result >= 0) this.files.folders.recordCreation(this.#lookUpFileId(dirname(file)), basename(file));
     return result;

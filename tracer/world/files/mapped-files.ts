@@ -6,7 +6,7 @@ import { fstatSync, writeSync } from 'node:fs';
 import type { Files } from '../../../platform/disk/files.ts';
 import {
   dataPages,
-  PAGE_BYTES,
+  PAGE_BYTES, WHOLE_FILE,
   overlapsPage,
   ZERO_PAGE,
   type Pages,
@@ -15,7 +15,6 @@ import {
 
 /** Stores to a file with more data count as written back at once, which the kernel may do at any time. */
 const MAX_COPY_BYTES = 16 * 1024 * 1024;
-const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
 interface MappedFile {
   readonly handle: number;

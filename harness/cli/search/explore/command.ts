@@ -105,7 +105,8 @@ Values of --loses:
   torn       like unsynced, but a random number of the first unsynced pages survive
   pages      a random subset of the unsynced pages is lost
   names      like torn, and a random number of the latest file creations, removals and renames are undone;
-             a sync of any file or folder makes all earlier such changes durable
+             a sync makes them durable up to the last change of the synced file or folder
+  any        pages and names together
   folders    like names, but only a sync of the file's folder makes such a change durable
 
 Examples:

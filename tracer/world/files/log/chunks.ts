@@ -1,9 +1,8 @@
 /** Reads the data of a file in large pieces, and skips its holes. */
 import { fstatSync, readSync } from 'node:fs';
 import { dataRanges } from '../../../../platform/disk/native.ts';
-import { PAGE_BYTES, type Range } from '../../../../platform/disk/pages.ts';
+import { PAGE_BYTES, WHOLE_FILE, type Range } from '../../../../platform/disk/pages.ts';
 
-const WHOLE_FILE: Range = { from: 0, to: Infinity };
 const buffer = Buffer.allocUnsafe(256 * PAGE_BYTES);
 
 /** Each chunk consists of whole pages, and is valid only until the next. */
