@@ -19,6 +19,12 @@ inputs:
   exec:
     description: One command to run under many seeds, such as go test ./..., quoted as in a shell. Replaces `plans`.
     default: ''
+  faults:
+    description: With `exec`, the faults to try at the command's file operations, such as crash,power-loss,disk. `seeds` then defaults to 1.
+    default: ''
+  check:
+    description: With `faults`, the shell command that judges the files after each fault.
+    default: ''
   merge:
     description: Folders with the results of shards to merge. Replaces `plans`.
     default: ''
@@ -77,6 +83,8 @@ runs:
         INPUT_PLANS: ${{ inputs.plans }}
         INPUT_EXPLORE: ${{ inputs.explore }}
         INPUT_EXEC: ${{ inputs.exec }}
+        INPUT_FAULTS: ${{ inputs.faults }}
+        INPUT_CHECK: ${{ inputs.check }}
         INPUT_MERGE: ${{ inputs.merge }}
         INPUT_SHARD: ${{ inputs.shard }}
         INPUT_SEED: ${{ inputs.seed }}
@@ -109,6 +117,7 @@ runs:
           false) if [ -n "$INPUT_EXEC" ]; then options+=(--fail-fast); else options+=(--no-keep-going); fi ;;
           ?*) refuse 'keep-going must be true or false' ;;
         esac
+        [ -n "$INPUT_EXEC" ] || [ -z "$INPUT_FAULTS$INPUT_CHECK" ] || refuse 'faults and check need exec'
         if [ -n "$INPUT_MERGE" ]; then
           faultline merge $INPUT_MERGE "${options[@]}"
         elif [ -n "$INPUT_EXEC" ]; then
@@ -116,7 +125,8 @@ runs:
           [[ ${INPUT_EXEC//\\$'\n'/} != *$'\n'*[![:space:]]* ]] && (eval "words=($INPUT_EXEC)") ||
             refuse "exec takes one command; put several in a script, or in sh -c '...'"
           eval "words=($INPUT_EXEC)"
-          [ -n "$INPUT_SEEDS$INPUT_BUDGET" ] || INPUT_SEEDS=100
+          [ -n "$INPUT_SEEDS$INPUT_BUDGET$INPUT_FAULTS" ] || INPUT_SEEDS=100
+          options+=(${INPUT_FAULTS:+--faults "$INPUT_FAULTS"} ${INPUT_CHECK:+--check "$INPUT_CHECK"})
           faultline exec ${INPUT_SEEDS:+--seeds "$INPUT_SEEDS"} ${INPUT_BUDGET:+--for "$INPUT_BUDGET"} "${options[@]}" -- "${words[@]}"
         elif [ -n "$INPUT_EXPLORE" ]; then
           [ -n "$INPUT_SEEDS$INPUT_BUDGET" ] || INPUT_SEEDS=1000

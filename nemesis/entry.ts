@@ -93,8 +93,14 @@ export const DATA_LOSS_KINDS = [
   'torn',
   'names',
   'pages',
-  'folders', 'any',
+  'folders',
+  'any',
 ] as const satisfies readonly Losses[];
 
 /** The kinds of `DiskFault`, for parsers. */
-export const DISK_FAULT_KINDS = ['slow', 'fail', 'full', 'broken'] as const satisfies readonly DiskFault['kind'][];
+export const DISK_FAULT_KINDS = [
+  'slow',
+  'fail',
+  'full',
+  'broken',
+] as const satisfies readonly DiskFault['kind'][];

@@ -65,7 +65,7 @@ export type DiskFault =
   | { readonly kind: 'slow'; readonly delay: number }
   | { readonly kind: 'fail' }
   | { readonly kind: 'broken' }
-| { readonly kind: 'full' };
+  | { readonly kind: 'full' };
 
 /**
  * What a power loss may undo.

@@ -136,6 +136,20 @@ test.runIf(canDebug)(
   },
 );
 
+test.runIf(canDebug)(
+  'the inputs faults and check search the crashes of a command',
+  { tags: ['deep'] },
+  async () => {
+    const inputs = {
+      exec: `sh -c 'echo saved >note'`,
+      faults: 'crash',
+      check: 'test ! -e note || test -s note',
+    };
+    const { exitCode, stdout } = await runJob('shards', 0, { ...NOT_A_SHARD, ...inputs });
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/::error.*after a crash/)]);
+  },
+);
+
 test.each(['true && false', 'true\nfalse'])('the input exec refuses the two commands %j', async (exec) => {
   const { exitCode, stdout } = await runJob('shards', 0, { ...NOT_A_SHARD, exec });
   expect([exitCode, stdout]).toEqual([254, expect.stringContaining('exec takes one command')]);

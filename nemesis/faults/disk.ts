@@ -44,7 +44,7 @@ const effectSchema = z
       z.strictObject({ kind: z.literal('slow'), delay: z.number().positive() }).readonly(),
       z.strictObject({ kind: z.literal('fail') }).readonly(),
       z.strictObject({ kind: z.literal('full') }).readonly(),
-z.strictObject({ kind: z.literal('broken') }).readonly(),
+      z.strictObject({ kind: z.literal('broken') }).readonly(),
     ]),
   })
   .readonly();
@@ -54,7 +54,11 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   about: 'make the disks of nodes slow, failing or full',
   parameters: [
     { name: 'target', about: 'which nodes' },
-    { name: 'trouble', about: 'slow: every sync is delayed; fail: every sync fails; full: no free space; broken: every change fails' },
+    {
+      name: 'trouble',
+      about:
+        'slow: every sync is delayed; fail: every sync fails; full: no free space; broken: every change fails',
+    },
     { name: 'delay', about: 'latency added to each sync on a slow disk' },
   ],
   defaults: { target: 'one', trouble: 'slow', delay: DEFAULT_SYNC_DELAY_MS, every: 10_000, for: 3000 },

@@ -26,7 +26,9 @@ export class Durability {
     this.nameLog = new NameLog(inodes, journal, logsNames, (inode) => this.discard(inode));
   }
 
-  get unsyncedLogs(): readonly UndoLog[] { return [...this.#unsyncedInodes].map(({ undoLog }) => undoLog); }
+  get unsyncedLogs(): readonly UndoLog[] {
+    return [...this.#unsyncedInodes].map(({ undoLog }) => undoLog);
+  }
 
   /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed permanently. */
   markUnsynced(inode: Inode): UndoLog | undefined {
@@ -84,7 +86,12 @@ export class Durability {
     return { files, names };
   }
 
-  #sync(inodes: readonly Inode[], commits: readonly SyncCommitCallback[], onExt4: number, onXfs: number): SyncCommitCallback {
+  #sync(
+    inodes: readonly Inode[],
+    commits: readonly SyncCommitCallback[],
+    onExt4: number,
+    onXfs: number,
+  ): SyncCommitCallback {
     return () => {
       this.#journal.commitSync(onExt4, onXfs);
       for (const commit of commits) commit();

@@ -28,8 +28,8 @@ interface FileModel {
   /** The number of syncs requested, followed by the number of the latest sync that succeeded. */
   requestedSyncs: number;
   lastSuccessfulSync: number;
-/** The position after its last write or resize, up to which its sync commits. */
-changedAt: number;
+  /** The position after its last write or resize, up to which its sync commits. */
+  changedAt: number;
 }
 
 type Step =
@@ -86,7 +86,8 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       syncedContent: Buffer.alloc(0),
       resizes: [],
       requestedSyncs: 0,
-      lastSuccessfulSync: 0, changedAt: 0,
+      lastSuccessfulSync: 0,
+      changedAt: 0,
     };
     model.set(fileName, newFile);
     return newFile;
@@ -120,7 +121,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       const bytes = Buffer.alloc(step.length, ++fill % 255);
       withHandle(step.name, (handle) => files.write(handle, step.at, bytes));
       file.changedAt = next;
-if (step.length === 0) continue;
+      if (step.length === 0) continue;
       file.currentContent = Buffer.concat([
         resized(file.currentContent, Math.max(file.currentContent.length, step.at + step.length)),
       ]);
@@ -129,8 +130,10 @@ if (step.length === 0) continue;
       const file = fileOf(step.name);
       if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
       files.changeAttributes(idOf(step.name), { size: step.size });
-      if (step.size !== file.currentContent.length) { file.resizes.push({ position: next++, size: step.size });
-file.changedAt = next; }
+      if (step.size !== file.currentContent.length) {
+        file.resizes.push({ position: next++, size: step.size });
+        file.changedAt = next;
+      }
       file.currentContent = resized(file.currentContent, step.size);
     } else if (step.do === 'ask') {
       const file = fileOf(step.name);

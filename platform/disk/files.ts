@@ -143,7 +143,11 @@ export class Files {
   /** Starts a sync of a file, or of the pages that `range` touches. `isDataOnly` is set for `fdatasync`. */
   sync(handle: number, range?: Range, isDataOnly = range !== undefined): SyncCommitCallback {
     const inode = this.#inodeOfHandle(handle);
-    return this.#durability.syncFile(inode, range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(), isDataOnly);
+    return this.#durability.syncFile(
+      inode,
+      range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(),
+      isDataOnly,
+    );
   }
 
   /** Call when the sync of a file has failed. */

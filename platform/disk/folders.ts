@@ -102,9 +102,9 @@ export class Folders {
   /** Records a name that has just been created. */
   recordCreation(folder: number, name: string): FolderEntry {
     this.#durability.nameLog.recordCreation({ folder: this.#inodes.get(folder), name });
-const entry = this.lookup(folder, name);
-this.#inodes.get(entry.id).undoLog.onNameChange();
-return entry;
+    const entry = this.lookup(folder, name);
+    this.#inodes.get(entry.id).undoLog.onNameChange();
+    return entry;
   }
 
   rmdir(folder: number, name: string): void {
@@ -142,7 +142,7 @@ return entry;
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);
-inode.undoLog.onNameChange();
+    inode.undoLog.onNameChange();
   }
 
   #path(folder: number, name: string): string {
@@ -164,7 +164,7 @@ inode.undoLog.onNameChange();
   /** Drops a name, and the undo log if the file is gone permanently. `stat` must predate the removal. */
   #dropName(inode: Inode, { folder, name }: NameInFolder, stat: BigIntStats): void {
     inode.undoLog.onNameChange();
-const isLast = stat.nlink === 1n || stat.isDirectory();
+    const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.removeName(inode, folder, name, isLast);
     if (isLast && !this.#durability.nameLog.mayRestore(inode)) this.#durability.discard(inode);
   }

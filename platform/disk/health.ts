@@ -13,8 +13,8 @@ export class DiskHealth {
   /** Callbacks that wake delayed syncs. */
   readonly #delayedSyncs = new Set<(isLost: boolean) => void>();
   #hasPower = true;
-/** What is left when the disk becomes full. It lets the first write be short, also one to a new file. */
-#room: 'a file and a page' | 'a page' | 'nothing' = 'nothing';
+  /** What is left when the disk becomes full. It lets the first write be short, also one to a new file. */
+  #room: 'a file and a page' | 'a page' | 'nothing' = 'nothing';
   readonly #latency: number;
   readonly #time: DiskTime;
 
@@ -32,12 +32,14 @@ export class DiskHealth {
     return this.#fault?.kind === 'full';
   }
 
-  get failsSyncs(): boolean { return this.#fault?.kind === 'fail' || this.#fault?.kind === 'broken'; }
+  get failsSyncs(): boolean {
+    return this.#fault?.kind === 'fail' || this.#fault?.kind === 'broken';
+  }
 
-/** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
+  /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
   setFault(diskFault: DiskFault | null): void {
     if (!this.isFull) this.#room = 'a file and a page';
-this.#fault = diskFault;
+    this.#fault = diskFault;
     if (diskFault?.kind !== 'slow') this.#wakeWaiters(false);
   }
 
@@ -101,12 +103,12 @@ this.#fault = diskFault;
   }
 
   #refuse(error: 'EIO' | 'ENOSPC'): never {
-this.#room = 'nothing';
-this.#addToCounters({ failed: 1 });
-throwErrno(error);
-}
+    this.#room = 'nothing';
+    this.#addToCounters({ failed: 1 });
+    throwErrno(error);
+  }
 
-#addToCounters({ slowed = 0, failed = 0 }): void {
+  #addToCounters({ slowed = 0, failed = 0 }): void {
     const { counters } = this;
     this.#counters = {
       syncs: counters.syncs + 1,

@@ -15,14 +15,14 @@ export class Journal {
   }
 
   /** A sync commits as far as both file systems have, by the rules in `log/commits.ts`. */
-commitSync(onExt4: number, onXfs: number): void {
-const committed = this.#committedOn;
-committed.ext4 = Math.max(committed.ext4, onExt4);
-committed.XFS = Math.max(committed.XFS, onXfs);
-this.commit(Math.min(committed.ext4, committed.XFS));
-}
+  commitSync(onExt4: number, onXfs: number): void {
+    const committed = this.#committedOn;
+    committed.ext4 = Math.max(committed.ext4, onExt4);
+    committed.XFS = Math.max(committed.XFS, onXfs);
+    this.commit(Math.min(committed.ext4, committed.XFS));
+  }
 
-/** Makes the changes before `position` durable. A file system may do that at any time. */
+  /** Makes the changes before `position` durable. A file system may do that at any time. */
   commit(position = this.nextPosition): void {
     this.committedPosition = Math.max(this.committedPosition, position);
   }

@@ -103,7 +103,7 @@ test('a page that was written past the old end of a file survives a power loss o
 test.each<[string, (files: Files) => void, string]>([
   ['a new name', (files) => writePages(files, 'b', ''), 'a= b='],
   ['a sync of everything', (files) => files.syncAll()(), 'a='],
-['a sync of an unchanged folder', (files) => files.syncFolder(ROOT_INODE)(), 'a=o'],
+  ['a sync of an unchanged folder', (files) => files.syncFolder(ROOT_INODE)(), 'a=o'],
   ['nothing', () => undefined, 'a=o'],
 ])(
   'an unsynced truncation survives a power loss only if a commit or a file creation follows it (followed by %s)',
@@ -133,52 +133,62 @@ test('a power loss keeps or undoes a punched hole as a whole, and keeps it after
     files.punchHole(handle, pageRange(0, 2));
   };
   expect(statesAfterPowerLoss('pages', punch)).toEqual(['a=__z', 'a=xyz']);
-  expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncAll()()))).toEqual([
-    'a=__z',
-  ]);
+  expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncAll()()))).toEqual(['a=__z']);
 });
 
 test.each<[string, (files: Files) => void, string]>([
-['an unchanged file', (files) => files.sync(openFile(files, 'c'))(), 'a=o c=x'],
-['the data of an overwritten file', (files) => files.sync(writePages(files, 'c', 'y'), undefined, true)(), 'a=o c=y'],
-['an overwritten file', (files) => files.sync(writePages(files, 'c', 'y'))(), 'b=o c=y'],
-['the data of a longer file', (files) => files.sync(writePages(files, 'c', 'yz'), undefined, true)(), 'b=o c=yz'],
-['the renamed file', (files) => files.sync(openFile(files, 'b'))(), 'b=o c=x'],
-])('a sync commits a rename only together with a change of its own file (sync of %s)', (_, sync, expected) => {
-const act = (files: Files): void => {
-files.sync(writePages(files, 'c', 'x'))();
-files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
-sync(files);
-};
-expect(statesAfterPowerLoss('names', act)).toEqual([expected]);
-});
+  ['an unchanged file', (files) => files.sync(openFile(files, 'c'))(), 'a=o c=x'],
+  [
+    'the data of an overwritten file',
+    (files) => files.sync(writePages(files, 'c', 'y'), undefined, true)(),
+    'a=o c=y',
+  ],
+  ['an overwritten file', (files) => files.sync(writePages(files, 'c', 'y'))(), 'b=o c=y'],
+  [
+    'the data of a longer file',
+    (files) => files.sync(writePages(files, 'c', 'yz'), undefined, true)(),
+    'b=o c=yz',
+  ],
+  ['the renamed file', (files) => files.sync(openFile(files, 'b'))(), 'b=o c=x'],
+])(
+  'a sync commits a rename only together with a change of its own file (sync of %s)',
+  (_, sync, expected) => {
+    const act = (files: Files): void => {
+      files.sync(writePages(files, 'c', 'x'))();
+      files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
+      sync(files);
+    };
+    expect(statesAfterPowerLoss('names', act)).toEqual([expected]);
+  },
+);
 
 test.each<[string, (files: Files) => void, string]>([
-['nothing', () => undefined, 'a=o_'],
-['a write of one page', (files) => writePages(files, 'a', 'z'), 'a=z_'],
-['a restart', (files) => files.forgetFailedSyncs(), 'a=xy'],
+  ['nothing', () => undefined, 'a=o_'],
+  ['a write of one page', (files) => writePages(files, 'a', 'z'), 'a=z_'],
+  ['a restart', (files) => files.forgetFailedSyncs(), 'a=xy'],
 ])('a sync after a failed one saves only what was written again (in between: %s)', (_, between, expected) => {
-const act = (files: Files): void => {
-const handle = writePages(files, 'a', 'xy');
-files.failSync(handle);
-between(files);
-files.sync(handle)();
-};
-expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
+  const act = (files: Files): void => {
+    const handle = writePages(files, 'a', 'xy');
+    files.failSync(handle);
+    between(files);
+    files.sync(handle)();
+  };
+  expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
 });
 
 test('a power loss with `loses: any` can leave a hole and undo a rename at once', () => {
-const act = (files: Files): void => {
-writePages(files, 'a', 'xyz');
-files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
-};
-expect(statesAfterPowerLoss('any', act)).toEqual(expect.arrayContaining(['a=x_z', 'b=x_z']));
+  const act = (files: Files): void => {
+    writePages(files, 'a', 'xyz');
+    files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
+  };
+  expect(statesAfterPowerLoss('any', act)).toEqual(expect.arrayContaining(['a=x_z', 'b=x_z']));
 });
 
 test('a resize that failed does not take effect at a later power loss', () => {
   const act = (files: Files): void => {
     const refuse = (): never => expect.fail('EPERM');
-    expect(() => files.resize(openFile(files, 'a'), 0, refuse)).toThrow('EPERM'); files.syncAll()();
+    expect(() => files.resize(openFile(files, 'a'), 0, refuse)).toThrow('EPERM');
+    files.syncAll()();
   };
   expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=o']);
 });

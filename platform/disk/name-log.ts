@@ -174,10 +174,11 @@ export class NameLog {
   chooseLoss(loses: Losses, random: Random): NameLoss {
     const { committedPosition, nextPosition } = this.#journal;
     const isOrdered = loses === 'names' || loses === 'any';
-const pending = this.#changes.filter(
+    const pending = this.#changes.filter(
       ({ position }) => loses === 'folders' || (isOrdered && position >= committedPosition),
     );
-    const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length + Number(loses === 'any')));
+    const lost =
+      pending.length === 0 ? [] : pending.slice(random.int(pending.length + Number(loses === 'any')));
     const [first] = lost;
     return {
       earliestPosition: Math.max(
@@ -208,7 +209,7 @@ const pending = this.#changes.filter(
   ): void {
     if (!this.#isEnabled) return this.#journal.commit();
     const position = this.#journal.add();
-for (const { undoLog } of folders) undoLog.onNameChange();
+    for (const { undoLog } of folders) undoLog.onNameChange();
     this.#changes.push({
       position,
       positionAfterPrevious: this.#positionAfterLastChange,

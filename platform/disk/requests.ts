@@ -80,7 +80,7 @@ export class FuseRequestHandler {
       const operation = toFileOperation(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
       if (operation.operation !== 'sync') this.#diskHealth.checkChange();
-if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
+      if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
       // The request may outlive the buffer that it was read into.
       const copy = { ...request, body: new RequestBody(Buffer.from(body.bytes)) };
       const gate = this.#gate;
@@ -107,7 +107,8 @@ if (op === OPCODES.write) this.#files.noteWriter(node, request.pid);
     };
     try {
       if (op === OPCODES.fsync && this.#diskHealth.failsSyncs) files.failSync(body.u64(0));
-if (op === OPCODES.fsync) sync(files.sync(body.u64(0), undefined, (body.u32(8) & DATA_ONLY_FLAG) !== 0));
+      if (op === OPCODES.fsync)
+        sync(files.sync(body.u64(0), undefined, (body.u32(8) & DATA_ONLY_FLAG) !== 0));
       else if (op === OPCODES.fsyncdir) sync(files.syncFolder(node));
       else if (op === OPCODES.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
         sync(files.syncAll(), IOCTL_SUCCESS_REPLY);
@@ -199,9 +200,9 @@ if (op === OPCODES.fsync) sync(files.sync(body.u64(0), undefined, (body.u32(8) &
   #write({ body }: Request): ReplyBody {
     const [handle, offset, size] = [body.u64(0), body.u64(8), body.u32(16)];
     // The kernel would not notice a short write of mapped pages.
-if ((body.u32(20) & WRITE_BACK_FLAG) !== 0) this.#diskHealth.checkSpace();
-const fitting = this.#diskHealth.takeSpace({ from: offset, to: offset + size });
-const written = this.#files.write(handle, offset, body.bytes.subarray(40, 40 + fitting));
+    if ((body.u32(20) & WRITE_BACK_FLAG) !== 0) this.#diskHealth.checkSpace();
+    const fitting = this.#diskHealth.takeSpace({ from: offset, to: offset + size });
+    const written = this.#files.write(handle, offset, body.bytes.subarray(40, 40 + fitting));
     return writeReply(written);
   }
 

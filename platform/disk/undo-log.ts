@@ -15,7 +15,8 @@ import {
   pagesInRange,
   readPage,
   overlapsPage,
-  WHOLE_FILE, ZERO_PAGE,
+  WHOLE_FILE,
+  ZERO_PAGE,
   type Pages,
   type Range,
 } from './pages.ts';
@@ -51,16 +52,16 @@ interface WriteEpoch {
 }
 
 export class UndoLog {
-/** The positions of the journal after the last change to a name or the size, and at the last write. */
-changedAt = 0;
-writtenAt = 0;
+  /** The positions of the journal after the last change to a name or the size, and at the last write. */
+  changedAt = 0;
+  writtenAt = 0;
   readonly #journal: Journal;
   /** Oldest first. */
   #epochs: WriteEpoch[] = [];
   #nextEpoch = 0;
-/** What the disk has of the pages whose sync has failed, before and after a later sync has passed them over. */
-readonly #failedPages: Pages = new Map();
-readonly #droppedPages: Pages = new Map();
+  /** What the disk has of the pages whose sync has failed, before and after a later sync has passed them over. */
+  readonly #failedPages: Pages = new Map();
+  readonly #droppedPages: Pages = new Map();
 
   constructor(journal: Journal) {
     this.#journal = journal;
@@ -75,14 +76,19 @@ readonly #droppedPages: Pages = new Map();
     const { size } = fstatSync(file);
     const last = this.#epochs.at(-1);
     const epoch = last === undefined || last.isClosed ? this.#beginEpoch(size) : last;
-    for (const page of pagesInRange(range)) { if (!epoch.pages.has(page)) epoch.pages.set(page, this.#droppedPages.get(page) ?? (page * PAGE_BYTES < size ? readPage(file, page) : ZERO_PAGE));
-this.#failedPages.delete(page);
-this.#droppedPages.delete(page);
-}
+    for (const page of pagesInRange(range)) {
+      if (!epoch.pages.has(page))
+        epoch.pages.set(
+          page,
+          this.#droppedPages.get(page) ?? (page * PAGE_BYTES < size ? readPage(file, page) : ZERO_PAGE),
+        );
+      this.#failedPages.delete(page);
+      this.#droppedPages.delete(page);
+    }
     const { nextPosition: position, committedPosition } = this.#journal;
     this.writtenAt = position;
-if (range.to > size) this.changedAt = position;
-if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
+    if (range.to > size) this.changedAt = position;
+    if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
     while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committedPosition) epoch.appends.shift();
     epoch.appends.push({ position, size });
   }
@@ -102,30 +108,30 @@ if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
   sync(): () => void {
     const limit = this.#closeEpoch();
     return () => {
-this.#epochs = this.#epochs.filter(({ number }) => number >= limit);
-this.#dropFailedPages(WHOLE_FILE);
-};
-}
+      this.#epochs = this.#epochs.filter(({ number }) => number >= limit);
+      this.#dropFailedPages(WHOLE_FILE);
+    };
+  }
 
-/** Call when a sync has failed. */
-failSync(range = WHOLE_FILE): void {
-const old: Pages = new Map();
-for (const { erasedRanges, pages } of this.#epochs) {
-for (const erased of erasedRanges) eraseRange(old, erased);
-for (const [page, bytes] of pages) if (!old.has(page)) old.set(page, bytes);
-}
-for (const [page, bytes] of old) if (overlapsPage(page, range)) this.#failedPages.set(page, bytes);
-}
+  /** Call when a sync has failed. */
+  failSync(range = WHOLE_FILE): void {
+    const old: Pages = new Map();
+    for (const { erasedRanges, pages } of this.#epochs) {
+      for (const erased of erasedRanges) eraseRange(old, erased);
+      for (const [page, bytes] of pages) if (!old.has(page)) old.set(page, bytes);
+    }
+    for (const [page, bytes] of old) if (overlapsPage(page, range)) this.#failedPages.set(page, bytes);
+  }
 
-/** Makes the pages of failed syncs dirty again, unless a later sync has already passed them over. */
-forgetFailedSyncs(): void {
-this.#failedPages.clear();
-}
+  /** Makes the pages of failed syncs dirty again, unless a later sync has already passed them over. */
+  forgetFailedSyncs(): void {
+    this.#failedPages.clear();
+  }
 
-/** Call when the file has gained or lost a name, or the folder an entry. */
-onNameChange(): void {
-this.changedAt = this.#journal.nextPosition;
-}
+  /** Call when the file has gained or lost a name, or the folder an entry. */
+  onNameChange(): void {
+    this.changedAt = this.#journal.nextPosition;
+  }
 
   /** Like `sync`, for the pages of one range, as `msync` and `O_DSYNC` sync them. */
   syncRange(file: number, range: Range): () => void {
@@ -133,7 +139,7 @@ this.changedAt = this.#journal.nextPosition;
     const { size } = fstatSync(file);
     return () => {
       this.#dropFailedPages(range);
-const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
+      const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
       if (epoch === undefined) return;
       for (const page of epoch.pages.keys()) {
         if (!overlapsPage(page, range)) continue;
@@ -151,15 +157,15 @@ const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
    */
   undo(file: number, cut: number, survivors: SelectSurvivingPages): number {
     const epochs = this.#epochs;
-const droppedPages = [...this.#droppedPages];
-this.clear();
+    const droppedPages = [...this.#droppedPages];
+    this.clear();
     const firstLost = epochs.findIndex(({ change }) => change !== undefined && change.position >= cut);
     const lost = firstLost < 0 ? [] : epochs.splice(firstLost);
     const restoredPages: Pages = new Map(
       lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removedPages ?? [])]),
     );
     for (const [page, bytes] of droppedPages) restoredPages.set(page, bytes);
-const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
+    const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
     const epoch = mergeEpochs(epochs);
     if (epoch === undefined) return restorePages(file, restoredPages, sizeAtCut);
 
@@ -176,15 +182,16 @@ const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
   }
 
   /** Makes the file's current contents durable. */
-  clear(): void { this.#epochs = [];
-this.#failedPages.clear();
-this.#droppedPages.clear();
-}
+  clear(): void {
+    this.#epochs = [];
+    this.#failedPages.clear();
+    this.#droppedPages.clear();
+  }
 
-#dropFailedPages(range: Range): void {
-for (const [page, bytes] of this.#failedPages)
-if (overlapsPage(page, range) && this.#failedPages.delete(page)) this.#droppedPages.set(page, bytes);
-}
+  #dropFailedPages(range: Range): void {
+    for (const [page, bytes] of this.#failedPages)
+      if (overlapsPage(page, range) && this.#failedPages.delete(page)) this.#droppedPages.set(page, bytes);
+  }
 
   #beforeChange(file: number, erasedRange: Range, size: number | undefined): () => void {
     const before = fstatSync(file).size;
@@ -193,9 +200,9 @@ if (overlapsPage(page, range) && this.#failedPages.delete(page)) this.#droppedPa
       const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removedPages });
       [epoch.newSize, epoch.erasedRanges] = [size, [erasedRange]];
       this.changedAt = this.#journal.nextPosition;
-for (const pages of [this.#failedPages, this.#droppedPages])
-for (const page of pages.keys()) if (overlapsPage(page, erasedRange)) pages.delete(page);
-this.#compact();
+      for (const pages of [this.#failedPages, this.#droppedPages])
+        for (const page of pages.keys()) if (overlapsPage(page, erasedRange)) pages.delete(page);
+      this.#compact();
     };
   }
 

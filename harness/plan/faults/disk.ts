@@ -24,7 +24,8 @@ import {
 import { describeTarget } from './words.ts';
 
 const { defaults } = faults.disk;
-const KINDS = '`slow` delays every sync, `fail` makes every sync fail, `broken` every change too, and `full` leaves no free space.';
+const KINDS =
+  '`slow` delays every sync, `fail` makes every sync fail, `broken` every change too, and `full` leaves no free space.';
 /** The writes of a JavaScript system cannot fail, so `broken` is the same as `fail` there. */
 const MODULE_FAULT_KINDS = ['slow', 'fail', 'full'] as const;
 const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(DEFAULT_SYNC_DELAY_MS)}.`;

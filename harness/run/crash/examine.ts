@@ -114,9 +114,12 @@ async function explain(
       ({ isOwn, address }) => isOwn && !INTERPRETER_FRAME.test(address),
     );
     const named = own.filter((frame) => frame.function !== undefined || frame.file !== undefined);
-    return (named.length > 0 ? named.slice(0, SHOWN_FRAMES) : own.slice(0, 1)).map((frame) =>
-      formatFrame({ ...frame, function: frame.function ?? (frame.file && 'anonymous code') }),
-    );
+    const count = named[0]?.file === undefined ? 1 : SHOWN_FRAMES;
+    return (named.length > 0 ? named : own)
+      .slice(0, count)
+      .map((frame) =>
+        formatFrame({ ...frame, function: frame.function ?? (frame.file && 'anonymous code') }),
+      );
   };
   const placeOf = (index: number): string | undefined => framesOf(index).join(' < ') || undefined;
   const { firstError, summary, history } = command.run;

@@ -65,11 +65,12 @@ async function withSmallerLoss(history: DiskHistory, failing: Stop, fails: StopT
   const { moment, cut, lost = [] } = failing;
   if (await fails({ moment })) return { moment };
   // A loss of the last calls may only lead back to the state of an earlier crash.
-const { undone, versions } = lossAt(history, failing);
-const firstLost = Math.min(undone[0] ?? moment, versions[0]?.operation ?? moment);
-const isAfterError = history.operations.slice(firstLost, moment).every(({ error }) => error === undefined);
-if (isAfterError && history.isMoment(firstLost) && (await fails({ moment: firstLost }))) return { moment: firstLost };
-if (cut === undefined) return withLessData(history, failing, fails);
+  const { undone, versions } = lossAt(history, failing);
+  const firstLost = Math.min(undone[0] ?? moment, versions[0]?.operation ?? moment);
+  const isAfterError = history.operations.slice(firstLost, moment).every(({ error }) => error === undefined);
+  if (isAfterError && history.isMoment(firstLost) && (await fails({ moment: firstLost })))
+    return { moment: firstLost };
+  if (cut === undefined) return withLessData(history, failing, fails);
   const withNames = await firstFailing(
     [
       { moment, lost },

@@ -8,7 +8,11 @@ import { Rules, type ErrorOutcome } from './rules.ts';
 
 function runOf(files: string, script: string) {
   const history = historyOf(files, script);
-  return { history, initial: stateAt(history, { moment: 0 }), final: stateAt(history, { moment: history.end }) };
+  return {
+    history,
+    initial: stateAt(history, { moment: 0 }),
+    final: stateAt(history, { moment: history.end }),
+  };
 }
 
 const save = (letters: string): string => `create t; write t 0 ${letters}; fsync t; rename t a`;
@@ -28,11 +32,18 @@ test.each<[name: string, files: string, script: string, breaches: string[]]>([
   ['a removal alone', 'a=o', 'remove a', []],
   ['a moved file that is then edited', 'a=o', 'rename a b; write b 0 xy', []],
   ['an edit in place', 'a=oo', 'write a 0 xy', []],
-  ['an input removed after the sync', 'a=o', 'create b; write b 0 n; fsync b; remove a; create log; write log 0 l', []],
+  [
+    'an input removed after the sync',
+    'a=o',
+    'create b; write b 0 n; fsync b; remove a; create log; write log 0 l',
+    [],
+  ],
 ])('the rules judge the states of %s', (_, files, script, expected) => {
   const run = runOf(files, script);
   const rules = new Rules(run);
-  const breaches = allStops(run.history).flatMap((stop) => rules.breaches(run.initial, stateAt(run.history, stop), 'none'));
+  const breaches = allStops(run.history).flatMap((stop) =>
+    rules.breaches(run.initial, stateAt(run.history, stop), 'none'),
+  );
   expect([...new Set(breaches.map(({ rule, path }) => `${rule} ${path}`))]).toEqual(expected);
 });
 
@@ -44,13 +55,19 @@ test.each<[files: string, script: string, error: ErrorOutcome, rules: string[]]>
   ['', 'create t; write t 0 x', 'silent', []],
 ])('after a disk error, from "%s", "%s" (%s) breaks %j', (files, script, error, expected) => {
   const { initial, final } = runOf(files, script);
-  expect(new Rules(runOf('a=o', save('xy'))).breaches(initial, final, error).map(({ rule }) => rule)).toEqual(expected);
+  expect(new Rules(runOf('a=o', save('xy'))).breaches(initial, final, error).map(({ rule }) => rule)).toEqual(
+    expected,
+  );
 });
 
 test.each<[script: string, accepted: RegExp, cause: object]>([
   ['truncate a 0; write a 0 xy; fsync a', /a=(oo|xy)/, { kind: 'emptied in place', operation: 0 }],
   ['remove a; create a; write a 0 xy', /a=(oo|xy)/, { kind: 'removed too early', operation: 0 }],
-  ['create t; write t 0 xy; rename t a; create b', /a=(oo|xy)/, { kind: 'unsynced data', operation: 1, before: 2 }],
+  [
+    'create t; write t 0 xy; rename t a; create b',
+    /a=(oo|xy)/,
+    { kind: 'unsynced data', operation: 1, before: 2 },
+  ],
   [`${save('xy')}; print`, /a=xy|quiet/, { kind: 'unsynced name', operation: 3, before: 4 }],
   ['write a 1 y; write a 0 x; fsync a', /a=(o.|xy)/, { kind: 'unsynced data', operation: 0, before: 1 }],
   ['write a 0 xy; fsync a', /a=(oo|xy)/, { kind: 'torn write', operation: 0 }],
@@ -59,7 +76,8 @@ test.each<[script: string, accepted: RegExp, cause: object]>([
   ['write a 0 x; fsync a fails; fsync a; print', /a=x|quiet/, { kind: 'failed sync', operation: 1 }],
 ])('every failing state of "%s" leads to the same cause', async (script, accepted, expected) => {
   const history = historyOf('a=oo', script);
-  const isBad = (stop: Stop): boolean => !accepted.test(stateText(history, stop) + (history.printedAt(stop.moment).length === 0 ? ' quiet' : ''));
+  const isBad = (stop: Stop): boolean =>
+    !accepted.test(stateText(history, stop) + (history.printedAt(stop.moment).length === 0 ? ' quiet' : ''));
   const fails = (stop: Stop): Promise<boolean> => Promise.resolve(isBad(stop));
   const failing = allStops(history).filter(isBad);
   expect(failing).not.toEqual([]);

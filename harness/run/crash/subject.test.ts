@@ -17,25 +17,44 @@ import type { CrashExplanation } from '../../store/crash.ts';
 const SOURCE = fileURLToPath(new URL('fixtures/store.c', import.meta.url));
 const ALL = 'crash,power-loss,disk';
 const OLD = 'o'.repeat(8192);
-const CHECK = 'read -r said; read -r text <data; [ ${#text} = 8192 ] && case $said$text in *no*|*on*|savedo*) false;; esac';
+const CHECK =
+  'read -r said; read -r text <data; [ ${#text} = 8192 ] && case $said$text in *no*|*on*|savedo*) false;; esac';
 
 interface Result {
   readonly exitCode: number;
   readonly reason?: string;
   readonly states: SearchedStates;
   readonly notes: readonly string[];
-  readonly findings: readonly { signature: string; sharedCause: string; folder: string; explanation: CrashExplanation }[];
+  readonly findings: readonly {
+    signature: string;
+    sharedCause: string;
+    folder: string;
+    explanation: CrashExplanation;
+  }[];
 }
 
 function createProject(setup = ':') {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-crashes-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const shell = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: folder, encoding: 'utf8' });
+  const shell = (script: string): string =>
+    execFileSync('sh', ['-ec', script], { cwd: folder, encoding: 'utf8' });
   writeFileSync(join(folder, 'data'), OLD);
   shell(setup);
   const faultline = (...args: readonly string[]) => faultlineIn(folder, ...args);
   async function search(faults: string, script: string, ...options: readonly string[]): Promise<Result> {
-    const { exitCode, stdout, stderr } = await faultline('exec', '--json', '--jobs', '2', '--faults', faults, ...options, '--', 'sh', '-ec', script);
+    const { exitCode, stdout, stderr } = await faultline(
+      'exec',
+      '--json',
+      '--jobs',
+      '2',
+      '--faults',
+      faults,
+      ...options,
+      '--',
+      'sh',
+      '-ec',
+      script,
+    );
     expect(stdout, stderr).not.toBe('');
     return { ...(JSON.parse(stdout) as Result), exitCode };
   }
@@ -43,7 +62,8 @@ function createProject(setup = ':') {
 }
 
 const createStore = () => createProject(`gcc -g -pthread -o store '${SOURCE}'`);
-const signaturesOf = ({ findings }: Result): readonly string[] => findings.map(({ signature }) => signature).sort();
+const signaturesOf = ({ findings }: Result): readonly string[] =>
+  findings.map(({ signature }) => signature).sort();
 
 describe.runIf((await lockstepAvailability()).available)('exec --faults', () => {
   test.each([
@@ -55,20 +75,30 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
   ])('names the missing step of the way "%s", and its line', async (way, faults, step) => {
     const { exitCode, findings } = await createStore().search(faults, `./store ${way}`, '--check', CHECK);
     expect(exitCode).toBe(1);
-    expect(findings.map(({ explanation }) => explanation.cause?.missingStep)).toEqual([expect.stringMatching(step)]);
+    expect(findings.map(({ explanation }) => explanation.cause?.missingStep)).toEqual([
+      expect.stringMatching(step),
+    ]);
     expect(findings[0]!.explanation.calls[0]!.place).toMatch(/store\.c:\d+/);
   });
 
   test('passes a correct program, and changes no file', async () => {
     const { search, shell } = createStore();
-    expect(await search(ALL, './store safe', '--check', `: >checked; ${CHECK}`)).toMatchObject({ exitCode: 0, states: { leftOut: 0 } });
+    expect(await search(ALL, './store safe', '--check', `: >checked; ${CHECK}`)).toMatchObject({
+      exitCode: 0,
+      states: { leftOut: 0 },
+    });
     expect(shell('ls; cat data')).toBe(`data\nresults\nstore\n${OLD}`);
   });
 
   test('finds a sync that another thread makes too early in some seeds', async () => {
     const { search, faultline } = createStore();
-    expect(signaturesOf(await search('power-loss', './store race', '--seeds', '40', '--fail-fast'))).toEqual(['power-loss: lost file data']);
-    expect(await faultline('replay')).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('identical') });
+    expect(signaturesOf(await search('power-loss', './store race', '--seeds', '40', '--fail-fast'))).toEqual([
+      'power-loss: lost file data',
+    ]);
+    expect(await faultline('replay')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('identical'),
+    });
   });
 
   test('lists one cause for all faults and files, and keeps their contents out of the results', async () => {
@@ -76,30 +106,55 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     const result = await search('crash,disk', 'for f in f?; do read -r text <$f; echo "$text new" >$f; done');
     expect(result.findings).toHaveLength(12);
     expect(new Set(result.findings.map(({ sharedCause }) => sharedCause)).size).toBe(1);
-    const files = readdirSync(join(folder, 'results'), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, 'results', name));
-    expect(files.filter((file) => statSync(file).isFile() && readFileSync(file).includes('old-secret'))).toEqual([]);
+    const files = readdirSync(join(folder, 'results'), { recursive: true, encoding: 'utf8' }).map((name) =>
+      join(folder, 'results', name),
+    );
+    expect(
+      files.filter((file) => statSync(file).isFile() && readFileSync(file).includes('old-secret')),
+    ).toEqual([]);
   });
 
   test('interrupts a recovery that changes files', async () => {
     const { search, faultline } = createProject('echo 1 >value');
     const command = 'cp value undo.new; mv undo.new undo; echo 2 >value; rm undo';
-    const checkWith = (steps: string): string => `if [ -e undo ]; then read -r old <undo; ${steps}; fi; test -s value`;
+    const checkWith = (steps: string): string =>
+      `if [ -e undo ]; then read -r old <undo; ${steps}; fi; test -s value`;
     const careless = await search('crash', command, '--check', checkWith('rm undo; echo $old >value'));
     expect(signaturesOf(careless)).toEqual([expect.stringMatching(/^crash: in the recovery/)]);
     expect((await faultline('replay')).exitCode).toBe(1);
-    expect((await search('crash', command, '--check', checkWith('echo $old >value; rm undo'))).exitCode).toBe(0);
+    expect((await search('crash', command, '--check', checkWith('echo $old >value; rm undo'))).exitCode).toBe(
+      0,
+    );
   });
 
   test('gives the check the files that a native run has after each call, also outside the project', async () => {
     const setup = 'mkdir -p w/d/e; echo 1 >w/d/e/f; echo 2 >w/g; ln -s g w/l';
     const [outside, native] = [1, 2].map(() => createProject(setup));
-    const steps = ['mv d m', 'echo 3 >>m/e/f', 'ln g h', 'echo 4 >>h', 'chmod 600 g', 'mv l "$(printf "\\377 x")"', 'mkdir d', 'mv m/e d', 'rmdir m', 'truncate -s 9000 g', 'mv h d/e/f'];
-    const digest = '{ find . -printf "%p %y %m %l\\n"; find . -type f -exec cksum {} +; } | LC_ALL=C sort | cksum';
+    const steps = [
+      'mv d m',
+      'echo 3 >>m/e/f',
+      'ln g h',
+      'echo 4 >>h',
+      'chmod 600 g',
+      'mv l "$(printf "\\377 x")"',
+      'mkdir d',
+      'mv m/e d',
+      'rmdir m',
+      'truncate -s 9000 g',
+      'mv h d/e/f',
+    ];
+    const digest =
+      '{ find . -printf "%p %y %m %l\\n"; find . -type f -exec cksum {} +; } | LC_ALL=C sort | cksum';
     const states = [':', ...steps].map((step) => native!.shell(`cd w; ${step}; ${digest}`));
     const { search, folder } = createProject();
     writeFileSync(join(folder, 'states'), states.join(''));
     const enter = `cd ${outside!.folder}/w`;
-    const result = await search('crash', [enter, ...steps].join('; '), '--check', `grep -qx "$(${enter}; ${digest})" states`);
+    const result = await search(
+      'crash',
+      [enter, ...steps].join('; '),
+      '--check',
+      `grep -qx "$(${enter}; ${digest})" states`,
+    );
     expect(result).toMatchObject({ exitCode: 0, states: { tried: { crash: states.length } } });
   });
 
@@ -110,29 +165,50 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     ['echo x >data', ['--check', 'false'], /without any fault/],
     ['echo x >new', ['--check', 'test -e new'], /from before the command/],
   ])('is unknown for "%s" with %j', async (script, options, reason) => {
-    expect(await createProject().search(ALL, script, ...options)).toMatchObject({ exitCode: 2, reason: expect.stringMatching(reason) });
+    expect(await createProject().search(ALL, script, ...options)).toMatchObject({
+      exitCode: 2,
+      reason: expect.stringMatching(reason),
+    });
   });
 
   test('fails a check that hangs, but not one that finds a stale process id or cannot run twice', async () => {
     const { search } = createProject();
-    expect(signaturesOf(await search('crash', 'echo x >data', '--check', 'test -s data || sleep 9999'))).toEqual(['crash: the check hangs']);
-    const result = await search('crash', 'echo $$ >lock; rm lock', '--check', 'mkdir once && ! kill -0 "$(cat lock)"');
-    expect(result).toMatchObject({ exitCode: 0, notes: expect.arrayContaining([expect.stringContaining('runs twice')]) });
+    expect(
+      signaturesOf(await search('crash', 'echo x >data', '--check', 'test -s data || sleep 9999')),
+    ).toEqual(['crash: the check hangs']);
+    const result = await search(
+      'crash',
+      'echo $$ >lock; rm lock',
+      '--check',
+      'mkdir once && ! kill -0 "$(cat lock)"',
+    );
+    expect(result).toMatchObject({
+      exitCode: 0,
+      notes: expect.arrayContaining([expect.stringContaining('runs twice')]),
+    });
   });
 
   test('a finding can be replayed, shrunk, explained, traced and listed as known', async () => {
     const { search, faultline, shell } = createProject('echo "echo new >t; mv t data; echo saved" >save.sh');
-    const [found] = (await search('power-loss', 'sh save.sh', '--no-shrink', '--known', 'known.yaml', '--update-known')).findings;
+    const [found] = (
+      await search('power-loss', 'sh save.sh', '--no-shrink', '--known', 'known.yaml', '--update-known')
+    ).findings;
     const { folder, explanation } = found!;
     expect(explanation.cause).toBeUndefined();
     expect((await search('power-loss', 'sh save.sh', '--known', 'known.yaml')).exitCode).toBe(0);
     for (const tool of ['why', 'shrink'])
-      expect(await faultline(tool, folder)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('Sync t before call 3') });
+      expect(await faultline(tool, folder)).toMatchObject({
+        exitCode: 0,
+        stdout: expect.stringContaining('Sync t before call 3'),
+      });
     expect((await faultline('trace')).stdout).toMatch(/The power fails after call 3 \(rename t to data\)\.$/);
     shell('echo edited >data');
     expect((await faultline('replay', folder)).exitCode).toBe(1);
     shell('echo "echo new >t; sync t; mv t data" >save.sh');
-    expect(await faultline('replay', folder)).toMatchObject({ exitCode: 2, stdout: expect.stringContaining('did not take place') });
+    expect(await faultline('replay', folder)).toMatchObject({
+      exitCode: 2,
+      stdout: expect.stringContaining('did not take place'),
+    });
   });
 
   test('shards divide the states, and their merged report has the cause', async () => {

@@ -9,7 +9,9 @@ const REPLACE = 'create t; write t 0 n; fsync t; rename t a';
 /** Returns the states that a power loss after the last operation leaves on a file system, or on any. */
 function statesAtEnd(files: string, script: string, name?: (typeof FILE_SYSTEMS)[number]): readonly string[] {
   const history = historyOf(files, script);
-  const stops = allStops(history, history.end).filter((stop) => name === undefined || lossAt(history, stop).fileSystems.includes(name));
+  const stops = allStops(history, history.end).filter(
+    (stop) => name === undefined || lossAt(history, stop).fileSystems.includes(name),
+  );
   return [...new Set(stops.map((stop) => stateText(history, stop)))].sort();
 }
 
@@ -27,10 +29,13 @@ test.each<[files: string, script: string, ext4: string, xfs?: string, btrfs?: st
   ['a=o', `${REPLACE}; create b; fsync b`, 'a=n b='],
   ['d/ e/ d/a=o', 'rename d/a d/b; create e/c; fsync e/c', 'd/b=o e/c=', 'd/b=o e/c=', 'd/a=o e/c='],
   ['d/ e/ e/a=o', 'create d/b; remove e/a; fsync e', 'd/b=', 'd/b=', ''],
-])('from "%s", "%s" can leave what each file system was seen to leave', (files, script, ext4, xfs = ext4, btrfs = ext4) => {
-  const seen = { ext4, XFS: xfs, btrfs };
-  for (const name of FILE_SYSTEMS) expect(statesAtEnd(files, script, name), name).toContain(seen[name]);
-});
+])(
+  'from "%s", "%s" can leave what each file system was seen to leave',
+  (files, script, ext4, xfs = ext4, btrfs = ext4) => {
+    const seen = { ext4, XFS: xfs, btrfs };
+    for (const name of FILE_SYSTEMS) expect(statesAtEnd(files, script, name), name).toContain(seen[name]);
+  },
+);
 
 test.each<[files: string, script: string, states: string[], name?: (typeof FILE_SYSTEMS)[number]]>([
   ['a=o', REPLACE, ['a=n', 'a=o t=n']],

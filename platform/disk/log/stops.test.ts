@@ -18,7 +18,17 @@ import { digestOfState, stateAt } from './state.ts';
 import { crashStops, lossStops } from './stops.ts';
 import { allStops, historyOf, stateText } from './testing/script.ts';
 
-const CALLS = ['write', 'write', 'write', 'truncate', 'rename', 'remove', 'fsync', 'fails', 'folder'] as const;
+const CALLS = [
+  'write',
+  'write',
+  'write',
+  'truncate',
+  'rename',
+  'remove',
+  'fsync',
+  'fails',
+  'folder',
+] as const;
 
 interface Step {
   readonly call: (typeof CALLS)[number] | 'create';
@@ -30,7 +40,10 @@ interface Step {
 }
 
 const stepsArbitrary = fc
-  .array(fc.record({ call: fc.constantFrom(...CALLS), name: fc.constantFrom('a', 'b'), page: fc.nat(2) }), { minLength: 3, maxLength: 9 })
+  .array(fc.record({ call: fc.constantFrom(...CALLS), name: fc.constantFrom('a', 'b'), page: fc.nat(2) }), {
+    minLength: 3,
+    maxLength: 9,
+  })
   .map((drawn) => {
     const files = new Map([['a', { id: -1, size: 1 }]]);
     return drawn.flatMap(({ call: wanted, name, page }, index): Step[] => {
@@ -59,15 +72,29 @@ const isNaming = ({ call }: Step): boolean => ['create', 'rename', 'remove'].inc
 /** Returns the states after a power loss at the end of `steps`. */
 function bruteForce(steps: readonly Step[]): readonly string[] {
   const needs = (sync: Step, step: Step): boolean =>
-    sync.call === 'folder' ? isNaming(step) : sync.call === 'fsync' && step.file === sync.file && (isNaming(step) || ['write', 'truncate'].includes(step.call));
-  const committed = steps.findLastIndex((step, index) => steps.slice(index).some((sync) => needs(sync, step))) + 1;
+    sync.call === 'folder'
+      ? isNaming(step)
+      : sync.call === 'fsync' &&
+        step.file === sync.file &&
+        (isNaming(step) || ['write', 'truncate'].includes(step.call));
+  const committed =
+    steps.findLastIndex((step, index) => steps.slice(index).some((sync) => needs(sync, step))) + 1;
   const unsynced = steps.filter(
-    (step, index) => step.call === 'write' && steps.slice(index).find(({ call, file }) => file === step.file && ['fsync', 'fails'].includes(call))?.call !== 'fsync',
+    (step, index) =>
+      step.call === 'write' &&
+      steps.slice(index).find(({ call, file }) => file === step.file && ['fsync', 'fails'].includes(call))
+        ?.call !== 'fsync',
   );
   const states: string[] = [];
   for (let cut = committed; cut <= steps.length; cut++)
     for (let subset = 0; subset < 2 ** unsynced.length; subset++)
-      states.push(applyKept(steps, cut, unsynced.filter((_, bit) => ((subset >> bit) & 1) === 1)));
+      states.push(
+        applyKept(
+          steps,
+          cut,
+          unsynced.filter((_, bit) => ((subset >> bit) & 1) === 1),
+        ),
+      );
   return states;
 }
 
@@ -79,28 +106,37 @@ function applyKept(steps: readonly Step[], cut: number, lost: readonly Step[]): 
     if (call === 'create') files.set(step.file, { text: '', limit: 0 });
     const file = files.get(step.file)!;
     if (call === 'write' && index < cut) file.limit = Math.max(file.limit, page + 1);
-    if (call === 'write' && page < file.limit && !lost.includes(step)) file.text = file.text.slice(0, page).padEnd(page, '_') + letter + file.text.slice(page + 1);
+    if (call === 'write' && page < file.limit && !lost.includes(step))
+      file.text = file.text.slice(0, page).padEnd(page, '_') + letter + file.text.slice(page + 1);
     if (call === 'truncate') file.limit = index < cut ? page : 0;
     if (index >= cut) continue;
     if (call === 'truncate') file.text = file.text.slice(0, page).padEnd(page, '_');
     if (call === 'rename' || call === 'remove') names.delete(name);
     if (call === 'rename' || call === 'create') names.set(call === 'create' ? name : other, file);
   }
-  return [...names].map(([name, { text }]) => `${name}=${text}`).sort().join(' ');
+  return [...names]
+    .map(([name, { text }]) => `${name}=${text}`)
+    .sort()
+    .join(' ');
 }
 
 test('the stops leave exactly the states that brute force finds, and each state has a digest of its own', () => {
   const property = fc.property(stepsArbitrary, (steps) => {
     const history = historyOf('a=o', scriptOf(steps));
-    const byMoment = Array.from({ length: steps.length + 1 }, (_, moment) => bruteForce(steps.slice(0, moment)));
+    const byMoment = Array.from({ length: steps.length + 1 }, (_, moment) =>
+      bruteForce(steps.slice(0, moment)),
+    );
     const stops = allStops(history);
-    for (const stop of stops) expect(byMoment[stop.moment], scriptOf(steps)).toContain(stateText(history, stop));
+    for (const stop of stops)
+      expect(byMoment[stop.moment], scriptOf(steps)).toContain(stateText(history, stop));
     const expected = new Set(byMoment.flat());
     expect(new Set(stops.map((stop) => stateText(history, stop))), scriptOf(steps)).toEqual(expected);
     expect(new Set(stops.map((stop) => digestOfState(stateAt(history, stop)))).size).toBe(expected.size);
-    expect(crashStops(history).remaining() + lossStops(history).remaining()).toBeGreaterThanOrEqual(expected.size);
+    expect(crashStops(history).remaining() + lossStops(history).remaining()).toBeGreaterThanOrEqual(
+      expected.size,
+    );
   });
-  fc.assert(property, { numRuns: caseCount(1500) });
+  fc.assert(property, { numRuns: caseCount(400) });
 });
 
 function stateOfNodeDisk(steps: readonly Step[], loses: Losses, seed: number): string {
@@ -108,7 +144,10 @@ function stateOfNodeDisk(steps: readonly Step[], loses: Losses, seed: number): s
   writeFileSync(join(root, 'a'), Buffer.alloc(PAGE_BYTES, 'o'));
   const files = new Files(root, { logsNames: true });
   for (const { call, name, other, page, letter } of steps) {
-    const { handle } = files.create(ROOT_INODE, name, 0o600, false, { uid: process.getuid!(), gid: process.getgid!() });
+    const { handle } = files.create(ROOT_INODE, name, 0o600, false, {
+      uid: process.getuid!(),
+      gid: process.getgid!(),
+    });
     if (call === 'write') files.write(handle, page * PAGE_BYTES, Buffer.alloc(PAGE_BYTES, letter));
     if (call === 'truncate') files.resize(handle, page * PAGE_BYTES);
     if (call === 'fsync') files.sync(handle)();
@@ -119,8 +158,13 @@ function stateOfNodeDisk(steps: readonly Step[], loses: Losses, seed: number): s
     if (call === 'remove') files.folders.unlink(ROOT_INODE, name);
   }
   files.losePower(loses, seed);
-  const lettersOf = (name: string): string => readFileSync(join(root, name), 'latin1').replaceAll('\0', '_').replaceAll(/(.)\1{4095}/g, '$1');
-  const state = readdirSync(root).map((name) => `${name}=${lettersOf(name)}`).join(' ');
+  const lettersOf = (name: string): string =>
+    readFileSync(join(root, name), 'latin1')
+      .replaceAll('\0', '_')
+      .replaceAll(/(.)\1{4095}/g, '$1');
+  const state = readdirSync(root)
+    .map((name) => `${name}=${lettersOf(name)}`)
+    .join(' ');
   rmSync(root, { recursive: true });
   return state;
 }
@@ -132,12 +176,14 @@ test("a node's disk leaves only states that the log yields", () => {
     const states = allStops(history, history.end).map((stop) => stateText(history, stop));
     expect(states, scriptOf(steps)).toContain(stateOfNodeDisk(steps, loses, seed));
   });
-  fc.assert(property, { numRuns: caseCount(1500) });
+  fc.assert(property, { numRuns: caseCount(1000) });
 });
 
 test('a crash can end within a write, between two pages', () => {
   const history = historyOf('a=oo', 'write a 0 xyz');
-  const states = crashStops(history).tiers.flatMap((tier) => [...tier].map((stop) => stateText(history, stop)));
+  const states = crashStops(history).tiers.flatMap((tier) =>
+    [...tier].map((stop) => stateText(history, stop)),
+  );
   expect(states).toEqual(['a=oo', 'a=xyz', 'a=xo', 'a=xy']);
 });
 

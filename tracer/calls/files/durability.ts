@@ -136,10 +136,11 @@ export function writeFile(
     let pending: PendingWrite | undefined;
     const written = yield* disk.runOperation(toFileOperation(file, 'write'), () => {
       pending = pendingWrite(thread, descriptor, bytes, write);
-      const count = disk.diskHealth.isFull && addsData(handle, pending) ? disk.diskHealth.takeSpace(pending) : length;
+      const count =
+        disk.diskHealth.isFull && addsData(handle, pending) ? disk.diskHealth.takeSpace(pending) : length;
       disk.files.noteWriter(file.id, thread.process.pid);
       disk.files.beforeWrite(handle, pending.from, pending.from + count);
-return pending.execute(count);
+      return pending.execute(count);
     });
     if (written < 0 || pending?.isSynced !== true) return written;
     // A synchronous write makes only its own pages durable.
@@ -148,7 +149,8 @@ return pending.execute(count);
 }
 
 /** Whether a write ends beyond the file, or in a hole. */
-const addsData = (handle: number, { to, size }: PendingWrite): boolean => to > size || dataRanges(handle, to - 1, to).next().done === true;
+const addsData = (handle: number, { to, size }: PendingWrite): boolean =>
+  to > size || dataRanges(handle, to - 1, to).next().done === true;
 
 interface PendingWrite extends Range {
   readonly bytes: Buffer;
@@ -285,7 +287,12 @@ function* syncMappings(thread: Thread, world: World): Task {
   return result;
 }
 
-function* syncFile(world: World, file: OpenFile | undefined, range?: Range, isDataOnly?: boolean): Task<number> {
+function* syncFile(
+  world: World,
+  file: OpenFile | undefined,
+  range?: Range,
+  isDataOnly?: boolean,
+): Task<number> {
   if (file !== undefined)
     return yield* file.disk.runOperation(toFileOperation(file, 'sync'), () =>
       file.disk.sync(file, randomSyncDeadline(world), range, isDataOnly),

@@ -71,11 +71,11 @@ export class TracedDisk {
   }
 
   powerOn(): void {
-this.diskHealth.setPower(true);
-this.files.forgetFailedSyncs();
-}
+    this.diskHealth.setPower(true);
+    this.files.forgetFailedSyncs();
+  }
 
-/** Fails the requests of a program that was killed. */
+  /** Fails the requests of a program that was killed. */
   abortRequests(): void {
     this.gate.releaseAll(true);
     this.diskHealth.failWaitingSyncs();
@@ -129,7 +129,7 @@ this.files.forgetFailedSyncs();
     let result: number;
     try {
       this.diskHealth.checkPower();
-if (operation !== undefined && operation.operation !== 'sync') this.diskHealth.checkChange();
+      if (operation !== undefined && operation.operation !== 'sync') this.diskHealth.checkChange();
       const started = perform();
       result = typeof started === 'number' ? started : yield* started;
     } catch (error) {
@@ -157,9 +157,7 @@ if (operation !== undefined && operation.operation !== 'sync') this.diskHealth.c
           : files.sync(handle, range, isDataOnly);
     yield { deadline, ignoresSignals: true };
     if (handle !== undefined && this.diskHealth.failsSyncs) files.failSync(handle, range);
-const error = yield* this.#parkUntil<unknown>((done) =>
-      this.diskHealth.sync(() => done(null), done),
-    );
+    const error = yield* this.#parkUntil<unknown>((done) => this.diskHealth.sync(() => done(null), done));
     if (error !== null) throw error;
     commit();
     this.mappedFiles.onSync(file?.id, range);
@@ -178,7 +176,8 @@ const error = yield* this.#parkUntil<unknown>((done) =>
     return this.#eraseRange(id, hole, execute, (perform) => this.files.punchHole(handle, hole, perform));
   }
 
-  create(file: string, execute: () => number, isRegular = false): number { this.diskHealth.checkSpace(isRegular);
+  create(file: string, execute: () => number, isRegular = false): number {
+    this.diskHealth.checkSpace(isRegular);
     const result = execute();
     if (result >= 0) this.files.folders.recordCreation(this.#lookUpFileId(dirname(file)), basename(file));
     return result;

@@ -6,7 +6,8 @@ import { fstatSync, writeSync } from 'node:fs';
 import type { Files } from '../../../platform/disk/files.ts';
 import {
   dataPages,
-  PAGE_BYTES, WHOLE_FILE,
+  PAGE_BYTES,
+  WHOLE_FILE,
   overlapsPage,
   ZERO_PAGE,
   type Pages,

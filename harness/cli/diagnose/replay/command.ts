@@ -59,6 +59,7 @@ Exit codes (the first row that applies):
   --host                0 the violation occurred at least once, 1 it never occurred
   simulation            0 identical, 255 different, 2 different after a change of the system or of Faultline
   --times               the same as for --host
+  exec --faults         0 the fault does no harm, 1 it does, 2 it did not take place
   lockstep, a seed      0 identical, 2 diverged or the recording has no hash
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan

@@ -82,7 +82,8 @@ export class DiskHealth {
 
 /** Returns the error for a refused batch, worded like the operating system's, or undefined. */
 function refusalError(diskFault: DiskFault | null, { syncs, addsBytes }: WriteBatch): string | undefined {
-  if ((diskFault?.kind === 'fail' || diskFault?.kind === 'broken') && (syncs > 0 || addsBytes)) return 'EIO: i/o error, fsync';
+  if ((diskFault?.kind === 'fail' || diskFault?.kind === 'broken') && (syncs > 0 || addsBytes))
+    return 'EIO: i/o error, fsync';
   if (diskFault?.kind === 'full' && addsBytes) return 'ENOSPC: no space left on device, write';
   return undefined;
 }

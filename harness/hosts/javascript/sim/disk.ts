@@ -174,7 +174,7 @@ export class SimDisk implements Disk {
   #injectedError(kind: 'sync' | 'replace', { pendingOperations }: SimFile): string | undefined {
     switch (this.#fault?.kind) {
       case 'fail':
-case 'broken':
+      case 'broken':
         return 'EIO: i/o error';
       case 'full': {
         const grows =

@@ -29,7 +29,7 @@ const EXPECTED_DISK_STATES: Record<Losses | 'nothing', { readonly always: RegExp
     names: { always: /^n*o* \++ \+*-*$/, once: /-/ },
     pages: { always: /^[no]+ \++ \++$/, once: /on/ },
     any: { always: /^[no]+ \++ \+*-*$/, once: /on.*-/ },
-folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
+    folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
   };
 
 export function diskRows({ runs }: HostDefinition): readonly FaultTestRow[] {
@@ -147,15 +147,15 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], FaultTestRow> =
     checkAfter: expectSyncsAgain,
   },
   broken: {
-name: 'disk, broken',
-entry: { fault: 'disk', target: 'n1', trouble: 'broken' },
-checkDuring({ host, during }) {
-expect(distinctResults(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['EIO']);
-expect(during('n1', 'read')).not.toEqual([]);
-},
-checkAfter: expectSyncsAgain,
-},
-full: {
+    name: 'disk, broken',
+    entry: { fault: 'disk', target: 'n1', trouble: 'broken' },
+    checkDuring({ host, during }) {
+      expect(distinctResults(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['EIO']);
+      expect(during('n1', 'read')).not.toEqual([]);
+    },
+    checkAfter: expectSyncsAgain,
+  },
+  full: {
     name: 'disk, full',
     entry: { fault: 'disk', target: 'n1', trouble: 'full' },
     checkDuring({ host, during }) {

@@ -51,7 +51,7 @@ const { ready, refuse } = serveHost<DiskCalls>({
     files.invalidateKernelCache();
     requests.isSyncfsIntercepted = false;
     diskHealth.setPower(true);
-files.forgetFailedSyncs();
+    files.forgetFailedSyncs();
   },
   watch: (id, moment) => operationGate.watch(id, moment),
   release: (id) => (id === null ? operationGate.releaseAll(false) : operationGate.release(id)),

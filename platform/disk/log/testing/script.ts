@@ -2,7 +2,15 @@
 import { basename, dirname } from 'node:path';
 import { PAGE_BYTES } from '../../pages.ts';
 import { DiskHistory } from '../disk-history.ts';
-import { ROOT_NODE, type Call, type Effect, type LoggedNode, type Name, type Operation, type Stop } from '../operations.ts';
+import {
+  ROOT_NODE,
+  type Call,
+  type Effect,
+  type LoggedNode,
+  type Name,
+  type Operation,
+  type Stop,
+} from '../operations.ts';
 import { stateAt } from '../state.ts';
 import { crashStops, lossStops } from '../stops.ts';
 
@@ -11,7 +19,10 @@ export function historyOf(files: string, script: string): DiskHistory {
   const nodes: LoggedNode[] = [];
   const pages: Buffer[] = [];
   const byPath = new Map<string, number>();
-  const nameOf = (path: string): Name => ({ folder: byPath.get(dirname(path)) ?? ROOT_NODE, name: basename(path) });
+  const nameOf = (path: string): Name => ({
+    folder: byPath.get(dirname(path)) ?? ROOT_NODE,
+    name: basename(path),
+  });
   const extentOf = (page: number, letters: string) => {
     const data = pages.length * PAGE_BYTES;
     pages.push(...[...letters].map((letter) => Buffer.alloc(PAGE_BYTES, letter)));
@@ -21,32 +32,65 @@ export function historyOf(files: string, script: string): DiskHistory {
     const extent = extentOf(0, letters);
     const kind = path.endsWith('/') ? 'folder' : 'file';
     byPath.set(path.replace(/\/$/, ''), nodes.length);
-    return nodes.push({ kind, mode: 0o755, user: 0, group: 0, size: extent.length, extents: [extent], wasRead: true }) - 1;
+    return (
+      nodes.push({
+        kind,
+        mode: 0o755,
+        user: 0,
+        group: 0,
+        size: extent.length,
+        extents: [extent],
+        wasRead: true,
+      }) - 1
+    );
   };
   create('./');
-  const names = files.split(' ').filter(Boolean).map((file) => {
-    const [path = '', letters] = file.split('=');
-    return [nameOf(path), create(path, letters)] as const;
-  });
+  const names = files
+    .split(' ')
+    .filter(Boolean)
+    .map((file) => {
+      const [path = '', letters] = file.split('=');
+      return [nameOf(path), create(path, letters)] as const;
+    });
 
-  function effectOf([call, path = '', argument = '', letters = '']: readonly string[], covers: number): Effect & Partial<Call> {
+  function effectOf(
+    [call, path = '', argument = '', letters = '']: readonly string[],
+    covers: number,
+  ): Effect & Partial<Call> {
     const node = byPath.get(path)!;
     const replaced = byPath.get(argument);
     if (call === 'remove' || call === 'rename') byPath.delete(path);
     if (call === 'rename') byPath.set(argument, node);
     if (call === 'create') return { kind: 'link', at: nameOf(path), node: create(path) };
     if (call === 'remove') return { kind: 'unlink', at: nameOf(path), node };
-    if (call === 'rename') return { kind: 'rename', at: nameOf(path), to: nameOf(argument), toPath: `/${argument}`, node, replaced };
+    if (call === 'rename')
+      return {
+        kind: 'rename',
+        at: nameOf(path),
+        to: nameOf(argument),
+        toPath: `/${argument}`,
+        node,
+        replaced,
+      };
     if (call === 'write') return { kind: 'write', node, ...extentOf(Number(argument), letters) };
     if (call === 'truncate') return { kind: 'resize', node, size: Number(argument) * PAGE_BYTES };
     if (call === 'print') return { kind: 'print', ...extentOf(0, 'p') };
-    return { kind: 'sync', node, covers, isDataOnly: call === 'fdatasync', error: argument === 'fails' ? 'EIO' : undefined };
+    return {
+      kind: 'sync',
+      node,
+      covers,
+      isDataOnly: call === 'fdatasync',
+      error: argument === 'fails' ? 'EIO' : undefined,
+    };
   }
 
-  const operations = script.split('; ').filter(Boolean).map((line, index): Operation => {
-    const words = line.split(' ');
-    return { call: words[0]!, path: `/${words[1]}`, step: index, time: index, ...effectOf(words, index) };
-  });
+  const operations = script
+    .split('; ')
+    .filter(Boolean)
+    .map((line, index): Operation => {
+      const words = line.split(' ');
+      return { call: words[0]!, path: `/${words[1]}`, step: index, time: index, ...effectOf(words, index) };
+    });
   return new DiskHistory({ nodes, names, operations }, Buffer.concat(pages));
 }
 
@@ -54,12 +98,17 @@ export function historyOf(files: string, script: string): DiskHistory {
 export function stateText(history: DiskHistory, stop: Stop): string {
   const files = [...stateAt(history, stop)].filter(([, { kind }]) => kind === 'file');
   const texts = files.map(([path, { contents }]) => {
-    const letters = Array.from({ length: contents.size / PAGE_BYTES }, (_, page) => contents.pages.get(page)?.bytes.toString('latin1', 0, 1) ?? '_');
+    const letters = Array.from(
+      { length: contents.size / PAGE_BYTES },
+      (_, page) => contents.pages.get(page)?.bytes.toString('latin1', 0, 1) ?? '_',
+    );
     return `${path.slice(1)}=${letters.join('')}`;
   });
   return texts.sort().join(' ');
 }
 
 export function allStops(history: DiskHistory, first = 0): readonly Stop[] {
-  return [crashStops(history, first), lossStops(history, first)].flatMap(({ tiers, rest }) => [...tiers, rest].flatMap((stops) => [...stops]));
+  return [crashStops(history, first), lossStops(history, first)].flatMap(({ tiers, rest }) =>
+    [...tiers, rest].flatMap((stops) => [...stops]),
+  );
 }
