@@ -23,7 +23,9 @@ export interface Pass {
   readonly name: string;
   /** Minimum number of extra runs of a candidate that does not fail. */
   readonly retries?: number;
-  /** Returns the smallest failing plan found, or `from` if no candidate failed. */
+  /** `last`: it rarely succeeds, so it waits for a round without progress. `cosmetic`: its success starts no new round either. */
+  readonly turn?: 'last' | 'cosmetic';
+  /** Returns the smallest failing plan found, or `from` if no candidate failed. The same answers must lead to the same candidates. */
   shrink(from: FailingRun, attempt: CandidateRunner): Promise<FailingRun>;
 }
 

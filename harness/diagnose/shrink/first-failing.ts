@@ -1,13 +1,17 @@
 /** Shrinks a plan on the first host on which it fails, and records the result. */
 import { plural } from '../../../platform/text/text.ts';
+import { readSummary } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { defaultHost } from '../../plan/host-of.ts';
 import type { Catalogue, Plan } from '../../plan/index.ts';
-import { selectTrialRunner, type Trial } from '../../run/plan/trial/index.ts';
+import { selectTrialRunner, type Trial, type TrialRun } from '../../run/plan/trial/index.ts';
+import { readTrialRun } from '../../run/plan/trial/recorded.ts';
 import { writesUserFiles } from '../../store/files/original-files.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import { RunFolder } from '../../store/run-folder.ts';
 import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { recordShrunkRun, type RecordedShrink } from './record.ts';
 import type { Progress } from './search.ts';
@@ -21,6 +25,7 @@ interface ShrinkSettings {
   readonly catalogue: Catalogue;
   readonly out: string;
   readonly budget: number;
+  readonly jobs: number;
   readonly confirmations: number;
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: Progress) => void;
@@ -50,6 +55,7 @@ export async function shrinkFirstFailing(
       {
         ...options,
         trial,
+        recorded: original !== undefined && resolveExecutionMode(plan).isTraced ? storedRunOf(plan, original) : undefined,
         isStrict: index < plans.length - 1,
         keepFolder: { resultsFolder: out, reproduce },
       },
@@ -73,6 +79,13 @@ export async function shrinkFirstFailing(
     return { ...recorded, plan: shrunk.smallestRun.plan };
   }
   return undefined;
+}
+
+/** Returns undefined if the plan has another host or seed than the run in `folder`. */
+function storedRunOf({ host, seed }: Plan, folder: string): TrialRun | undefined {
+  const read = readVerdict(new RunFolder(folder).verdict);
+  const isSame = 'verdict' in read && read.verdict.host === host && read.verdict.seed === seed && readSummary(folder) !== undefined;
+  return isSame ? readTrialRun({ folder, verdict: read.verdict }) : undefined;
 }
 
 export function hostPhrase(plan: Plan): string {

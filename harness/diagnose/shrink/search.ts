@@ -14,6 +14,7 @@ import type { Plan } from '../../plan/index.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
 import { measurePlanSize, type FailingRun, type Pass, type PlanSize } from './failing.ts';
+import { EarlyRuns, upcomingPlans, type PassPosition } from './look-ahead.ts';
 import { crashesOf } from '../recording/same-failure.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
@@ -37,11 +38,15 @@ export interface Progress {
 
 export interface SearchOptions {
   /** Runs a candidate plan. Returns undefined if the plan is invalid. */
-  readonly run: (plan: Plan) => Promise<TrialRun | undefined>;
+  readonly run: (plan: Plan, signal: AbortSignal) => Promise<TrialRun | undefined>;
+  /** The most runs at a time. Defaults to 1. */
+  readonly jobs?: number;
   readonly passes: readonly Pass[];
   /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
   readonly retriesPerStage?: readonly number[];
-  /** Called for each candidate that fails. */
+  /** Called for each run that does not fail. */
+  readonly onMissed?: (run: TrialRun) => void;
+  /** Called for each candidate that fails, while no other is running. */
   readonly onFailing?: (failing: FailingRun) => void;
   /** Whether there is time for another attempt. */
   readonly hasTimeLeft: () => boolean;
@@ -67,7 +72,7 @@ export async function search(
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
 ): Promise<SearchResult> {
-  const { passes, retriesPerStage = EXTRA_SEEDS, signal, hasTimeLeft, onProgress } = options;
+  const { passes, retriesPerStage = EXTRA_SEEDS, jobs = 1, signal, hasTimeLeft, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
@@ -77,15 +82,31 @@ export async function search(
   let smallestGeneratedRun = start;
   let attemptCount = 0;
   let failed = 0;
-  let running = '';
+  let missesInARow = 0;
+  const earlyRuns = new EarlyRuns(options.run, signal);
   const isOver = (): boolean => signal.aborted || !hasTimeLeft();
 
-  const attempt = async (candidate: Plan, redraws: number): Promise<FailingRun | undefined> => {
-    const key = digest(candidate);
-    for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
+  /** Returns the runs that a candidate has not had, with their numbers. */
+  function openDraws(candidate: Plan, redraws: number, key = digest(candidate)): (readonly [Plan, number])[] {
+    const draws: (readonly [Plan, number])[] = [];
+    for (let draw = missed.get(key) ?? 0; draw <= redraws; draw++) {
       const plan = draw === 0 ? candidate : withNetworkSeed(candidate, draw);
-      if (draw > 0 && isDeepStrictEqual(plan.seeds, candidate.seeds)) continue;
-      const run = await options.run(plan).catch((error: unknown) => {
+      if (draw === 0 || !isDeepStrictEqual(plan.seeds, candidate.seeds)) draws.push([plan, draw]);
+    }
+    return draws;
+  }
+
+  async function attempt(candidate: Plan, position: PassPosition, redraws: number): Promise<FailingRun | undefined> {
+    const key = digest(candidate);
+    const pass = position.passes[0]!;
+    const redrawsIn = ({ retries = 0 }: Pass): number => Math.max(redraws, retries);
+    const runsOf = (other: Plan, of: Pass): Plan[] => openDraws(other, redrawsIn(of)).map(([plan]) => plan);
+    for (const [plan, draw] of openDraws(candidate, redrawsIn(pass), key)) {
+      if (isOver()) break;
+      // A success wastes the runs that were started early, so their number grows only while there is none.
+      const width = Math.min(jobs, missesInARow);
+      if (width > 1) for (const next of await upcomingPlans(position, width, runsOf)) earlyRuns.start(next);
+      const run = await earlyRuns.take(plan).catch((error: unknown) => {
         // Skip a candidate that the user's own code rejects, as `prepare` may do for one with default options.
         if (userErrorText(error) === undefined) throw error;
       });
@@ -93,39 +114,53 @@ export async function search(
       attemptCount++;
       const isFailing =
         run !== undefined && shows(run) && crashesOf(run).every((crash) => crashes.includes(crash));
+      missesInARow = isFailing ? 0 : missesInARow + 1;
       if (isFailing) {
+        await earlyRuns.stopAll();
         failed++;
         smallestRun = { plan, run };
         options.onFailing?.(smallestRun);
         if (plan.workload.operations === undefined) smallestGeneratedRun = smallestRun;
-      } else missed.set(key, draw + 1);
-      onProgress({ passName: running, size: measurePlanSize(smallestRun), attemptCount });
+      } else {
+        missed.set(key, draw + 1);
+        if (run !== undefined) options.onMissed?.(run);
+      }
+      onProgress({ passName: pass.name, size: measurePlanSize(smallestRun), attemptCount });
       if (isFailing) return smallestRun;
     }
     return undefined;
-  };
+  }
 
-  for (const redraws of retriesPerStage) {
-    for (let hasProgressed = true; hasProgressed && !isOver();) {
-      hasProgressed = false;
-      for (const pass of passes) {
-        if (isOver()) break;
-        running = pass.name;
-        const [before, triedBefore, failedBefore] = [smallestRun, attemptCount, failed];
-        await pass.shrink(smallestRun, (candidate) =>
-          attempt(candidate, Math.max(redraws, pass.retries ?? 0)),
-        );
-        if (smallestRun === before) continue;
-        hasProgressed = true;
-        steps.push({
-          pass: pass.name,
-          from: measurePlanSize(before),
-          to: measurePlanSize(smallestRun),
-          tried: attemptCount - triedBefore,
-          failed: failed - failedBefore,
-        });
-      }
+  /** Returns whether another round may remove more. */
+  async function runRound(redraws: number): Promise<boolean> {
+    let hasProgressed = false;
+    const isDue = ({ turn }: Pass): boolean => turn === undefined || !hasProgressed;
+    for (const [index, pass] of passes.entries()) {
+      if (isOver() || !isDue(pass)) continue;
+      const position: PassPosition = { passes: passes.slice(index).filter(isDue), from: smallestRun, answers: [] };
+      const before = { attemptCount, failed };
+      await pass.shrink(smallestRun, async (candidate) => {
+        const answer = await attempt(candidate, position, redraws);
+        if (jobs > 1) position.answers.push(answer);
+        return answer;
+      });
+      if (smallestRun === position.from) continue;
+      hasProgressed ||= pass.turn !== 'cosmetic';
+      steps.push({
+        pass: pass.name,
+        from: measurePlanSize(position.from),
+        to: measurePlanSize(smallestRun),
+        tried: attemptCount - before.attemptCount,
+        failed: failed - before.failed,
+      });
     }
+    return hasProgressed;
+  }
+
+  try {
+    for (const redraws of retriesPerStage) while (await runRound(redraws));
+  } finally {
+    await earlyRuns.stopAll();
   }
   return { smallestRun, smallestGeneratedRun, steps, attemptCount, isMinimal: !isOver() };
 }

@@ -1,4 +1,5 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { abortAfterGrace } from '../../../platform/node/grace.ts';
 import { enableTracerReuse } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
@@ -13,7 +14,9 @@ import {
   type TrialOptions,
   type TrialRun,
 } from '../../run/plan/trial/index.ts';
-import type { FailingRun } from './failing.ts';
+import { isCutOff } from '../../run/plan/early-end.ts';
+import { cutOffAfter } from '../recording/cut-off.ts';
+import type { FailingRun, Pass } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
@@ -39,6 +42,10 @@ export interface ShrinkOptions {
   readonly isStrict?: boolean;
   /** Defaults to the trial of the plan's host. */
   readonly trial?: Trial;
+  /** The most runs at a time, if they are deterministic and on processes. Defaults to 1. */
+  readonly jobs?: number | undefined;
+  /** A stored run of the plan. It saves the first run, which is the longest, if the first passes succeed. */
+  readonly recorded?: TrialRun | undefined;
 }
 
 export interface ShrinkResult extends SearchResult {
@@ -53,6 +60,11 @@ export interface ShrinkResult extends SearchResult {
 
 /** Number of real-time runs in which the original plan may show its violation. */
 const INITIAL_RUNS = 5;
+/** So many passes may rely on a stored run before the plan itself must fail again. */
+const TRUSTING_PASSES = 2;
+
+/** The plan does not fail as its stored run did, perhaps because the program has been fixed. */
+class StaleRecording extends Error {}
 
 /**
  * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
@@ -66,8 +78,9 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const elapsed = (): number => performance.now() - begin;
   const system = systemEntryOf(plan, catalogue);
   const keptRuns = new KeptRuns(options.keepFolder);
-  const run = (candidate: Plan): Promise<TrialRun> =>
-    trial.run(withStoredWeights(candidate, catalogue), { signal, ...keptRuns.prepareNextRun() });
+  const run = (candidate: Plan, settings?: TrialOptions): Promise<TrialRun> =>
+    trial.run(withStoredWeights(candidate, catalogue), { signal, ...keptRuns.runOptions, ...settings });
+  const isTraced = trial.isDeterministic && trial.cost === 'processes';
   let result: FailingRun | undefined;
   const closeTracers = enableTracerReuse();
   try {
@@ -78,7 +91,8 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       signal,
       isStrict: options.isStrict === true,
     };
-    const first = await firstFailure(failing, expectedSignature, run, tries);
+    const stored = isTraced ? storedFailure(failing, expectedSignature, options.recorded) : undefined;
+    const first = stored ?? (await firstFailure(failing, expectedSignature, run, tries));
     if (first === undefined) return undefined;
     const { finding, ...start } = first;
     // In real time, the operation that first observes a wrong order varies from run to run.
@@ -86,24 +100,38 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       trial.isDeterministic
         ? findingBySignature(trialRun, signatureOf(finding))
         : matchingFinding(trialRun, finding);
-    keptRuns.keepRun(start);
+    let cutOff: TrialOptions['cutOff'];
+    const onFailing = (smaller: FailingRun): void => {
+      keptRuns.removeAllBut(smaller);
+      if (isTraced) cutOff = cutOffAfter(smaller.run, finding.checker);
+    };
+    onFailing(start);
+    const passes = selectShrinkPasses(system, finding.checker, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
-      run: async (candidate) =>
-        trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
-      passes: selectShrinkPasses(system, finding.checker, trial),
+      run: async (candidate, runSignal) =>
+ trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate, { signal: runSignal, cutOff }) : undefined,
+      jobs: isTraced ? (options.jobs ?? 1) : 1,
+      passes: stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
       hasTimeLeft: () => elapsed() < budget,
       signal,
       onProgress,
-      onFailing: (smaller) => keptRuns.keepRun(smaller),
+      onFailing,
+      onMissed: (missed) => keptRuns.discard(missed),
     });
+    if (stored && found.smallestRun === start) throw new StaleRecording();
     // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
     // generated operations then.
     result =
       stringifyPlan(found.smallestRun.plan).length > MAX_CHARS
         ? found.smallestGeneratedRun
         : found.smallestRun;
+    if (cutOff !== undefined && isCutOff(result.run.history)) {
+      // The result must replay, and a replay has no cut-off.
+      const whole = await run(result.plan, { signal: abortAfterGrace(signal) });
+      if (findingIn(whole) !== undefined) result = { ...result, run: whole };
+    }
     const { plan: smallest, run: smallestRun } = result;
     const held =
       smallestRun.held &&
@@ -123,11 +151,29 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       targetSignature,
       elapsedMs: elapsed(),
     };
+  } catch (error) {
+    if (!(error instanceof StaleRecording)) throw error;
+    return signal.aborted ? undefined : await shrinkRun(plan, { ...options, budget: budget - elapsed(), recorded: undefined });
   } finally {
     await closeTracers();
     keptRuns.removeAllBut(result);
   }
 }
+
+function storedFailure(plan: Plan, signature: string | undefined, run: TrialRun | undefined): (FailingRun & { readonly finding: Finding }) | undefined {
+  if (run === undefined || signature === undefined) return undefined;
+  const finding = findingBySignature(run, signature);
+  return finding && { plan: withExpectedFinding(plan, finding, findingsOf(run)), run, finding };
+}
+
+const confirmationOf = (stored: FailingRun): Pass => ({
+  name: 'the original again',
+  async shrink(from, attempt) {
+    const confirmed = from === stored ? await attempt(from.plan) : from;
+    if (confirmed === undefined) throw new StaleRecording();
+    return confirmed;
+  },
+});
 
 /** Runs the plan until it shows the finding `expectedSignature`. Settles for another finding if it never does. */
 async function firstFailure(

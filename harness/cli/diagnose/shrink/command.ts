@@ -1,5 +1,6 @@
 /** `faultline shrink [RUN]`: reduces a failing run to a minimal plan. */
 import { Command, InvalidArgumentError } from 'commander';
+import { experimentJobsOption } from '../../options/jobs-option.ts';
 import { binOption } from '../../options/overrides.ts';
 import { DEFAULT_CONFIRMATIONS, type ShrinkCliOptions } from './options.ts';
 import { verboseOption } from '../../options/verbose-option.ts';
@@ -20,6 +21,7 @@ export function shrinkCommand(): Command {
       '--finding <signature>',
       "the finding to preserve, such as 'set: lost element'; defaults to the run's first",
     )
+    .addOption(experimentJobsOption())
     .addOption(binOption())
     .option(
       '--confirm <count>',
@@ -43,8 +45,8 @@ and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so fa
 A run of Maelstrom nodes is shrunk in lockstep mode, which runs the nodes deterministically in virtual time.
 Trying one smaller plan takes about a second.
 
-For an external program, unnecessary faults are removed first. The shrunk plan is then run in real time
-(see --confirm), and the report says how many of those runs failed.
+For an external program, the operations of the proof and the faults near them are tried first. The shrunk
+plan is then run in real time (see --confirm), and the report says how many of those runs failed.
 
 If an SQL database violated its isolation level, the run is reduced to an SQL script, reproducer.sql in
 the run's folder. If no script reproduces the anomaly, or if --host or --seed is given, the result is a

@@ -10,6 +10,7 @@ export interface ShrinkCliOptions extends VerboseOptions {
   /** How many times to rerun the shrunk plan of an external program in real time, to see how often it fails. */
   readonly confirm?: number;
   readonly seed?: string;
+  readonly jobs: number;
   readonly out: string;
   readonly json?: boolean;
   readonly yes?: boolean;

@@ -58,6 +58,7 @@ export async function shrinkPlanOrRun(
       original: run?.path,
       catalogue,
       out: options.out,
+      jobs: options.jobs,
       budget: budget ?? DEFAULT_BUDGET_MS[isProgram ? 'program' : 'usual'],
       confirmations: options.confirm ?? DEFAULT_CONFIRMATIONS,
       signal,
@@ -109,7 +110,7 @@ async function shrinkSql(
 /** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
 export const shrinkRecordedFailure: ShrinkFound = async (
   folder,
-  { signature, resultsFolder, signal, write, verbose },
+  { signature, resultsFolder, signal, write, verbose, jobs },
 ) => {
   const { plan: file } = new RunFolder(folder);
   const loaded = await loadPlans([file], {});
@@ -133,6 +134,7 @@ export const shrinkRecordedFailure: ShrinkFound = async (
     original: folder,
     catalogue,
     out: resultsFolder,
+    jobs,
     budget,
     confirmations,
     signal,

@@ -37,6 +37,7 @@ export type ShrinkRun = (
     /** The finding to preserve. */
     readonly signature: string | undefined;
     readonly resultsFolder: string;
+    readonly jobs: number;
     readonly signal: AbortSignal;
     readonly write: (line: string) => void;
   },
@@ -72,7 +73,7 @@ export async function exploreFile(
       shrink:
         shrinkRun &&
         ((folder, signature, signal) =>
-          shrinkRun(folder, { signature, resultsFolder, signal, write, verbose })),
+          shrinkRun(folder, { signature, resultsFolder, signal, write, verbose, jobs: options.jobs })),
     });
     if (report.interrupted && !options.moments) write(RESUME_LINE);
     const exit = campaignExitCode(report);

@@ -1,12 +1,14 @@
 /** The passes for each kind of system, in order. */
 import type { SystemEntry } from '../../../plan/fields/catalogue.ts';
 import type { Trial } from '../../../run/plan/trial/trial.ts';
-import type { Pass } from '../failing.ts';
+import { measurePlanSize, type FailingRun, type Pass } from '../failing.ts';
 import { fewerBranches, fewerLanes, lowerLoad, explicitPlanPass, shorterRunWithOtherSeed } from './drawn.ts';
 import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
+import { aroundTheFailure, aroundTheProof, noIdleStart, untilTheFailure } from './leaps.ts';
 import { fewerNodes } from './nodes.ts';
 import {
+  eachOperation,
   onlyCounterexample,
   fewerClients,
   fewerKeys,
@@ -29,16 +31,26 @@ import {
   reliableMessages,
   reliableNetwork,
 } from './settings.ts';
-import { closeGaps, endAtViolationPass, roundTimes, shorterRun } from './times.ts';
+import { closeGaps, endAtViolationPass, roundAllTimes, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE_GAP_SHARE = 0.1;
+/** With at most so many operations, removing them one by one takes fewer runs than removing groups first. */
+const FEW_OPERATIONS = 6;
+/** A run of a program that is shorter than this many ms costs only its start. */
+const SHORT_RUN_MS = 100;
+
+/** Any removal changes the timing, so a candidate gets three runs. */
+const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
+
+const onlyIf = (applies: (from: FailingRun) => boolean, ...passes: readonly Pass[]): readonly Pass[] =>
+  passes.map((pass) => ({ ...pass, shrink: async (from, attempt) => (applies(from) ? pass.shrink(from, attempt) : from) }));
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
 export function selectShrinkPasses(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
-  if (trial.cost === 'processes') return passesForExternalProgram(nodes.min, trial.isDeterministic);
+  if (trial.cost === 'processes') return trial.isDeterministic ? tracedProgramPasses(checker, nodes.min) : realTimePasses(nodes.min);
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(
@@ -86,19 +98,53 @@ export function selectShrinkPasses(system: SystemEntry, checker: string, trial: 
   ];
 }
 
+/** Returns the passes for a program under the tracer. Even its shortest run costs a start of the cluster, so each try counts. */
+function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass[] {
+  const hasManyOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > FEW_OPERATIONS;
+  const hasSeveralFaults = (from: FailingRun): boolean => measurePlanSize(from).faults > 1;
+  const isLong = ({ plan }: FailingRun): boolean => plan.time > SHORT_RUN_MS;
+  const drawsHolds = ({ plan: { holds } }: FailingRun): boolean => holds === true || (typeof holds === 'object' && holds.list === undefined);
+  return [
+    ...onlyIf((from) => isLong(from) || hasManyOperations(from), aroundTheFailure(checker, false)),
+    untilTheFailure(checker),
+    noHolds,
+    ...onlyIf(drawsHolds, patiently(aroundTheFailure(checker, true))),
+    patiently(noHolds),
+    noStartupFaults,
+    noBursts,
+    explicitPlanPass,
+    // The next three apply only if the list has not failed.
+    fewerLanes,
+    patiently(fewerLanes),
+    patiently(explicitPlanPass),
+    ...onlyIf(hasManyOperations, aroundTheProof(checker), thinAroundCounterexample),
+    ...onlyIf(hasSeveralFaults, singleFault, fewerFaults, moveFaultPass, patiently(fewerFaults)),
+    fewerHolds,
+    fewerBranches,
+    ...onlyIf(isLong, shorterRun),
+    ...onlyIf(hasManyOperations, fewerFaults, fewerNodes(leastNodes), everySecondOperation, fewerKeys, fewerClients),
+    ...onlyIf(isLong, closeGaps(LARGE_GAP_SHARE)),
+    simplerFaults,
+    ...onlyIf(hasManyOperations, fewerOperations),
+    eachOperation,
+    removeUnusedIds,
+    fewerNodes(leastNodes),
+    { ...patiently(fewerFaults), turn: 'last' },
+    { ...noIdleStart, turn: 'cosmetic' },
+    { ...roundAllTimes([100, 10, 1]), turn: 'cosmetic' },
+  ];
+}
+
 /**
- * Returns the passes for an external program. Its runs take seconds and the time limit may end the search early, so the
+ * Returns the passes for an external program in real time. Its runs take seconds and the time limit may end the search early, so the
  * passes that remove faults come first. Any removal changes the timing, so a fault is considered necessary only after
  * three runs without the fault have passed.
  */
-function passesForExternalProgram(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
-  const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
+function realTimePasses(leastNodes: number): readonly Pass[] {
   return [
     patiently(noHolds),
     noStartupFaults,
     noBursts,
-    // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
-    ...(isDeterministic ? [explicitPlanPass] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
     patiently(fewerLanes),

@@ -131,6 +131,19 @@ export const fewerOperations: Pass = {
   shrink: (from, attempt) => minimizeItems(from, listedOperations(from.plan), attempt, replaceOperations),
 };
 
+/** For a few operations, most of which are needed. The first often only gives a key its value. */
+export const eachOperation: Pass = {
+  name: 'fewer operations',
+  async shrink(from, attempt) {
+    let best = from;
+    for (const removed of listedOperations(from.plan)) {
+      const rest = listedOperations(best.plan).filter((operation) => operation !== removed);
+      best = (await attempt(replaceOperations(best.plan, rest))) ?? best;
+    }
+    return best;
+  },
+};
+
 /** Merges clients, so that one client runs the operations of two in sequence. */
 export const mergedClients: Pass = {
   name: 'clients in one',

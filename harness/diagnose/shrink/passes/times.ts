@@ -1,7 +1,7 @@
 /** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
 import { roundToNanoseconds, type Plan } from '../../../plan/index.ts';
 import { shiftEarlier, fitsInRun, eventTimesOf, mapPlanTimes } from '../change.ts';
-import type { FailingRun, Pass } from '../failing.ts';
+import type { Pass } from '../failing.ts';
 import { firstFailingCandidate } from './fewer.ts';
 
 /** Gaps shorter than this many ms are not worth an attempt. */
@@ -75,16 +75,21 @@ export const shorterRun: Pass = {
   },
 };
 
+/** Rounds all times down to the coarsest of `units` with which the plan still fails. */
+export const roundAllTimes = (units: readonly number[]): Pass => ({
+  name: 'round times',
+  async shrink(from, attempt) {
+    const rounded = units.map((grid) => mapPlanTimes(from.plan, (time) => roundDown(time, grid)))
+      .filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
+    return (await firstFailingCandidate(from, rounded, attempt)) ?? from;
+  },
+});
+
 /** Rounds all times down to one unit, then each time to the coarsest unit with which the plan still fails. */
 export const roundTimes: Pass = {
   name: 'round times',
   async shrink(from, attempt) {
-    const isNew = (candidate: Plan, plan: Plan): boolean =>
-      JSON.stringify(candidate) !== JSON.stringify(plan);
-    const rounded = ROUNDING_UNITS.map((grid) =>
-      mapPlanTimes(from.plan, (time) => roundDown(time, grid)),
-    ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
-    let best: FailingRun = (await firstFailingCandidate(from, rounded, attempt)) ?? from;
+    let best = await roundAllTimes(ROUNDING_UNITS).shrink(from, attempt);
     for (const moment of eventTimesOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>
@@ -95,6 +100,8 @@ export const roundTimes: Pass = {
     return best;
   },
 };
+
+const isNew = (candidate: Plan, plan: Plan): boolean => JSON.stringify(candidate) !== JSON.stringify(plan);
 
 function roundDown(time: number, grid: number): number {
   return Math.floor(time / grid) * grid;

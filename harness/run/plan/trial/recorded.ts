@@ -10,6 +10,7 @@ import { unwindStacksForNewFindings } from '../sandbox/dumps.ts';
 import { runPlan, type RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
+import { readLoggedTimes } from './logged-times.ts';
 import { readMarkCounts } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
 
@@ -92,6 +93,7 @@ export function readTrialRun(recording: RunOutcome): TrialRun {
     schedule: readInjectedFaults(folder),
     held: readHolds(folder.path)?.held,
     marks: {},
+    loggedTimes: readLoggedTimes(recording),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
   };

@@ -46,6 +46,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly marks: { readonly [mark: string]: number };
   /** When each mark was first reached, in ms, if the host records that. */
   readonly markTimes?: { readonly [mark: string]: number };
+  /** For each check that has failed on lines of the nodes' logs, a time by which they were printed, in ns. */
+  readonly loggedTimes?: { readonly [checker: string]: number };
   /** Duration of the run on the host's clock, in ms. */
   readonly virtual: number;
   /** Number of simulation events. */

@@ -1,0 +1,22 @@
+/**
+ * Decides how long a variation of a failing run may go on. A run that fails stops at its violation, but one that passes
+ * would continue to the end of its load, and then wait up to a minute for the nodes to recover.
+ */
+import type { CutOff } from '../../run/plan/executor.ts';
+import { failureTimeOf, type CheckedHistory } from './proof.ts';
+
+/** A variation may fail later by this share of the time and this many ms, which allow for another election. */
+const SLACK = { share: 0.25, ms: 3000 } as const;
+
+const withSlack = (ns: number): number => Math.ceil((ns / 1e6) * (1 + SLACK.share) + SLACK.ms);
+
+/** What these checks have found in a part of a run, they also find in all of it. */
+const PREFIX_CHECKS = ['linearizable', 'invariants', 'nodes', 'log-pattern'];
+
+/** Returns undefined if the check needs the whole run. */
+export function cutOffAfter(run: CheckedHistory, checker: string): CutOff | undefined {
+  if (!PREFIX_CHECKS.includes(checker)) return undefined;
+  const failure = failureTimeOf(run, checker);
+  const loadEnd = run.history.find(({ f }) => f === 'final-reads')?.time ?? failure;
+  return { at: withSlack(failure), afterLoad: withSlack(Math.max(0, failure - loadEnd)) };
+}

@@ -1,0 +1,43 @@
+/** What the verdict of a run says about where its failure is: the operations of the proof, and the time. */
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { evidenceOf } from '../../judge/explain/evidence.ts';
+import type { TrialRun } from '../../run/plan/trial/trial.ts';
+
+export type CheckedHistory = Pick<TrialRun, 'checks' | 'history' | 'loggedTimes'>;
+
+export interface CitedOperation {
+  readonly invocation: Op;
+  /** Undefined if the run ended first. */
+  readonly completion: Op | undefined;
+}
+
+const evidenceFor = ({ checks }: CheckedHistory, checker: string) =>
+  evidenceOf(checks.filter((check) => check.checker === checker), undefined);
+
+/** Returns the client operations that a check cites, or that wrote an element which it cites, in order of invocation. */
+export function proofOperations(run: CheckedHistory, checker: string): readonly CitedOperation[] {
+  const { indexes, values } = evidenceFor(run, checker);
+  const open = new Map<Op['process'], Op>();
+  const cited = new Map<Op, Op | undefined>();
+  for (const op of run.history.filter(isClientOp)) {
+    if (op.type === 'invoke') open.set(op.process, op);
+    const invocation = open.get(op.process) ?? op;
+    const hasValue = op === invocation && values.length > 0 && values.includes(JSON.stringify(op.value));
+    if (hasValue || indexes.includes(op.index) || cited.has(invocation)) cited.set(invocation, op === invocation ? undefined : op);
+  }
+  return [...cited].map(([invocation, completion]) => ({ invocation, completion })).sort((a, b) => a.invocation.index - b.invocation.index);
+}
+
+/** Returns the time by which the history shows the failure, in ns. Most checks need all of it. */
+export function failureTimeOf(run: CheckedHistory, checker: string): number {
+  const end = run.history.at(-1)?.time ?? 0;
+  const exit = checker === 'nodes' ? run.history.findLast(({ f }) => f === 'node.exited')?.time : undefined;
+  const logged = run.loggedTimes?.[checker];
+  if (exit !== undefined || logged !== undefined) return Math.min(end, Math.max(exit ?? 0, logged ?? 0));
+  if (checker === 'invariants') {
+    const { indexes } = evidenceFor(run, checker);
+    return run.history.findLast(({ index }) => indexes.includes(index))?.time ?? end;
+  }
+  const proof = checker === 'linearizable' ? proofOperations(run, checker) : [];
+  return proof.length === 0 ? end : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));
+}
