@@ -82,6 +82,7 @@ export {
 export { MACHINE_ERRORS_FILE } from './client/machine-errors.ts';
 export { SCRIPTS_FILE, type Script, type ScriptStep } from './client/scripts.ts';
 export { batchOutput } from './client/output-writes.ts';
+export { MAX_EARLIER_RUNS } from './client/settings/coverage.ts';
 export { Lease, enableTracerReuse } from './client/pool.ts';
 export {
   ASSERTIONS_FILE,

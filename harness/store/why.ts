@@ -88,6 +88,8 @@ const rareCodeSchema = z.object({
   isBranch: z.boolean(),
   /** How often it had run before the interval, on all nodes. */
   earlierRuns: z.int().min(0),
+  /** Set if it had run too often to be counted. `earlierRuns` is then a lower bound. */
+  isCommon: z.boolean().optional(),
   at: z.number(),
 });
 
@@ -107,6 +109,18 @@ const brokenIntervalSchema = z.object({
   code: z.array(rareCodeSchema).readonly().optional(),
 });
 
+/** What happened between the operations that prove a wrong result. */
+const proofIntervalSchema = spanSchema.extend({
+  from: z.number(),
+  until: z.number(),
+  /** In order of invocation. `until` is absent if the run ended first. */
+  operations: z.array(z.object({ text: z.string(), node: z.string().optional(), from: z.number(), until: z.number().optional() })).readonly(),
+  /** The faults that were active at `from`. */
+  faults: z.array(z.string()).readonly(),
+  /** As for a broken invariant, but on all nodes, and followed by the common functions. */
+  code: z.array(rareCodeSchema).readonly().optional(),
+});
+
 const whyReportSchema = z.object({
   format: z.literal(1),
   finding: z.object({ signature: z.string(), summary: z.string() }),
@@ -118,6 +132,8 @@ const whyReportSchema = z.object({
   interrupted: z.boolean(),
   /** Present if the finding is a broken invariant of a program. */
   broken: brokenIntervalSchema.optional(),
+  /** Present if the finding is a wrong result of a program, and its check cites operations. */
+  proof: proofIntervalSchema.optional(),
   /** Present if a race or a timer is proven to cause the failure of a seed. */
   cause: causeSchema.optional(),
   /** Absent in real time. */
@@ -130,7 +146,9 @@ const whyReportSchema = z.object({
 });
 
 export type WhyReport = z.infer<typeof whyReportSchema>;
+export type WhyAnswers = Partial<Pick<WhyReport, 'broken' | 'proof' | 'cause' | 'timeline' | 'factors' | 'functions'>>;
 export type BrokenInterval = z.infer<typeof brokenIntervalSchema>;
+export type ProofInterval = z.infer<typeof proofIntervalSchema>;
 export type FieldChange = BrokenInterval['changes'][number];
 export type RareCode = z.infer<typeof rareCodeSchema>;
 export type FailureTally = z.infer<typeof tallySchema>;
@@ -148,7 +166,7 @@ export type WhyFactor = z.infer<typeof factorSchema>;
 export function functionsByTime({
   functions,
   timeline,
-}: WhyReport): Record<'earlier' | 'later', WhyFunctions['only']> {
+}: Pick<WhyReport, 'functions' | 'timeline'>): Record<'earlier' | 'later', WhyFunctions['only']> {
   const failureOnlyFunctions = functions?.only ?? [];
   const isLater = ({ at = 0 }: (typeof failureOnlyFunctions)[number]): boolean =>
     at > (timeline?.interval?.to.at ?? Infinity);
@@ -170,10 +188,10 @@ export function failingStartOf(timeline: WhyTimeline | undefined): WhyPoint | un
 }
 
 /** Returns whether the runs support any statement. */
-export function isDecided({ cause, broken, timeline, factors }: WhyReport): boolean {
+export function isDecided({ cause, broken, proof, timeline, factors }: WhyReport): boolean {
   const start = failingStartOf(timeline);
   return (
-    Boolean(broken?.code?.length) ||
+    Boolean((broken ?? proof)?.code?.length) ||
     cause !== undefined ||
     Boolean(timeline?.interval) ||
     (start !== undefined && start.failed === start.runs) ||

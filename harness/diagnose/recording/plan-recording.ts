@@ -104,7 +104,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
     failureTime: () =>
       ((history().find(({ f }) => f === 'final-reads') ?? history().at(-1))?.time ?? 0) / 1e6,
     changedInputs: () => inputsChangedOnDisk(run.path),
-    async experiment(candidate, { signal, wantsFunctions = false, interval }) {
+    async experiment(candidate, { signal, wantsFunctions = false, interval, cutOff }) {
       if (trial.cost === 'thread') {
         const simulate = (): Promise<TrialRun> => trial.run(candidate, { signal });
         if (!wantsFunctions) return observe(await simulate());
@@ -116,6 +116,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       try {
         const result = await trial.run(candidate, {
           signal,
+          cutOff,
           coverage: interval
             ? { level: 'blocks', hasMaps: true, interval }
             : wantsFunctions

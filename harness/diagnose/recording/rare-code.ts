@@ -1,16 +1,19 @@
-/** Names the code that ran in an interval and rarely before it. */
+/** Names the code that ran in an interval. */
 import { basename } from 'node:path';
-import { shortName, unpackCodeMap, type RunCoverage } from '../../../tracer/index.ts';
+import { MAX_EARLIER_RUNS, shortName, unpackCodeMap, type RunCoverage } from '../../../tracer/index.ts';
 import type { RareCode } from '../../store/why.ts';
 
 const MAX_FUNCTIONS = 200;
 
-/** Returns one entry for each function: the rarest first, and then the latest, which is nearest to the wrong status. */
+/**
+ * Returns one entry for each function: the rarest first, and then the latest, which is nearest to the wrong result. Common
+ * functions follow in the order in which they ran, without those of dependencies.
+ */
 export function rareCodeOf(coverage: RunCoverage): readonly RareCode[] {
-  return coverage
-    .flatMap(rareCodeIn)
-    .sort((a, b) => a.earlierRuns - b.earlierRuns || b.at - a.at)
-    .slice(0, MAX_FUNCTIONS);
+  const all = coverage.flatMap(rareCodeIn);
+  const rare = all.filter(({ isCommon }) => !isCommon).sort((a, b) => a.earlierRuns - b.earlierRuns || b.at - a.at);
+  const common = all.filter(({ isCommon }) => isCommon).sort((a, b) => a.at - b.at);
+  return [...rare.slice(0, MAX_FUNCTIONS), ...common.slice(0, MAX_FUNCTIONS)];
 }
 
 function rareCodeIn({ path, map, blocks, times, earlierRuns }: RunCoverage[number]): RareCode[] {
@@ -23,6 +26,8 @@ function rareCodeIn({ path, map, blocks, times, earlierRuns }: RunCoverage[numbe
       .sort((a, b) => earlierRuns[a.nth]! - earlierRuns[b.nth]! || a.nth - b.nth);
     if (rarest === undefined) return [];
     const { block, nth } = rarest;
+    const isCommon = earlierRuns[nth]! > MAX_EARLIER_RUNS;
+    if (isCommon && !func.isOwn) return [];
     const [file, line] = func.lines?.[block] ?? [];
     return [
       {
@@ -33,6 +38,7 @@ function rareCodeIn({ path, map, blocks, times, earlierRuns }: RunCoverage[numbe
         ...(file !== undefined && { place: `${basename(files[file]!)}:${line}` }),
         isBranch: block > 0,
         earlierRuns: earlierRuns[nth]!,
+        ...(isCommon && { isCommon }),
         at: times[nth]!,
       },
     ];

@@ -3,11 +3,12 @@
  * interface. A *case* is the input of one such run: the recording's own, or a variation of it.
  */
 import type { Branch } from '../../../nemesis/branching.ts';
-import type { Comparison, HeldThread, Hold, ToolOptions, TracerSummary } from '../../../tracer/index.ts';
+import type { Comparison, CoverageOptions, HeldThread, Hold, ToolOptions, TracerSummary } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { RunEvent } from '../../run/plan/events.ts';
+import type { CutOff } from '../../run/plan/executor.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
-import type { BrokenInterval, RareCode, WhyEvent, WhyFunctions } from '../../store/why.ts';
+import type { RareCode, WhyEvent, WhyFunctions } from '../../store/why.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 
 export interface BranchableCase {
@@ -44,8 +45,9 @@ export interface Experiment extends Rerun {
 export interface ExperimentRequest {
   readonly signal: AbortSignal;
   readonly wantsFunctions?: boolean | undefined;
-  /** Asks for the code that a node runs then, and that rarely ran before. */
-  readonly interval?: Pick<BrokenInterval, 'node' | 'from' | 'until'> | undefined;
+  /** Asks for the code that runs then. */
+  readonly interval?: CoverageOptions['interval'];
+  readonly cutOff?: CutOff | undefined;
 }
 
 export interface LineDifference {

@@ -17,11 +17,13 @@ export async function analyze<Case extends BranchableCase>(
   options: ExperimentOptions,
 ): Promise<WhyReport | undefined> {
   const experiments = new Experiments(target, options);
-  const { finding, isDeterministic, end } = target;
+  const { finding, isDeterministic } = target;
   const replayed = isDeterministic ? await replayFailure(experiments) : recordedFailure(target);
   if (replayed === undefined) return undefined;
   const broken = target.broken && { ...target.broken, code: replayed.observation.rareCode };
-  if (broken !== undefined) options.onBroken?.(broken);
+  const proof = target.proof && { ...target.proof, code: replayed.observation.rareCode };
+  options.onAnswer?.({ broken, proof });
+  if (target.cutOffTime !== undefined) experiments.notes.add(`No run went beyond ${formatMilliseconds(target.cutOffTime)}, so a later failure counts as a pass.`);
   const original = isDeterministic ? await shortenFailure(experiments, replayed) : replayed;
   const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
@@ -39,45 +41,40 @@ export async function analyze<Case extends BranchableCase>(
     }
   };
   await whileExact('finding when the failure became inevitable', 0.5, () => search.findInterval());
+  const timelineOf = createTimelineBuilder(target, curve, search);
+  const announceTimeline = async (): Promise<void> => {
+ if (isExact && search.interval !== undefined) options.onAnswer?.({ timeline: await timelineOf(rises) });
+};
+  // Rises belong to the same answer, and only cheap runs look for them.
+  if (!target.isCheap) await announceTimeline();
   let functions: WhyReport['functions'];
-  const compareFunctions = (share: number): Promise<void> =>
-    whileExact('comparing the functions that ran', share, async () => {
-      functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
-    });
-  // The neighbours of the failing run branch at the start of the interval, so they wait for it.
   const isPostponed = search.isUnfinished;
-  if (!isPostponed) await compareFunctions(0.25);
   if (isExact && search.interval !== undefined && target.isCheap)
     await whileExact('finding when the failure became likely', 0.35, async () => {
       rises = await search.findFailureRateRises(search.interval!.from.at);
     });
-  const factors = await experiments.runPhaseGroup(isPostponed ? 0.6 : 1, () =>
+  await announceTimeline();
+  const factors = await experiments.runPhaseGroup(isPostponed ? 0.6 : isExact ? 0.75 : 1, () =>
     necessaryFactors(experiments, original),
   );
+  options.onAnswer?.({ factors });
   if (isPostponed) {
     await whileExact('narrowing the interval', 0.7, () => search.findInterval());
-    await compareFunctions(1);
+    await announceTimeline();
   }
+  // The neighbours of the failing run branch at the start of the interval, so they come last.
+  await whileExact('comparing the functions that ran', 1, async () => {
+ functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
+});
   if (isExact && search.isUnfinished && search.interval !== undefined)
     experiments.notes.add('A larger --budget may narrow the interval.');
-
-  const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
-    buildEventSpan(await target.events(from.at, to.at), from.at);
-  const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
-    end,
-    ...(curve.failureCutoffTime < Infinity && { horizon: curve.failureCutoffTime }),
-    points: [...curve.points],
-    interval: interval ?? null,
-    isCutShort: search.isUnfinished,
-    ...(interval === undefined ? { events: [], omitted: 0 } : await spanIn(interval)),
-    rises: await Promise.all(rises.map(async (rise) => ({ ...rise, ...(await spanIn(rise)) }))),
-  });
   return {
     format: 1,
     finding: { signature: signatureOf(finding), summary: finding.summary },
     isDeterministic,
     ...(broken && { broken }),
-    ...(isExact && { timeline: await timelineOf(search.interval) }),
+    ...(proof && { proof }),
+    ...(isExact && { timeline: await timelineOf(rises) }),
     factors,
     ...(functions && { functions }),
     notes: [...experiments.notes],
@@ -86,6 +83,29 @@ export async function analyze<Case extends BranchableCase>(
     elapsedMs: Math.round(experiments.elapsedMs),
     interrupted: options.signal.aborted,
   };
+}
+
+/** The events of a seed's span cost runs, so each span is read once. */
+function createTimelineBuilder<Case extends BranchableCase>(
+  { end, events }: Target<Case>,
+  curve: FailureCurve<Case>,
+  search: TimelineSearch<Case>,
+): (rises: readonly Interval[]) => Promise<WhyTimeline> {
+  const spans = new Map<string, WhySpan>();
+  async function spanIn({ from, to }: Interval): Promise<WhySpan> {
+    const key = `${from.at} ${to.at}`;
+    if (!spans.has(key)) spans.set(key, buildEventSpan(await events(from.at, to.at), from.at));
+    return spans.get(key)!;
+  }
+  return async (rises) => ({
+    end,
+    ...(curve.failureCutoffTime < Infinity && { horizon: curve.failureCutoffTime }),
+    points: [...curve.points],
+    interval: search.interval ?? null,
+    isCutShort: search.isUnfinished,
+    ...(search.interval === undefined ? { events: [], omitted: 0 } : await spanIn(search.interval)),
+    rises: await Promise.all(rises.map(async (rise) => ({ ...rise, ...(await spanIn(rise)) }))),
+  });
 }
 
 async function replayFailure<Case extends BranchableCase>(

@@ -6,7 +6,7 @@ import { addBranch } from '../../../nemesis/branching.ts';
 import type { WhyPoint } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, NO_RUNS } from './significance.ts';
-import type { Failure } from './target.ts';
+import type { Failure, Observation } from './target.ts';
 import type { BranchableCase } from '../recording/recording.ts';
 
 /** A point is given up when so many more of its runs decided nothing than did. */
@@ -50,18 +50,16 @@ export class FailureCurve<Case extends BranchableCase> {
     const kept = experiments.target.withoutLaterHolds(this.#originalFailure, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
     while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
-      const run = await experiments.run(addBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
-      if (run === undefined) {
-        this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
-        continue;
-      }
-      if (run.prefixUntil(at) !== this.#originalFailure.observation.prefixUntil(at))
-        throw new DivergedError();
-      this.#failures.set(at, [
-        ...(this.#failures.get(at) ?? []),
-        run.outcome === 'failed' ? run.end : Infinity,
-      ]);
+      const length = Math.min(experiments.jobs, runs - this.pointAt(at).runs);
+      const batch = Array.from({ length }, () => addBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
+      for (const run of await experiments.runAll(batch)) this.#add(at, run);
     }
     return this.pointAt(at);
+  }
+
+  #add(at: number, run: Observation | undefined): void {
+    if (run === undefined) return void this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
+    if (run.prefixUntil(at) !== this.#originalFailure.observation.prefixUntil(at)) throw new DivergedError();
+    this.#failures.set(at, [...(this.#failures.get(at) ?? []), run.outcome === 'failed' ? run.end : Infinity]);
   }
 }

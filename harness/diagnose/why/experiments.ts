@@ -1,7 +1,8 @@
 /** Runs the cases of one analysis. It counts them, gives each a new seed, and keeps each phase to its share of the time. */
 import { setImmediate } from 'node:timers/promises';
-import type { BrokenInterval } from '../../store/why.ts';
+import type { WhyAnswers } from '../../store/why.ts';
 import type { Observation, Target } from './target.ts';
+import { mapConcurrently } from '../recording/concurrently.ts';
 import type { BranchableCase } from '../recording/recording.ts';
 
 export interface Progress {
@@ -13,8 +14,10 @@ export interface ExperimentOptions {
   /** In ms. A run that has begun is not cut short. */
   readonly budget: number;
   readonly signal: AbortSignal;
-  /** Called after the first replay, long before the other results are known. */
-  readonly onBroken?: ((broken: BrokenInterval) => void) | undefined;
+  /** The most runs at a time. Defaults to 1. */
+  readonly jobs?: number;
+  /** Called with each part of the report as soon as it is known. A timeline may be followed by a narrower one. */
+  readonly onAnswer?: ((answers: WhyAnswers) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
@@ -35,6 +38,10 @@ export class Experiments<Case extends BranchableCase> {
   constructor(target: Target<Case>, options: ExperimentOptions) {
     [this.target, this.signal, this.#options] = [target, options.signal, options];
     this.#deadline = this.#phaseGroupDeadline = options.budget;
+  }
+
+  get jobs(): number {
+    return this.target.isConcurrent === true ? (this.#options.jobs ?? 1) : 1;
   }
 
   get elapsedMs(): number {
@@ -67,6 +74,10 @@ export class Experiments<Case extends BranchableCase> {
   /** Returns a seed that no earlier experiment had, and that the branches of a recording are unlikely to have. */
   newSeed(): number {
     return 0x8000_0000 + this.#seed++;
+  }
+
+  runAll(candidates: readonly Case[], wantsFunctions = false): Promise<(Observation | undefined)[]> {
+    return mapConcurrently(candidates, this.jobs, (candidate) => this.run(candidate, wantsFunctions));
   }
 
   /** Resolves with undefined for a run that decided nothing or was interrupted. */

@@ -17,22 +17,24 @@ export async function failingFunctions<Case extends BranchableCase>(
   const { target } = experiments;
   const runCount = target.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
   const failing = experiments.shouldStop ? undefined : await experiments.run(original.case, true);
-  if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
+  if (failing?.outcome !== 'failed' || !failing.functions?.length) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
   let [failureOnlyFunctions, neighbours] = [failing.functions, 0];
-  for (
-    let nth = 0;
-    nth < runCount * ATTEMPTS_PER_NEIGHBOUR && neighbours < runCount && !experiments.shouldStop;
-    nth++
-  ) {
+  let attempts = 0;
+  const nextNeighbour = (): Case => {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
-    const [at, faults] = [nth % 3 === 2 ? from / 2 : from, nth % 3 !== 1];
-    const branch = { at, seed: experiments.newSeed(), faults };
-    const run = await experiments.run(addBranch(target.withoutLaterHolds(original, at), branch), true);
-    if (run?.outcome !== 'passed' || run.functions === undefined) continue;
-    const entered = new Set(run.functions.map(keyOf));
-    failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
-    neighbours++;
+    const kind = attempts++ % 3;
+    const at = kind === 2 ? from / 2 : from;
+    return addBranch(target.withoutLaterHolds(original, at), { at, seed: experiments.newSeed(), faults: kind !== 1 });
+  };
+  while (attempts < runCount * ATTEMPTS_PER_NEIGHBOUR && neighbours < runCount && !experiments.shouldStop) {
+    const batch = Array.from({ length: Math.min(experiments.jobs, runCount - neighbours) }, nextNeighbour);
+    for (const run of await experiments.runAll(batch, true)) {
+      if (run?.outcome !== 'passed' || run.functions === undefined) continue;
+      const entered = new Set(run.functions.map(keyOf));
+      failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
+      neighbours++;
+    }
   }
   return neighbours === 0 ? undefined : { neighbours, only: [...failureOnlyFunctions] };
 }

@@ -8,6 +8,7 @@ import type { FailureTally, WhyFactor } from '../../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
 import type { CandidateRunner, Factor, Failure, Observation } from './target.ts';
+import { mapConcurrently } from '../recording/concurrently.ts';
 import type { BranchableCase } from '../recording/recording.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
@@ -94,8 +95,7 @@ async function runTests<Case extends BranchableCase>(
     test.without.failed === 0 &&
     test.pairs < pairs &&
     !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
-  while (tests.some(isOpen) && !experiments.shouldStop) {
-    const seed = experiments.newSeed();
+  async function runRound(seed: number): Promise<void> {
     const shared = new Map<number, Observation | undefined>();
     for (const test of tests.filter(isOpen)) {
       if (experiments.shouldStop) return;
@@ -103,8 +103,13 @@ async function runTests<Case extends BranchableCase>(
       const runWithoutFactor = await experiments.run(addBranch(test.factor.remove(test.context), branch));
       if (runWithoutFactor?.outcome !== 'failed' && !shared.has(branch.at))
         shared.set(branch.at, await experiments.run(addBranch(test.context, branch)));
-      recordPairedRuns(test, shared.get(branch.at), runWithoutFactor);
+      // Another round may have moved the test to an earlier time meanwhile.
+      if (branch.at === test.times[0]) recordPairedRuns(test, shared.get(branch.at), runWithoutFactor);
     }
+  }
+  while (tests.some(isOpen) && !experiments.shouldStop) {
+    const seeds = Array.from({ length: Math.min(experiments.jobs, failures) }, () => experiments.newSeed());
+    await mapConcurrently(seeds, seeds.length, runRound);
   }
 }
 

@@ -1,6 +1,6 @@
 /** What `why` needs of a recorded failure, beyond the `Recording`: the finding, and the factors that it may need. */
 import type { Finding } from '../../judge/findings/finding.ts';
-import type { BrokenInterval, WhyFactor } from '../../store/why.ts';
+import type { BrokenInterval, ProofInterval, WhyFactor } from '../../store/why.ts';
 import type {
   BranchableCase,
   Experiment,
@@ -49,6 +49,12 @@ export interface Target<Case extends BranchableCase> extends Pick<
   readonly finding: Finding;
   /** For a broken invariant of a program. `replay` then records the rare code in it. */
   readonly broken?: BrokenInterval | undefined;
+  /** For a wrong result of a program. `replay` then records the code in it. */
+  readonly proof?: ProofInterval | undefined;
+  /** The time at which `run` ends a case that has not failed, in ms. */
+  readonly cutOffTime?: number | undefined;
+  /** Whether several cases can run at a time without disturbing each other. */
+  readonly isConcurrent?: boolean;
   /** Whether a run takes a fraction of a second, so that statements can rest on many. */
   readonly isCheap: boolean;
   /** The end of the recording, in ms. */

@@ -1,19 +1,20 @@
 /** Builds the `Target` of `why` for each kind of recording. */
 import { userErrorText } from '../../../platform/node/user-error.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
-import type { Plan } from '../../plan/index.ts';
+import { runsPrograms, type Plan } from '../../plan/index.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
-import type { BrokenInterval } from '../../store/why.ts';
 import { findBrokenInterval } from '../recording/broken-interval.ts';
-import { startedFaults } from '../recording/events.ts';
+import { cutOffAfter } from '../recording/cut-off.ts';
+import { buildEventSpan, startedFaults } from '../recording/events.ts';
 import type { AnyRecording } from '../recording/open.ts';
 import { endTimeOf, type PlanRecording } from '../recording/plan-recording.ts';
-import { untilExact, type BranchableCase, type Experiment, type Recording } from '../recording/recording.ts';
+import { untilExact, type BranchableCase, type Experiment, type ExperimentRequest, type Recording } from '../recording/recording.ts';
 import { hasReachedFinalReads } from '../recording/same-failure.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
 import { faultReducer } from './fault-factors.ts';
+import { findProofInterval } from './proof-interval.ts';
 import { holdReducer, withoutLaterHolds } from './reducers.ts';
 import { settingFactors } from './setting-factors.ts';
 import { statementReducers } from './statement-factors.ts';
@@ -24,6 +25,8 @@ import type { Observation, Target } from './target.ts';
 const MAX_CHEAP_STEPS = { traced: 3000, wasm: 100_000 };
 /** A shortened load lasts at least this long after the failure, in ms, and half as long again as the run. */
 const MIN_POST_FAILURE_MS = 3000;
+/** The time of a printed status is rounded, and the code that printed it has the same time. */
+const ROUNDING_MS = 0.001;
 const NOT_RUN: Observation = { outcome: 'undecided', end: 0, prefixUntil: () => '', held: [] };
 
 /** Calls `use` with the target. Its type of case depends on the recording. */
@@ -59,10 +62,22 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const [end, hasStopped] = [endTimeOf(history), !hasReachedFinalReads(history)];
   const isCheap = selectTrialRunner(plan).cost === 'thread';
   const broken = findBrokenInterval(recording, finding);
+  const checked = { checks: recording.verdict?.checks ?? [], history };
+  const isProgram = runsPrograms(plan.host);
+  const proof = isProgram && broken === undefined ? findProofInterval(checked, finding.checker) : undefined;
+  const interval = broken
+    ? { node: broken.node, from: broken.from, until: broken.until + ROUNDING_MS }
+    : proof && { from: proof.from, until: proof.until, includesCommon: true };
+  const cutOffTime = isProgram && isDeterministic && hasStopped ? cutOffAfter(checked, finding.checker)?.at : undefined;
+  const cutOff = cutOffTime !== undefined && cutOffTime > end ? { at: cutOffTime } : undefined;
+  const events: Target<Plan>['events'] = (from, to) => eventsWithStatusChanges(recording, from, to);
+  const duringProof = (proof ? await events(proof.from, proof.until) : []).filter(({ kind, at }) => kind !== 'operation' && at >= proof!.from && at < proof!.until);
   return {
-    ...commonParts(recording, finding, broken),
+    ...commonParts(recording, finding, { interval, cutOff }),
     broken,
-    events: (from, to) => eventsWithStatusChanges(recording, from, to),
+    proof: proof && { ...proof, ...buildEventSpan(duringProof, proof.from) },
+    cutOffTime: cutOff?.at,
+    events,
     isCheap,
     recordedCase: plan,
     end,
@@ -79,7 +94,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
     shortenedCase() {
       const time = Math.ceil(end + Math.max(MIN_POST_FAILURE_MS, end / 2));
       const isListed = plan.schedule !== undefined || plan.workload.operations !== undefined;
-      return hasStopped && !isListed && time < plan.time * 0.75
+      return cutOff === undefined && hasStopped && !isListed && time < plan.time * 0.75
         ? { case: { ...plan, time }, time }
         : undefined;
     },
@@ -89,15 +104,16 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
 function commonParts<Case extends BranchableCase>(
   recording: Recording<Case>,
   finding: Finding,
-  interval?: BrokenInterval,
+  { interval, cutOff }: Pick<ExperimentRequest, 'interval' | 'cutOff'> = {},
 ): Pick<
   Target<Case>,
-  'finding' | 'isDeterministic' | 'recordedCase' | 'events' | 'replay' | 'run' | 'withoutLaterHolds'
+  'finding' | 'isConcurrent' | 'isDeterministic' | 'recordedCase' | 'events' | 'replay' | 'run' | 'withoutLaterHolds'
 > {
   const { isDeterministic, recordedCase, events, holds } = recording;
   const observe = (run: Experiment): Observation => ({ ...run, outcome: run.outcomeOf(finding) });
   return {
     finding,
+    isConcurrent: recording.summary !== undefined,
     isDeterministic,
     recordedCase,
     events,
@@ -114,7 +130,7 @@ function commonParts<Case extends BranchableCase>(
     },
     // A changed plan may be one that the system or the user's code rejects.
     run: (candidate, request) =>
-      recording.experiment(candidate, request).then(observe, (error: unknown) => {
+      recording.experiment(candidate, { ...request, cutOff }).then(observe, (error: unknown) => {
         if (userErrorText(error) === undefined) throw error;
         return NOT_RUN;
       }),

@@ -27,10 +27,14 @@ export class TimelineSearch<Case extends BranchableCase> {
   readonly #resolution: number;
   /** The times just before and after the start of each fault, where the curve is most likely to step. */
   readonly #faultBoundaryTimes: readonly number[];
+  /** Where the verdict suggests that the failure arose. These are tried first, in order. */
+  readonly #suspectTimes: readonly number[];
   #isCutShort = false;
 
   constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
-    const { isCheap, end, faultTimes } = experiments.target;
+    const { isCheap, end, faultTimes, broken, proof } = experiments.target;
+    const suspects = broken ? [broken.from, broken.until] : proof ? [proof.from, proof.operations.at(-1)!.from, proof.until] : [];
+    this.#suspectTimes = suspects.map(floorToMicrosecond);
     [this.#experiments, this.#curve, this.#runCounts] = [
       experiments,
       curve,
@@ -169,7 +173,7 @@ export class TimelineSearch<Case extends BranchableCase> {
     const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.hasTooManyUndecided(at);
     const landmarks = this.#faultBoundaryTimes.filter(isOpen).sort((a, b) => a - b);
     const fractions = [1 / 2, 3 / 4, 1 / 4].map((share) => floorToMicrosecond(low + (high - low) * share));
-    return landmarks[landmarks.length >> 1] ?? fractions.find(isOpen);
+    return this.#suspectTimes.find(isOpen) ?? landmarks[landmarks.length >> 1] ?? fractions.find(isOpen);
   }
 }
 

@@ -2,7 +2,7 @@
 import {
   failingStartOf,
   functionsByTime,
-  type BrokenInterval,
+  type BrokenInterval, type ProofInterval,
   type WhyReport,
   type WhyEvent,
   type WhyFactor,
@@ -13,7 +13,7 @@ import {
 } from '../../store/why.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { WhyChart } from '../page/data.ts';
-import { describeInterval, rareCodeName } from '../terminal/interval-lines.ts';
+import { describeInterval, proofEventLines, rareCodeName } from '../terminal/interval-lines.ts';
 import {
   chartFrame,
   code,
@@ -60,6 +60,7 @@ export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
       interrupted ? '. It was interrupted.' : '.',
     ]),
     whyReport.broken && brokenContent(whyReport.broken),
+    whyReport.proof && proofContent(whyReport.proof),
     timeline && whyChart(whyReport) && timelineContent(timeline, id),
     factors.length > 0 && factorsContent(factors),
     functions && functionsContent(whyReport, functions),
@@ -68,22 +69,25 @@ export function whyContent(whyReport: WhyReport, id = CHART_ID): Content {
 }
 
 function brokenContent(broken: BrokenInterval): Content {
-  const rows = (broken.code ?? []).map((one) => [
-    rareCodeName(one),
-    one.place && code(one.place),
-    formatPreciseSeconds(one.at),
-    String(one.earlierRuns),
-  ]);
   return [
     markup`<h3>Where the invariant broke</h3><p>${describeInterval(broken)}</p>`,
     broken.lines.length > 0 && codeBlock(broken.lines),
-    rows.length > 0 &&
-      longTable(
-        ['Rare code that ran then', 'Line', numberColumn('Time'), numberColumn('Earlier runs')],
-        rows,
-        MAX_ROWS,
-      ),
+    codeTable('Rare code that ran then', broken.code),
   ];
+}
+
+function proofContent(proof: ProofInterval): Content {
+  return [markup`<h3>Between the operations of the proof</h3>`, codeBlock(proofEventLines(proof)), codeTable('Code that ran then', proof.code)];
+}
+
+function codeTable(title: string, entries: BrokenInterval['code'] = []): Content {
+  const rows = entries.map((one) => [
+    rareCodeName(one),
+    one.place && code(one.place),
+    formatPreciseSeconds(one.at),
+    one.isCommon ? 'many' : String(one.earlierRuns),
+  ]);
+  return rows.length > 0 && longTable([title, 'Line', numberColumn('Time'), numberColumn('Earlier runs')], rows, MAX_ROWS);
 }
 
 function timelineContent(timeline: WhyTimeline, id: string): Content {

@@ -1,9 +1,9 @@
-/** The part of `why` on the interval in which a node broke an invariant. */
+/** The part of `why` on the interval in which a node broke an invariant, or in which a wrong result arose. */
 import chalk from 'chalk';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { elideMiddle, formatRunTime, formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { describeChanges } from '../../judge/explain/checks/status-interval.ts';
-import type { BrokenInterval, RareCode } from '../../store/why.ts';
+import type { BrokenInterval, ProofInterval, RareCode } from '../../store/why.ts';
 
 const MAX_FUNCTIONS = 10;
 
@@ -17,23 +17,48 @@ export const rareCodeName = ({ name, isBranch }: RareCode): string =>
 
 export function intervalLines(interval: BrokenInterval): readonly string[] {
   const { node, lines, lineCount, code = [] } = interval;
-  const row = (one: RareCode): string => {
-    const rarity = one.earlierRuns === 0 ? 'never before' : `${plural(one.earlierRuns, 'time')} before`;
-    const text = `${elideMiddle(rareCodeName(one))}${one.place === undefined ? '' : ` (${one.place})`}`;
-    return `  ${printableLine(text)}  ${chalk.dim(`${formatRunTime(one.at)}, ${rarity}`)}`;
-  };
   return [
     printableLine(describeInterval(interval)),
     ...(lineCount === 0
       ? []
       : [`It printed ${plural(lineCount, 'line')}${lineCount > lines.length ? ', ending with' : ''}:`]),
     ...lines.map((line) => `  | ${printableLine(line)}`),
-    ...(code.length === 0
-      ? []
-      : [printableLine(`Code that ran on ${node} then, and rarely before on any node:`)]),
+    ...codeLines(`Code that ran on ${node} then, and rarely before on any node:`, code),
+  ];
+}
+
+/** Returns what the history and the logs say, without the code. */
+export function proofEventLines({ from, until, operations, faults, events, omitted }: ProofInterval): readonly string[] {
+  const time = (ms: number): string => `${(ms / 1000).toFixed(4)} s`;
+  const row = (...cells: readonly (string | undefined)[]): string => `  ${elideMiddle(cells.filter(Boolean).join('  '))}`;
+  return [
+    'The operations of the proof:',
+    ...operations.map((one) => row(`${time(one.from)} to ${one.until === undefined ? 'the end' : time(one.until)}`, one.node, one.text)),
+    `Between ${time(from)} and ${time(until)}${faults.length + events.length === 0 ? ', no fault was active, and no node printed a line.' : ':'}`,
+    ...faults.map((fault) => row('already active:', fault)),
+    ...events.map(({ at, node, text }) => row(time(at), node, text)),
+    ...(omitted === 0 ? [] : [row(`and ${plural(omitted, 'more event')}`)]),
+  ].map((line) => printableLine(line));
+}
+
+export function proofLines(proof: ProofInterval): readonly string[] {
+  const { code = [] } = proof;
+  return [
+    ...proofEventLines(proof),
+    ...codeLines('Code that ran then, and rarely before:', code.filter(({ isCommon }) => !isCommon)),
+    ...codeLines('Functions that ran then, and often before, in order:', code.filter(({ isCommon }) => isCommon)),
+  ];
+}
+
+function codeLines(heading: string, code: readonly RareCode[]): readonly string[] {
+  const row = (one: RareCode): string => {
+    const rarity = one.isCommon ? '' : `, ${one.earlierRuns === 0 ? 'never' : plural(one.earlierRuns, 'time')} before`;
+    const text = `${elideMiddle(rareCodeName(one))}${one.place === undefined ? '' : ` (${one.place})`}`;
+    return `  ${printableLine(text)}  ${chalk.dim(formatRunTime(one.at) + rarity)}`;
+  };
+  return [
+    ...(code.length === 0 ? [] : [printableLine(heading)]),
     ...code.slice(0, MAX_FUNCTIONS).map(row),
-    ...(code.length > MAX_FUNCTIONS
-      ? [`  and ${formatWithCommas(code.length - MAX_FUNCTIONS)} more in why.json`]
-      : []),
+    ...(code.length > MAX_FUNCTIONS ? [`  and ${formatWithCommas(code.length - MAX_FUNCTIONS)} more in why.json`] : []),
   ];
 }

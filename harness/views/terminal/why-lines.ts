@@ -5,6 +5,7 @@ import {
   failingStartOf,
   functionsByTime,
   type FailureTally,
+  type WhyAnswers,
   type WhyReport,
   type WhyEvent,
   type WhyFactor,
@@ -22,7 +23,7 @@ import {
   formatMilliseconds,
   plural,
 } from '../../../platform/text/text.ts';
-import { intervalLines } from './interval-lines.ts';
+import { intervalLines, proofLines } from './interval-lines.ts';
 import { causeLines } from './cause-lines.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
@@ -32,33 +33,49 @@ const formatFailureRatio = ({ runs, failed }: FailureTally): string =>
   `${formatWithCommas(failed)} of ${formatWithCommas(runs)}`;
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
-/** Returns what is known after one replay. `whyLines` has the rest. */
-export function openingLines({ finding, broken }: Pick<WhyReport, 'finding' | 'broken'>): readonly string[] {
+/** Returns a function that takes further answers, and returns the lines that it has not returned before. */
+export function createAnswerLines({ summary, signature }: WhyReport['finding']): (answers: WhyAnswers) => readonly string[] {
+  const heading = [chalk.bold(printableLine(elidedSummary(summary))), chalk.dim(`signature: ${printableLine(shellWord(signature))}`)];
+  const shown = new Set<string>();
+  let known: WhyAnswers = {};
+  return (answers) => {
+    const isRevised = known.timeline !== undefined;
+    known = { ...known, ...answers };
+    return [...heading.splice(0), ...sectionsOf(known).flatMap(([title, lines]) => {
+      const text = lines.join('\n');
+      if (shown.has(text)) return [];
+      shown.add(text);
+      return sectionLines(title === 'When' && isRevised ? 'When, after more runs' : title, lines);
+    })];
+  };
+}
+
+function sectionsOf(answers: WhyAnswers): readonly (readonly [title: string, lines: readonly string[]])[] {
+  const { broken, proof, cause, timeline, factors = [] } = answers;
   return [
-    chalk.bold(printableLine(elidedSummary(finding.summary))),
-    chalk.dim(`signature: ${printableLine(shellWord(finding.signature))}`),
-    ...(broken === undefined ? [] : sectionLines('Where', intervalLines(broken))),
+    ['Where', broken ? intervalLines(broken) : proof ? proofLines(proof) : []],
+    ['Cause', causeLines({ cause })],
+    ['When', timeline === undefined || isTimeOpen(answers) ? [] : timelineLines(timeline)],
+    // Holds and functions only hint at what a cause states, and may be those of a bystander.
+    ['What it needs', cause === undefined ? factorLines(factors) : []],
+    ['Functions', timeline === undefined || cause !== undefined ? [] : functionLines(answers)],
   ];
 }
 
-export function whyLines(whyReport: WhyReport): readonly string[] {
-  const { broken, cause, timeline, factors, notes, runs, undecided, elapsedMs } = whyReport;
-  const isTimeOpen =
-    (broken ?? cause) !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
+const isTimeOpen = ({ broken, proof, cause, timeline }: WhyAnswers): boolean =>
+  (broken ?? proof ?? cause) !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
+
+/** Returns the answers that `answerLines` has not returned yet, and the notes. */
+export function whyLines(whyReport: WhyReport, answerLines = createAnswerLines(whyReport.finding)): readonly string[] {
+  const { timeline, notes, runs, undecided, elapsedMs } = whyReport;
   const realTime = whyReport.isDeterministic
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
-    ...sectionLines('Cause', causeLines({ cause })),
-    ...(timeline === undefined || isTimeOpen ? [] : sectionLines('When', timelineLines(timeline))),
-    // Holds and functions only hint at what a cause states, and may be those of a bystander.
-    ...(cause === undefined ? sectionLines('What it needs', factorLines(factors)) : []),
-    ...(timeline === undefined || cause !== undefined
-      ? []
-      : sectionLines('Functions', functionLines(whyReport))),
+    ...answerLines(whyReport),
     '',
     ...notes,
-    ...(isTimeOpen && timeline?.isCutShort === true
+    ...(isTimeOpen(whyReport) && timeline?.isCutShort === true
       ? ['A larger --budget may show when the failure became inevitable.']
       : []),
     ...realTime,
@@ -166,7 +183,7 @@ function summarizeFactors(factors: readonly WhyFactor[]): string {
     .join('; ');
 }
 
-function functionLines(whyReport: WhyReport): readonly string[] {
+function functionLines(whyReport: WhyAnswers): readonly string[] {
   if (whyReport.functions === undefined) return [];
   const others = plural(whyReport.functions.neighbours, 'passing neighbour');
   const { earlier, later } = functionsByTime(whyReport);
@@ -200,17 +217,18 @@ function functionLines(whyReport: WhyReport): readonly string[] {
 
 /** Returns the commands that show the interval in detail. `path` is the folder as the user named it. */
 export function nextStepLines(
-  { broken, timeline }: WhyReport,
+  { broken, proof, timeline }: WhyReport,
   path: string,
   isTraced: boolean,
 ): readonly string[] {
-  const interval = broken ? { from: { at: broken.from }, to: { at: broken.until } } : timeline?.interval;
+  const place = broken ?? (timeline?.interval ? undefined : proof);
+  const interval = place ? { from: { at: place.from }, to: { at: place.until } } : timeline?.interval;
   if (!interval) return [];
   const [{ from, to }, run] = [interval, shellWord(path)];
   const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
   // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
   const moment =
-    !broken && timeline!.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
+    !place && timeline!.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
   const node = broken ? ` --node ${printableLine(shellWord(broken.node))}` : '';
   return [
     `timeline:      faultline trace ${run}${node} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,

@@ -1,8 +1,14 @@
 /** Which code coverage a run records. `tracer/client/coverage/` implements it. */
 
+/** A block that has run more often before an interval is common. Each run until then costs a stop. */
+export const MAX_EARLIER_RUNS = 3;
+
 /** Virtual times, in ms. */
 export interface CoverageInterval {
-  readonly node: string;
+  /** Defaults to all nodes. */
+  readonly node?: string | undefined;
+  /** Also records the entries of functions that have often run before. */
+  readonly includesCommon?: boolean | undefined;
   readonly from: number;
   readonly until: number;
 }

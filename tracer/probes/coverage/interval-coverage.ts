@@ -1,12 +1,13 @@
 /**
- * Records the blocks that one node runs in an interval, and that few runs on any node preceded. Until the interval, a
+ * Records the blocks that run in an interval, and that few runs on any node preceded. Until the interval, a
  * breakpoint stays for as long as its block is rare, so those that are left are exactly the ones to wait for.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENTS } from '../../../nemesis/host.ts';
+import { SITE_FLAGS } from '../../binaries/sites.ts';
 import { COVERAGE_FILE, type RunCoverage } from '../../client/coverage/run-coverage.ts';
-import type { CoverageInterval, CoverageOptions } from '../../client/settings/coverage.ts';
+import { MAX_EARLIER_RUNS, type CoverageInterval, type CoverageOptions } from '../../client/settings/coverage.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
@@ -14,27 +15,30 @@ import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { CoveredBinary } from './covered-binary.ts';
 import { coversFile, coversProgram } from './scope.ts';
 
-/** A block that has run more often is common. Each run until then costs a stop. */
-const MAX_EARLIER_RUNS = 3;
-
 export class IntervalCoverage implements Probe {
   readonly #clock: Clock;
   readonly #options: CoverageOptions;
   readonly #interval: CoverageInterval;
   /** By binary id. `runs` has the earlier runs of each site. */
   readonly #binaries = new Map<string, { readonly covered: CoveredBinary; readonly runs: Uint32Array }>();
-  readonly #versions = new WeakMap<AddressSpace, number>();
+  #versions = new WeakMap<AddressSpace, number>();
+  #recordsCommon = false;
 
   constructor(clock: Clock, options: CoverageOptions, interval: CoverageInterval) {
     [this.#clock, this.#options, this.#interval] = [clock, options, interval];
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
+    const { from, includesCommon = false } = this.#interval;
+    if (includesCommon && !this.#recordsCommon && this.#clock.now / MILLISECOND >= from) {
+ this.#recordsCommon = true;
+ this.#versions = new WeakMap();
+}
     if (this.#versions.get(space) === space.version) return;
     this.#versions.set(space, space.version);
     if (process.group.name === CLIENTS || !coversProgram(space.executable)) return;
     for (const file of space.scan(coversFile)) {
-      if (file.wasAddedBy(owner)) continue;
+      if (file.wasAddedBy(owner) && !this.#recordsCommon) continue;
       const { covered, runs } = this.#binaries.get(file.binary.id) ?? {
         covered: new CoveredBinary(file, file.path, this.#options),
         runs: new Uint32Array(file.binary.sites.flags.length),
@@ -43,7 +47,7 @@ export class IntervalCoverage implements Probe {
       file.add(
         memory,
         owner,
-        covered.pendingSites().filter((site) => runs[site]! <= MAX_EARLIER_RUNS),
+        covered.pendingSites().filter((site) => this.#isWanted(file.binary.sites.flags[site]!, runs[site]!)),
       );
     }
   }
@@ -52,9 +56,13 @@ export class IntervalCoverage implements Probe {
     const { covered, runs } = this.#binaries.get(file.binary.id)!;
     const [{ node, from, until }, now] = [this.#interval, this.#clock.now / MILLISECOND];
     if (now < from) return ++runs[site]! <= MAX_EARLIER_RUNS;
-    if (now <= until && process.group.name === node && runs[site]! <= MAX_EARLIER_RUNS)
-      covered.record(site, now, node);
+    const { name } = process.group;
+    if (now <= until && name === (node ?? name) && this.#isWanted(file.binary.sites.flags[site]!, runs[site]!)) covered.record(site, now, name);
     return false;
+  }
+
+  #isWanted(flags: number, earlierRuns: number): boolean {
+    return earlierRuns <= MAX_EARLIER_RUNS || (this.#recordsCommon && (flags & SITE_FLAGS.firstBlock) !== 0);
   }
 
   /** Call once, after all programs have ended. Writes `COVERAGE_FILE` to `folder`. */

@@ -74,7 +74,8 @@ function listedUntilFailure(from: FailingRun, checker: string): Plan {
   const failureTime = toPlanTime(from, failureTimeOf(from.run, checker)) ?? plan.time;
   const time = Math.min(plan.time, Math.ceil(Math.max(0, failureTime)) + STEP_MS);
   const operations = plan.workload.operations?.filter(({ at }) => at < time);
-  const schedule = plan.schedule!.filter(({ at }) => at < time);
+  // A run that stops at its violation heals its faults then, which in the next run may be a moment too early.
+  const schedule = plan.schedule!.filter(({ at }) => at < time).map((fault) => (fault.until >= failureTime ? { ...fault, until: time } : fault));
   return mapPlanTimes({ ...(operations ? replaceOperations(plan, operations) : plan), schedule }, (at) => Math.min(at, time));
 }
 
