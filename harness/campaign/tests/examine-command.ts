@@ -1,17 +1,22 @@
 /** Examines the failures of `exec`: one run of each new finding, or else the first run that keeps the campaign from passing. */
 import { dirname } from 'node:path';
+import { readSummary } from '../../../tracer/index.ts';
+import { isolateFailure } from '../../diagnose/cause/isolate.ts';
+import { mapConcurrently } from '../../diagnose/recording/concurrently.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { TestCase } from '../../run/command/engine.ts';
-import type { CommandDetails } from '../../run/command/subject.ts';
+import type { CommandDetails, CommandSubject } from '../../run/command/subject.ts';
 import { selectionText } from '../../run/runners/suite/suite.ts';
 import { verdictOf } from '../report/campaign-result.ts';
 import type { CampaignReport } from '../report/report.ts';
 import type { Triage } from '../triage.ts';
-import { examineFailures, type ExaminationOptions, type ExaminedTests } from './examine-failures.ts';
-import { examplesOf, groupByCause, withCauses, type SharedCause } from './shared-causes.ts';
+import { examinationDeadline, examineFailures, type ExaminationOptions, type ExaminedTests } from './examine-failures.ts';
+import { examplesOf, groupByCause, withCauses, type Example, type SharedCause } from './shared-causes.ts';
 
 /** Further findings only run a second time. */
 const MAX_EXPLAINED_RUNS = 20;
+/** Of the examination's time, running the failed tests alone may take this share. */
+const ISOLATION_SHARE = 1 / 3;
 
 export interface SeedResult extends CommandDetails {
   readonly result: Triage['status'];
@@ -24,6 +29,7 @@ export interface ExaminedCommand extends ExaminedTests {
 }
 
 interface CommandExaminationOptions extends ExaminationOptions {
+  readonly subject: CommandSubject;
   readonly isSingleSeed?: boolean;
   rerunCommand(testCase: TestCase): string;
 }
@@ -48,7 +54,8 @@ export async function examineCommand(
   results: readonly SeedResult[],
   options: CommandExaminationOptions,
 ): Promise<ExaminedCommand> {
-  const examples = examplesOf(report, results);
+  const deadline = examinationDeadline(report, options);
+  const examples = await withIsolatedRuns(examplesOf(report, results), deadline, options);
   const shown =
     examples.length > 0
       ? [...new Set(examples.map(({ runs }) => runs[0]!))]
@@ -60,10 +67,31 @@ export async function examineCommand(
     steps: run.steps,
     shrinks: index < MAX_EXPLAINED_RUNS && !options.isSingleSeed && options.shrink === true,
   }));
-  const examined = await examineFailures(failedSeeds, report.elapsed, options);
+  const examined = await examineFailures(failedSeeds, deadline, options);
   const causes =
     examples.length > 0
       ? groupByCause(examples, (run) => examined.get(dirname(run.output!))!)
       : shown.map((run) => ({ name: undefined, findings: [], run, explanation: {} }));
   return { report: withCauses(report, examples, causes, options.rerunCommand), shown, examined, causes };
+}
+
+/** Puts a run of the failed test alone before the runs of each finding, if one can be found. */
+async function withIsolatedRuns(
+  examples: readonly Example<SeedResult>[],
+  end: number,
+  { subject, shrink, isSingleSeed, jobs, signal, listener }: CommandExaminationOptions,
+): Promise<readonly Example<SeedResult>[]> {
+  // Without `suite`, the user or the options have ruled out running a part of the tests.
+  const { suite } = subject;
+  if (suite === undefined || shrink !== true || isSingleSeed === true) return examples;
+  const deadline = performance.now() + (end - performance.now()) * ISOLATION_SHARE;
+  const options = { deadline, signal, onRun: (test: string, runs: number) => listener.onIsolating?.(test, runs) };
+  return mapConcurrently(examples, jobs, async (example, index): Promise<Example<SeedResult>> => {
+    const { finding, runs } = example;
+    const { seed, selection, output } = runs[0]!;
+    const cpuMs = readSummary(dirname(output!))?.cpuMs;
+    if (index >= MAX_EXPLAINED_RUNS || cpuMs === undefined) return example;
+    const alone = await isolateFailure(subject, suite.tests, { finding, seed, only: selection?.only, cpuMs }, options);
+    return alone === undefined ? example : { finding, runs: [{ ...alone, result: 'invalid' }, ...runs] };
+  }).finally(listener.clear);
 }

@@ -1,5 +1,6 @@
 /** After the seeds of `exec` or `go-test`: runs their failures again, and shrinks their holds. */
 import { resolve } from 'node:path';
+import { mapConcurrently } from '../../diagnose/recording/concurrently.ts';
 import { examineFailure, type ExaminedFailure } from '../../diagnose/replay/confirm.ts';
 import { updateLatestLink } from '../../store/run-folder.ts';
 import type { CampaignReport } from '../report/report.ts';
@@ -8,6 +9,8 @@ import { testFindings } from './test-findings.ts';
 export interface ExaminationListener {
   /** `name` is that of the failed seed, `holds` the number of its holds that are left, and `runs` that of its reruns. */
   onExamining(name: string, holds: number, runs: number): void;
+  /** Called before each run of a failed test alone. */
+  onIsolating?(test: string, runs: number): void;
   /** Erases the progress that is shown. */
   clear(): void;
 }
@@ -18,6 +21,7 @@ export interface ExaminationOptions {
   readonly shrink?: boolean;
   /** The time limit of the search, in ms. */
   readonly for?: number;
+  readonly jobs: number;
   readonly signal: AbortSignal;
   readonly listener: ExaminationListener;
 }
@@ -57,32 +61,30 @@ export async function examineFirstSeeds(
       ? []
       : { folder: first!.folder!, name: `${test}, seed ${first!.seed}`, shrinks: options.shrink === true },
   );
-  return { report, examined: await examineFailures(failedSeeds, report.elapsed, options) };
+  return { report, examined: await examineFailures(failedSeeds, examinationDeadline(report, options), options) };
+}
+
+/** Returns the value of `performance.now()` after which no run starts. */
+export function examinationDeadline({ elapsed }: CampaignReport, { for: duration = Infinity }: ExaminationOptions): number {
+  const least = Math.min(MIN_BUDGET_MS, Math.max(MIN_TIMED_BUDGET_MS, duration - elapsed));
+  return performance.now() + Math.max(least, elapsed * SHARE_OF_SEARCH);
 }
 
 /** Returns the results by folder. The first failure becomes the latest run in `out`. */
 export async function examineFailures(
   failures: readonly FailedSeed[],
-  searchMs: number,
-  { out, signal, listener, for: duration = Infinity }: ExaminationOptions,
+  deadline: number,
+  { out, jobs, signal, listener }: ExaminationOptions,
 ): Promise<ReadonlyMap<string, ExaminedFailure>> {
-  const least = Math.min(MIN_BUDGET_MS, Math.max(MIN_TIMED_BUDGET_MS, duration - searchMs));
-  const deadline = performance.now() + Math.max(least, searchMs * SHARE_OF_SEARCH);
-  const examined = new Map<string, ExaminedFailure>();
   if (failures[0] !== undefined) updateLatestLink(resolve(out), resolve(failures[0].folder));
-  for (const { folder, name, shrinks, signatures } of failures.toSorted(
-    (a, b) => (a.steps ?? 0) - (b.steps ?? 0),
-  )) {
-    if (examined.has(folder)) continue;
-    const budget =
-      (deadline - performance.now()) * (examined.size + 1 < failures.length ? SHARE_OF_FAILURE : 1);
+  const distinct = failures
+    .filter(({ folder }, index) => failures.findIndex((other) => other.folder === folder) === index)
+    .sort((a, b) => (a.steps ?? 0) - (b.steps ?? 0));
+  const examine = async ({ folder, name, shrinks, signatures }: FailedSeed, index: number) => {
+    const budget = (deadline - performance.now()) * (index + jobs < distinct.length ? SHARE_OF_FAILURE : 1);
     const onProgress = (holds: number, runs: number): void => listener.onExamining(name, holds, runs);
-    examined.set(
-      folder,
-      await examineFailure(folder, { shrinks, signatures, budget, signal, onProgress }).finally(
-        listener.clear,
-      ),
-    );
-  }
-  return examined;
+    const options = { shrinks, signatures, budget, signal, onProgress, jobs: Math.ceil(jobs / distinct.length) };
+    return [folder, await examineFailure(folder, options)] as const;
+  };
+  return new Map(await mapConcurrently(distinct, jobs, examine).finally(listener.clear));
 }

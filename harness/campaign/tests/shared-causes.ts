@@ -106,8 +106,10 @@ export function withCauses(
 ): CampaignReport {
   const explain = (group: FailureGroup): FailureGroup => {
     const example = examples.find(({ finding }) => finding.failures === group.failures);
-    const first = group.failures.find(({ output }) => output === example?.runs[0]!.output);
-    if (example === undefined || first === undefined) return group;
+    if (example === undefined) return group;
+    const { seed, selection, output } = example.runs[0]!;
+    // A run of the failed test alone may have been added after the search.
+    const first = group.failures.find((one) => one.output === output) ?? { seed, output: output!, ...(selection && { selection }) };
     const failures = [
       { ...first, folder: dirname(first.output!) },
       ...group.failures.filter((other) => other !== first),

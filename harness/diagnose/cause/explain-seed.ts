@@ -38,6 +38,7 @@ export async function explainSeed(recording: SeedRecording, options: ExplainOpti
     holds,
     deadline,
     isTimingOnly,
+    jobs: options.jobs,
     signal,
     onRun: () => onProgress?.(holds.length, ++runs),
   });

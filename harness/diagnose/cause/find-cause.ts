@@ -1,10 +1,11 @@
 /** Finds by experiment why a seed of `exec` or `go-test` fails: a timer that is too short, or a race. See README.md. */
-import type { HeldThread, Hold } from '../../../tracer/index.ts';
+import type { HeldThread, Hold, Operation } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { Cause, RaceCause } from '../../store/cause.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { findDecisiveStep, suspectOperations } from './decisive-step.ts';
-import { isBy, isLateEvent, uses } from './operations.ts';
+import { findFileConflicts, type FileConflict } from './file-conflicts.ts';
+import { actorKey, isBy, isLateEvent, uses } from './operations.ts';
 import { explainSwap } from './race.ts';
 import { findReuses, type Reuse } from './reused-descriptors.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
@@ -15,10 +16,11 @@ import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './tr
 const QUIET_TIMES = [0.4, 12] as const;
 /** How many holds are examined, how many suspects of each kind, and how many reused descriptors. */
 const [MAX_HOLDS, MAX_SUSPECTS, MAX_REUSES] = [4, 8, 20];
+const MAX_FILES = 3;
 /** Holds that remain at more sites than this only keep the schedule as it was, and do not point to the race. */
 const MAX_TELLING_SITES = 32;
-/** The steps that are listed before a window, and those of the window around a decisive step. */
-const STEPS = { listed: 60, before: 40, after: 160 } as const;
+/** The steps that are listed before a window, those that lead up to a call, and those of the window around a decisive step. */
+const STEPS = { listed: 60, lead: 4, before: 40, after: 160 } as const;
 /** A thread may have to wait this long for its turn after its hold, in ms. */
 const TURN_MS = 2;
 
@@ -63,17 +65,24 @@ async function search(
 ): Promise<CauseResult> {
   const failing = await trials.run({ listsSteps: true });
   const { held, stepTimes, outcome, threadCount } = failing;
-  if (outcome !== 'failed' || threadCount < 2 || failing.hasManagedThreads) return {};
-  const reuse = wanted.races ? await findRaceAtReuses(trials, failing) : undefined;
-  if (reuse !== undefined) return { cause: reuse };
+  if (outcome !== 'failed' || threadCount < 2) return {};
+  const isLateOnly = held.length > 0 && held.every(isLateEvent);
+  const calls = wanted.races ? (await trials.run({ listsCalls: true })).operations : [];
+  // The points and timers of an interpreter are not the program's, but its file calls are.
+  if (failing.hasManagedThreads) return isLateOnly ? {} : { cause: await findRaceOnFiles(trials, failing, calls) };
+  const betweenCalls =
+    (await findRaceAtReuses(trials, failing, calls)) ?? (held.length === 0 ? await findRaceOnFiles(trials, failing, calls) : undefined);
+  if (betweenCalls !== undefined) return { cause: betweenCalls };
   if (held.length > 0 && new Set(held.map(siteOf)).size <= MAX_TELLING_SITES) {
     const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
     // A late event delays data instead of a thread. Unless it outlasts a timer, its own description is the cause.
-    if (held.every(isLateEvent))
-      return wanted.timing ? { cause: await findTiming(trials, failing, span) } : {};
+    if (isLateOnly) {
+ const timing = wanted.timing ? await findTiming(trials, failing, span) : undefined;
+ return { cause: timing ?? (await findRaceOnFiles(trials, failing, calls)) };
+}
     const cause =
       (wanted.timing ? await findTiming(trials, failing, span) : undefined) ??
-      (wanted.races ? await findRaceAtHolds(trials, failing) : undefined);
+      (wanted.races ? await findRaceAtHolds(trials, failing) : undefined) ?? (await findRaceOnFiles(trials, failing, calls));
     if (cause !== undefined) return { cause };
   }
   const step = await findDecisiveStep(trials, stepTimes);
@@ -88,9 +97,31 @@ async function search(
 /** Prepares a search with this `quiet`. Resolves with undefined if it is not worth making. */
 type Lead = (quiet: number) => Promise<SwapSearch | undefined>;
 
-async function findRaceAtReuses(trials: Trials, failing: TrialResult): Promise<RaceCause | undefined> {
-  const { operations } = await trials.run({ listsCalls: true });
-  const leads = findReuses(operations, MAX_REUSES).map(
+function findRaceOnFiles(trials: Trials, failing: TrialResult, calls: readonly Operation[]): Promise<RaceCause | undefined> {
+  const leads = findFileConflicts(calls, MAX_FILES).flatMap((conflict) => {
+    const firstOfEachActor = new Map(conflict.calls.toReversed().map((call) => [actorKey(call.actor), call]));
+    // The side that came second has usually entered the other's critical section.
+    return [...firstOfEachActor.values()].sort((a, b) => b.step - a.step).slice(0, 2).map((first): Lead => (quiet) => searchOnFile(trials, failing, conflict, first, quiet));
+  });
+  return firstRace(trials, failing, leads);
+}
+
+/** The early operation is `first`, or a later call of its actor on the file. */
+async function searchOnFile(
+  trials: Trials,
+  { stepTimes }: TrialResult,
+  { object, calls }: FileConflict,
+  first: Operation,
+  quiet: number,
+): Promise<SwapSearch> {
+  const window = { from: stepTimes[first.step - STEPS.lead] ?? -1, until: calls.at(-1)!.time + TURN_MS, isStepwise: true };
+  const { operations } = await trials.run({ window, listsFrom: window.from });
+  const own = operations.filter((one) => one.point >= 0 && one.step >= first.step && one.step <= calls.at(-1)!.step && isBy(first.actor)(one));
+  return { window, quiet, object, points: [...new Set(own.map(({ point }) => point))] };
+}
+
+function findRaceAtReuses(trials: Trials, failing: TrialResult, calls: readonly Operation[]): Promise<RaceCause | undefined> {
+  const leads = findReuses(calls, MAX_REUSES).map(
     (reuse): Lead =>
       (quiet) =>
         searchAtReuse(trials, failing, reuse, quiet),
@@ -198,7 +229,7 @@ async function firstRace(
       const swap = place && (await findSwap(trials, place));
       if (place === undefined || swap === undefined) continue;
       const listsFrom =
-        stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? 0;
+        stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? Math.min(0, place.window.from);
       const cause = await explainSwap(trials, swap, listsFrom, place.object);
       if (cause !== undefined) return cause;
     }

@@ -1,6 +1,7 @@
 /** Proves a swap, and describes it as the steps of a race. */
 import type { CodePlace, Operation, SharedObject } from '../../../tracer/index.ts';
 import type { CauseFrame, RaceCause, RaceStep } from '../../store/cause.ts';
+import { callsOnFile, namesPath } from './file-conflicts.ts';
 import { actorName, conflictOf, isBy, libraryCallOf, ownStack, uses } from './operations.ts';
 import { relatedOperations } from './related.ts';
 import { proveSwap, type Swap } from './swap.ts';
@@ -58,9 +59,10 @@ export async function explainSwap(
   const proof = await proveSwap(trials, swap, shared !== undefined);
   if (proof === undefined) return undefined;
 
+  const onFile = suspected?.kind === 'path' ? callsOnFile(log, pair, suspected) : undefined;
   const [withLock, withoutLock] = [
     relatedOperations(log, early, late, true),
-    relatedOperations(log, early, late, false),
+    onFile ? { data: suspected, operations: onFile } : relatedOperations(log, early, late, false),
   ];
   const next = new Map([
     [early, nextOperation(log, early)],
@@ -122,7 +124,10 @@ function choosePair(
   const pairs = early.flatMap((one) =>
     late.filter((other) => !isBy(one.actor)(other)).map((other) => [one, other] as const),
   );
-  return pairs.findLast(([one, other]) => conflictOf(one, other)) ?? pairs[0];
+  const conflicts = pairs.filter(([one, other]) => conflictOf(one, other));
+  // The `fstat` with which a library follows `open` is in the same step, and says less.
+  const isTelling = (operation: Operation): boolean => !operation.isReadOnly || namesPath(operation) || operation.kind !== 'syscall';
+  return conflicts.findLast((pair) => pair.every(isTelling)) ?? conflicts.at(-1) ?? pairs[0];
 }
 
 /** Whether a third thread or goroutine uses the late operation's object between the two operations. If so, it is the real other side. */

@@ -3,6 +3,7 @@ import { addBranch } from '../../../nemesis/branching.ts';
 import type { HeldThread, Hold, OrderOptions, OrderRecord } from '../../../tracer/index.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Proof } from '../../store/cause.ts';
+import { mapConcurrently } from '../recording/concurrently.ts';
 import type { FindingOutcome } from '../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
 
@@ -28,6 +29,8 @@ export interface TrialLimits {
   /** No run starts after this value of `performance.now()`. */
   readonly deadline: number;
   readonly signal: AbortSignal;
+  /** The most runs at a time. Defaults to 1. */
+  readonly jobs?: number | undefined;
   readonly onRun?: (() => void) | undefined;
 }
 
@@ -88,8 +91,9 @@ export class Trials {
    */
   async tally(trial: Trial, after: number, runs: number): Promise<Tally | undefined> {
     const tally = { failed: 0, passed: 0, undecided: 0, others: new Array<string>() };
-    for (let seed = 0; seed < runs; seed++) {
-      const { outcome, others, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
+    const schedules = Array.from({ length: runs }, (_, seed) => ({ ...trial, reschedules: { after, seed } }));
+    const results = await mapConcurrently(schedules, this.#limits.jobs ?? 1, (one) => this.run(one));
+    for (const { outcome, others, isUnknown } of results) {
       if (isUnknown) return undefined;
       tally[outcome]++;
       tally.others.push(...others);

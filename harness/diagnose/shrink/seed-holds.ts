@@ -33,6 +33,8 @@ export interface SeedShrinkOptions {
   readonly budget: number;
   /** Stops shrinking, which keeps the fewest holds so far. */
   readonly signal: AbortSignal;
+  /** The most runs at a time in the proof of a cause. */
+  readonly jobs?: number | undefined;
   /** Removes the folder of the result. */
   readonly isTemporary?: boolean;
   readonly onProgress?: ((holds: number, runs: number) => void) | undefined;

@@ -26,6 +26,8 @@ export interface OrderWindow {
   readonly until: number;
   /** Ends the window soon after this thread has passed a point. The end of the last pause does so too. */
   readonly endsWith?: ThreadName;
+  /** Makes the start of each step a point, and no site. This also works in an interpreter, and between processes. */
+  readonly isStepwise?: boolean;
 }
 
 export interface OrderOptions {

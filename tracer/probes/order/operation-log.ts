@@ -57,6 +57,11 @@ export class OperationLog implements ThreadResumingTool {
     this.#add(thread, point, instructionEffect(thread, hit));
   }
 
+  /** Call when a thread passes a point at which it only continues. */
+  addStart(thread: Thread, point: number): void {
+    this.#add(thread, point, NO_EFFECT);
+  }
+
   beginStretch(thread: Thread): void {
     this.#stopsInStretch = 0;
     // The tracer has run the call itself, so the kernel reports no exit.

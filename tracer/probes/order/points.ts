@@ -87,11 +87,14 @@ export class Points implements Probe, Observer {
     if (this.#phase === 'closed' || thread.isRuntimeService) return;
     if (thread.position === 'before' && thread.task === undefined && isOrderedCall(thread.syscall))
       this.#reach(thread, undefined);
+    else if (this.#window.isStepwise === true) this.#reach(thread, undefined, false);
+    if (this.#window.isStepwise === true) return;
     const found = wasStopped ? space.siteAt(thread.register(REGISTER.pc)) : undefined;
     if (found !== undefined) this.#reach(thread, { space, ...found });
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
+    if (this.#window.isStepwise === true) return;
     if (this.#phase === 'closed' || this.#armedVersions.get(space) === space.version) return;
     // Other processes can affect this one only at its system calls.
     if ((thread.process.threads.size === 1 && !space.sharesMemory) || isBuildTool(space.executable)) return;
@@ -128,10 +131,11 @@ export class Points implements Probe, Observer {
     this.#pauses.afterStep();
   }
 
-  #reach(thread: Thread, hit: BreakpointHit | undefined): void {
+  #reach(thread: Thread, hit: BreakpointHit | undefined, hasEffect = true): void {
     const point = this.#phase === 'numbering' ? this.count++ : -1;
     if (point >= 0 && this.#pauses.onPoint(thread, point)) this.#renewLimits();
-    else this.#log?.addPoint(thread, point, hit);
+    else if (hasEffect) this.#log?.addPoint(thread, point, hit);
+    else this.#log?.addStart(thread, point);
     const { endsWith } = this.#window;
     const isLast = point >= 0 && thread.process.id === endsWith?.pid && thread.number === endsWith.thread;
     if (isLast || this.#pauses.areOver)

@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 import { readLong } from '../../kernel/memory.ts';
 import { frameRegisters, generalRegisters } from '../../kernel/registers.ts';
 import type { Thread } from '../../world/thread.ts';
+import { lineAt } from './python-lines.ts';
 
 type Memory = Thread['memory'];
 
@@ -17,16 +18,23 @@ interface Layout {
   readonly caller: number;
   /** The offset of the characters in an ASCII string. */
   readonly text: number;
+  /** The offset of the first line in a code object. Absent before 3.11, whose tables of lines have other formats. */
+  readonly firstLine?: number;
 }
 
 const LAYOUTS: readonly Layout[] = [
-  { frame: [72], code: 0, caller: 8, text: 40 }, // 3.13 and 3.14
-  { frame: [56, 0], code: 0, caller: 8, text: 40 }, // 3.12
-  { frame: [56, 8], code: 32, caller: 48, text: 48 }, // 3.11
+  { frame: [72], code: 0, caller: 8, text: 40, firstLine: 68 }, // 3.13 and 3.14
+  { frame: [56, 0], code: 0, caller: 8, text: 40, firstLine: 68 }, // 3.12
+  { frame: [56, 8], code: 32, caller: 48, text: 48, firstLine: 72 }, // 3.11
   { frame: [24], code: 32, caller: 24, text: 48 }, // up to 3.10
 ];
 const STATE = { previous: 0, next: 8, interpreter: 16 } as const;
-const OBJECT = { type: 8, length: 16, typeName: 24, stringState: 32 } as const;
+const OBJECT = { type: 8, length: 16, typeName: 24, stringState: 32, basicSize: 32, bytes: 32 } as const;
+const FRAME_INSTRUCTION = 56;
+const CODE_LINE_TABLE = 136;
+/** Since 3.11, a thread's state has the kernel's id of the thread at one of these offsets. */
+const STATE_THREAD_IDS = [144, 152, 160, 168];
+const MAX_LINE_TABLE_BYTES = 1 << 20;
 const WORD_BYTES = 8;
 const SEARCHED_STACK_BYTES = 8192;
 /** The file and the name are the first two strings in a code object, somewhere in this range. */
@@ -39,16 +47,38 @@ const LIBRARY_FILE = /^<(?!string|stdin)|\/lib(?:64)?\/python[\d.]+t?\/|-package
 /** Returns the program's own functions for each thread, innermost first. Returns none for an unknown version. */
 export function pythonStacks(threads: readonly Thread[]): readonly (readonly string[])[] {
   for (const thread of threads) {
-    const { memory } = thread;
-    for (const state of stackWords(thread)) {
-      const layout = LAYOUTS.find(
-        (one) => typeOf(memory, codeOf(memory, follow(memory, state, one.frame), one)) === 'code',
-      );
-      const states = layout && linkedStates(memory, state);
-      if (layout && states) return states.map((one) => functionsOf(memory, one, layout));
-    }
+    const found = findStates(thread);
+    if (found === undefined) continue;
+    return found.states.map((state) => framesOf(thread.memory, state, found.layout).map((frame) => `${basename(frame.file, '.py')}:${frame.function}`));
   }
   return [];
+}
+
+interface PythonFrame {
+  readonly file: string;
+  readonly function: string;
+  readonly line: number | undefined;
+}
+
+/** Returns the program's own frames in one thread, innermost first. Returns none if its state cannot be told from the others. */
+export function pythonFramesOf(thread: Thread): readonly PythonFrame[] {
+  const found = findStates(thread);
+  const isOwn = (state: number): boolean =>
+    found!.states.length === 1 || STATE_THREAD_IDS.some((offset) => follow(thread.memory, state, [offset]) === thread.id);
+  const state = found?.states.find(isOwn);
+  return state === undefined ? [] : framesOf(thread.memory, state, found!.layout);
+}
+
+function findStates(thread: Thread): { readonly states: readonly number[]; readonly layout: Layout } | undefined {
+  const { memory } = thread;
+  for (const state of stackWords(thread)) {
+    const layout = LAYOUTS.find(
+      (one) => typeOf(memory, codeOf(memory, follow(memory, state, one.frame), one)) === 'code',
+    );
+    const states = layout && linkedStates(memory, state);
+    if (layout && states) return { states, layout };
+  }
+  return undefined;
 }
 
 const isPointer = (word: number): boolean => word > 0xffff && word < 2 ** 48 && word % WORD_BYTES === 0;
@@ -97,17 +127,27 @@ function typeOf(memory: Memory, object: number): string | undefined {
     : undefined;
 }
 
-function functionsOf(memory: Memory, state: number, layout: Layout): readonly string[] {
-  const functions: string[] = [];
+function framesOf(memory: Memory, state: number, layout: Layout): readonly PythonFrame[] {
+  const frames: PythonFrame[] = [];
   let frame = follow(memory, state, layout.frame);
   for (let depth = 0; frame !== 0 && depth < MAX_DEPTH; depth++) {
     const code = codeOf(memory, frame, layout);
     const [file, name] = typeOf(memory, code) === 'code' ? stringsOf(memory, code, layout) : [];
     if (file !== undefined && name !== undefined && !LIBRARY_FILE.test(file))
-      functions.push(`${basename(file, '.py')}:${name}`);
+      frames.push({ file, function: name, line: lineOf(memory, frame, code, layout) });
     frame = follow(memory, frame, [layout.caller]);
   }
-  return functions;
+  return frames;
+}
+
+function lineOf(memory: Memory, frame: number, code: number, { firstLine }: Layout): number | undefined {
+  const table = follow(memory, code, [CODE_LINE_TABLE]);
+  if (firstLine === undefined || typeOf(memory, table) !== 'bytes') return undefined;
+  // The instructions follow the fixed part of the code object.
+  const offset = follow(memory, frame, [FRAME_INSTRUCTION]) - code - follow(memory, code, [OBJECT.type, OBJECT.basicSize]);
+  const length = Math.min(follow(memory, table, [OBJECT.length]), MAX_LINE_TABLE_BYTES);
+  const first = memory.readStruct(code + firstLine, 4).readInt32LE();
+  return lineAt(memory.read(table + OBJECT.bytes, length), first, offset);
 }
 
 function stringsOf(memory: Memory, code: number, layout: Layout): readonly string[] {

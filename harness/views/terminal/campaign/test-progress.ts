@@ -2,7 +2,7 @@
 import { statusLine, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import type { TestListener } from '../../../campaign/tests/test-campaign.ts';
-import { shrinkProgressText } from '../seed-lines.ts';
+import { isolationProgressText, shrinkProgressText } from '../seed-lines.ts';
 import { rerunLines } from './earlier-lines.ts';
 import { roughDuration } from './test-lines.ts';
 import { TimeLeft } from './time-left.ts';
@@ -30,6 +30,7 @@ export function createTestProgress(
     clear: status.clear,
     onNote,
     onExamining: (name, holds, runs) => status.show(() => shrinkProgressText(name, holds, runs)),
+    onIsolating: (test, runs) => status.show(() => isolationProgressText(test, runs)),
     onRerun: (findings) => rerunLines(findings).forEach(onNote),
     onProgress({ tally, total, replayed, suite, workerStatus }) {
       const { seeds: runs, omitted = 0, invalid, unknown } = tally;

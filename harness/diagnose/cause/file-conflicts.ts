@@ -1,0 +1,64 @@
+/**
+ * Finds the calls of a run that may race on a file: two threads or processes use one path at nearly the same time, and one of
+ * them may change it. A conflict near a call that returned an error comes first, because such a race usually ends in one,
+ * as when both sides find a folder missing and the second `mkdir` fails.
+ */
+import type { Operation, SharedObject } from '../../../tracer/index.ts';
+import { isBy, uses } from './operations.ts';
+
+/** A pause cannot swap calls that are further apart, in ms. */
+const MAX_DISTANCE_MS = 10;
+/** So many of the last calls on a path are examined. */
+const MAX_CALLS = 16;
+const MAX_SHOWN_CALLS = 4;
+/** Without its flags, a call that opens a file is not known to change it, but one of these usually follows. */
+const CHANGING_CALL = /^(?:p?write|f?truncate|rename|unlink|mkdir|rmdir|(?:sym)?link|creat|f?chmod|flock)|= EEXIST$/;
+
+export interface FileConflict {
+  readonly object: SharedObject;
+  /** In order. They come from at least two actors. */
+  readonly calls: readonly Operation[];
+}
+
+const hasFailed = ({ call = '' }: Operation): boolean => / = E[A-Z]+$/.test(call);
+export const namesPath = ({ call = '' }: Operation): boolean => /"[^", ]/.test(call.replaceAll('""', ''));
+
+export function findFileConflicts(log: readonly Operation[], limit: number): readonly FileConflict[] {
+  const byPath = new Map<string, { readonly object: SharedObject; readonly calls: Operation[] }>();
+  for (const operation of log)
+    for (const object of operation.objects) {
+      if (object.kind !== 'path' || !/^\/(?!dev\/(?!shm)|proc\/|sys\/)/.test(object.key)) continue;
+      if (!byPath.has(object.key)) byPath.set(object.key, { object, calls: [] });
+      byPath.get(object.key)!.calls.push(operation);
+    }
+  const rank = ({ calls }: FileConflict): number => Number(calls.some(hasFailed));
+  return [...byPath.values()]
+    .flatMap(({ object, calls }) => {
+      const near = callsAroundSwitch(calls);
+      const isChanged = near.some(({ call = '' }) => CHANGING_CALL.test(call));
+      return isChanged || (near.some(hasFailed) && !near.every(hasFailed)) ? [{ object, calls: near }] : [];
+    })
+    .sort((a, b) => rank(b) - rank(a) || b.calls.at(-1)!.step - a.calls.at(-1)!.step)
+    .slice(0, limit);
+}
+
+/** Returns the calls around the quick change of actor that is nearest to the last error, or else around the last. */
+function callsAroundSwitch(calls: readonly Operation[]): readonly Operation[] {
+  const isNear = (one: Operation, other: Operation): boolean => Math.abs(one.time - other.time) <= MAX_DISTANCE_MS;
+  const lastError = calls.findLastIndex(hasFailed);
+  const focus = lastError < 0 ? calls.length : lastError;
+  const [at] = [...calls.keys()]
+    .filter((nth) => nth > 0 && !isBy(calls[nth]!.actor)(calls[nth - 1]!) && isNear(calls[nth]!, calls[nth - 1]!))
+    .sort((a, b) => Math.abs(a - focus) - Math.abs(b - focus));
+  return at === undefined ? [] : calls.slice(Math.max(0, at - MAX_CALLS / 2), at + MAX_CALLS / 2).filter((one) => isNear(one, calls[at]!));
+}
+
+/** Returns what the two sides of a swap did with the file just before and after, without mere lookups and closes. */
+export function callsOnFile(log: readonly Operation[], pair: readonly [Operation, Operation], object: SharedObject): readonly Operation[] {
+  const telling = log.filter((one) => pair.includes(one) || (uses(object)(one) && (namesPath(one) || /^p?(?:read|write)/.test(one.call ?? ''))));
+  return pair.flatMap((swapped) => {
+    const own = telling.filter(isBy(swapped.actor));
+    const at = own.includes(swapped) ? own.indexOf(swapped) : own.length;
+    return own.slice(Math.max(0, at - MAX_SHOWN_CALLS / 2), at + MAX_SHOWN_CALLS / 2 + 1);
+  });
+}
