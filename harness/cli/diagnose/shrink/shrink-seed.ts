@@ -23,16 +23,18 @@ import { formatExecCommand } from '../../search/exec/rerun-command.ts';
 import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
+import { findSeedOfTestAlone, type SeedOfTestAlone } from '../failed-test-alone.ts';
 import { DEFAULT_BUDGET_MS, type ShrinkCliOptions } from './options.ts';
 
 const LOG_EVERY_MS = 10_000;
 
-export function shrinkStoredSeed(
+export async function shrinkStoredSeed(
   path: string,
   budget = DEFAULT_BUDGET_MS.program,
   options: ShrinkCliOptions,
 ): Promise<ExitCode> {
-  return withRecording(path, options, (opened) =>
+  let alone: SeedOfTestAlone | undefined;
+  const code = await withRecording(path, options, (opened) =>
     interruptibly(async (signal) => {
       const recording = opened as SeedRecording;
       const { seed, title, command } = recording.seed;
@@ -46,6 +48,8 @@ export function shrinkStoredSeed(
         return reduceCrash(recording, finding, { ...options, budget, signal });
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       const deadline = performance.now() + budget;
+      alone = await findSeedOfTestAlone(recording, finding, budget, signal);
+      if (alone !== undefined) return EXIT.met;
       const shrunk = await shrinkSeed(recording, {
         findings: options.finding === undefined ? recording.findings : [finding],
         budget,
@@ -65,7 +69,7 @@ export function shrinkStoredSeed(
       }
       const holds = shrunk.held.map(({ hold }) => hold);
       const onRun = (): void => status.show(() => `finding the cause of seed ${seed}`);
-      const result = await findCause(recording, finding, { holds, deadline, signal, onRun }).finally(
+      const result = await findCause(recording, finding, { holds, deadline, signal, onRun, jobs: options.jobs }).finally(
         status.clear,
       );
       if (result.cause !== undefined)
@@ -84,6 +88,7 @@ export function shrinkStoredSeed(
       return EXIT.met;
     }),
   );
+  return alone !== undefined && code === EXIT.met ? shrinkStoredSeed(alone.path, alone.budget, { ...options, finding: alone.finding }) : code;
 }
 
 /** The command of `exec` fails while the bug is there, which suits a regression test. */

@@ -1,5 +1,6 @@
 /** `faultline why [RUN]`: finds the cause of a failure by experiments. */
 import { Command } from 'commander';
+import { experimentJobsOption } from '../../options/jobs-option.ts';
 import type { WhyOptions } from './why.ts';
 
 export function whyCommand(): Command {
@@ -11,6 +12,7 @@ export function whyCommand(): Command {
       '--finding <signature>',
       "the finding to explain, such as 'set: lost element'; defaults to the run's first",
     )
+    .addOption(experimentJobsOption())
     .option('--bin <dir>', "the folder of the system's executables, if they have moved")
     .option(
       '--yes',
@@ -20,7 +22,8 @@ export function whyCommand(): Command {
     .addHelpText(
       'after',
       `
-Runs variations of the failing run, and reports with the counts behind each statement:
+First lists what ran between the operations or statuses that show the failure, or proves the race of a seed.
+Then runs variations, and prints each of these answers when it has it, with the counts behind it:
   - when the failure became inevitable, with the events and log lines of that interval;
   - which faults, holds, settings and statement forms it needs;
   - which functions ran in the failing run and in none of its passing neighbours.

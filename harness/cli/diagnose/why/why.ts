@@ -10,15 +10,15 @@ import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
-import { isDecided, saveWhy, WHY_FILE, type WhyReport } from '../../../store/why.ts';
+import { isDecided, saveWhy, WHY_FILE, type WhyAnswers, type WhyReport } from '../../../store/why.ts';
 import {
   changedInputLines,
   otherBuildLines,
   recordedBuildLines,
 } from '../../../views/terminal/change-lines.ts';
 import {
+  createAnswerLines,
   nextStepLines,
-  openingLines,
   shrinkAdviceLines,
   whyLines,
 } from '../../../views/terminal/why-lines.ts';
@@ -28,10 +28,12 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
+import { findSeedOfTestAlone, type SeedOfTestAlone } from '../failed-test-alone.ts';
 
 export interface WhyOptions extends Pick<RecordingOptions, 'bin' | 'yes'> {
   readonly budget?: string;
   readonly finding?: string;
+  readonly jobs: number;
   readonly json?: boolean;
 }
 
@@ -43,9 +45,9 @@ const LOG_EVERY_MS = 10_000;
 
 const seconds = (ms: number): number => Math.round(ms / 1000);
 
-export function why(path: string, options: WhyOptions): Promise<ExitCode> {
-  const givenBudget = parseBudget(options.budget);
-  return withRecording(path, options, (recording) =>
+export async function why(path: string, options: WhyOptions, givenBudget = parseBudget(options.budget)): Promise<ExitCode> {
+  let alone: SeedOfTestAlone | undefined;
+  const code = await withRecording(path, options, (recording) =>
     interruptibly(async (signal) => {
       const finding = chosenFinding(path, recording.findings, options.finding);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
@@ -57,26 +59,31 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
           json: options.json,
         });
       const start = performance.now();
+      alone = await findSeedOfTestAlone(recording, finding, givenBudget ?? DEFAULT_BUDGET_MS.costly, signal);
+      if (alone !== undefined) return EXIT.met;
+      const answerLines = createAnswerLines({ ...finding, signature: signatureOf(finding) });
+      const onAnswer = (answers: WhyAnswers): void => {
+        status.clear();
+        humanOutput(options.json).lines(answerLines(answers));
+      };
       const cause =
         recording.kind === 'seed'
           ? await causeOf(recording, finding, {
               budget: (givenBudget ?? DEFAULT_BUDGET_MS.costly) * CAUSE_SHARE,
+              jobs: options.jobs,
               signal,
               onProgress: (_, runs) => status.show(() => `finding the cause · ${plural(runs, 'run')}`),
             }).finally(status.clear)
           : undefined;
+      if (cause !== undefined) onAnswer({ cause });
       const spent = performance.now() - start;
       const analysis = await withTarget(recording, finding, (target) => {
         const budget = givenBudget ?? DEFAULT_BUDGET_MS[target.isCheap ? 'cheap' : 'costly'];
         return analyze(target, {
           budget: Math.max(budget - spent, budget * (1 - CAUSE_SHARE)),
           signal,
-          onBroken(broken) {
-            status.clear();
-            humanOutput(options.json).lines(
-              openingLines({ finding: { ...finding, signature: signatureOf(finding) }, broken }),
-            );
-          },
+          jobs: options.jobs,
+          onAnswer,
           onProgress: ({ phase, runs }) =>
             status.show((ms) => `${phase} · ${plural(runs, 'run')} · ${seconds(ms)} of ${seconds(budget)} s`),
         });
@@ -93,8 +100,7 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
       const canShrink = recording.kind !== 'seed' && !existsSync(new RunFolder(recording.folder).shrink);
       if (options.json) stdout.json(report);
       humanOutput(options.json).lines([
-        ...(report.broken === undefined ? openingLines(report) : []),
-        ...whyLines(report),
+        ...whyLines(report, answerLines),
         saveAndDescribe(recording.folder, path, report),
         ...nextStepLines(report, path, recording.summary !== undefined),
         ...(canShrink ? shrinkAdviceLines(report, path) : []),
@@ -102,6 +108,7 @@ export function why(path: string, options: WhyOptions): Promise<ExitCode> {
       return isDecided(report) ? EXIT.met : EXIT.unknown;
     }),
   );
+  return alone !== undefined && code === EXIT.met ? why(alone.path, { ...options, finding: alone.finding }, givenBudget && alone.budget) : code;
 }
 
 function saveAndDescribe(folder: string, path: string, report: WhyReport): string {

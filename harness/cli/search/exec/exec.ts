@@ -134,7 +134,7 @@ async function runAndReport(
       );
     },
     examine: (report) =>
-      examineCommand(report, results, { ...settings, signal, listener: progress, rerunCommand }),
+      examineCommand(report, results, { ...settings, subject, signal, listener: progress, rerunCommand }),
     publish(campaign) {
       const { report, shown, examined, causes } = campaign;
       const linesOf = (run: SeedResult, explanation?: ExplainedSeed) =>
@@ -147,7 +147,7 @@ async function runAndReport(
       );
       output.lines(report.tests!.holdNotes);
       if (options.json === true)
-        stdout.json(execJson(argv, campaign, { results, seeds: seeds.size, examined }, rerunCommand));
+        stdout.json(execJson(argv, campaign, { results: [...new Set([...results, ...shown])], seeds: seeds.size, examined }, rerunCommand));
       return finishTestCampaign(campaign, subject, settings, options);
     },
   });

@@ -7,7 +7,7 @@ import { isReproduced, type ExaminedFailure } from '../../../diagnose/replay/con
 import type { SeedResult } from '../../../campaign/tests/examine-command.ts';
 
 interface ExecResults {
-  /** In order of seeds. */
+  /** In order of seeds, and then the runs of failed tests alone. */
   readonly results: readonly SeedResult[];
   readonly seeds: number;
   /** The runs that ran again, by their folders. */
