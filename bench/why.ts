@@ -12,7 +12,7 @@ import { openRecording } from '../harness/diagnose/recording/open.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 import type { WhyReport } from '../harness/store/why.ts';
 import { analyze } from '../harness/diagnose/why/analysis.ts';
-import { startedFaults } from '../harness/diagnose/recording/events.ts';
+import { startedFaults } from '../harness/diagnose/trace/recorded.ts';
 import { withTarget } from '../harness/diagnose/why/targets.ts';
 import { readHistory } from '../history/reader.ts';
 
@@ -43,7 +43,7 @@ function recordFirstFailingSeed(bug: string, fault: string): { run: RunFolder; s
     if (spawnSync(process.execPath, [CLI_PATH, ...args], { stdio: 'ignore' }).status !== 0) continue;
     const run = new RunFolder(realpathSync(join(resultsFolder, 'latest')));
     const last = startedFaults([...readHistory(run.history)]).findLast(({ op }) => op.f === `${fault}.start`);
-    if (last !== undefined) return { run, seed, cause: last.at };
+    if (last !== undefined) return { run, seed, cause: last.fault.from / 1e6 };
   }
   throw new Error(`none of ${MAX_SEEDS} seeds of ${bug} fails after a ${fault}`);
 }

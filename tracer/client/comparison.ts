@@ -8,6 +8,8 @@ import { firstDifferentStep, type StepDifference } from './step-log.ts';
 export interface Comparison {
   /** Whether the schedule and all bytes written were the same. */
   readonly isExact: boolean;
+  /** Set if the runs were compared only up to this time, in ms. */
+  readonly until?: number;
   readonly steps: number;
   readonly hash: string;
   /** Null if the runs are the same, or if the step logs do not reach the difference. */
@@ -16,8 +18,8 @@ export interface Comparison {
   readonly variables: readonly string[];
 }
 
-/** Returns undefined unless the tracer completed a run in both folders. */
-export function compareRuns(recordedFolder: string, folder: string): Comparison | undefined {
+/** Returns undefined unless the tracer completed a run in both folders. A difference after the time `until` does not count. */
+export function compareRuns(recordedFolder: string, folder: string, until = Infinity): Comparison | undefined {
   const [recorded, now] = [readSummary(recordedFolder), readSummary(folder)];
   if (recorded === undefined || now === undefined) return undefined;
   const isExact = recorded.hash === now.hash && recorded.steps === now.steps;
@@ -31,6 +33,8 @@ export function compareRuns(recordedFolder: string, folder: string): Comparison 
   const variables = names.filter(
     (name) => !fillers.has(name) && recorded.environment[name] !== now.environment[name],
   );
+  if (difference !== undefined && [difference.recorded, difference.now].every((step) => (step?.ms ?? Infinity) > until))
+    return { isExact: true, until, steps: difference.step - 1, hash: now.hash, difference: null, variables };
   return { isExact, steps: now.steps, hash: now.hash, difference: difference ?? null, variables };
 }
 

@@ -10,8 +10,9 @@ const LEDGER_BUILD_COMMAND = 'cc -g -O0 -pthread -o ledger ledger.c';
 const BUILD_C_SERVER = 'cc -g -O0 -o server server.c';
 const RUN_FOLDER = 'results/latest';
 
-function expectRecordedHash({ all, exitCode }: { all: string; exitCode?: number }, hash: string): void {
-  expect(all).toContain(`the same bytes as the recording (hash ${hash})`);
+/** Without `hash`, the session has started at a given moment, and the replay ends with it. */
+function expectRecordedHash({ all, exitCode }: { all: string; exitCode?: number }, hash?: string): void {
+  expect(all).toContain(`the same bytes as the recording (${hash === undefined ? 'compared until' : `hash ${hash})`}`);
   expect(exitCode, all).toBe(0);
 }
 
@@ -152,7 +153,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       const result = await project.debug([RUN_FOLDER, '--node', 'n1', '--at', '10ms'], commands);
       expect(gdbPrintedValues(result.all), result.all).toEqual(['2', '1']);
       expect(result.all).toMatch(/^#1 .* in main\.serve /m);
-      expectRecordedHash(result, project.hashOf(RUN_FOLDER));
+      expectRecordedHash(result);
     },
   );
 
@@ -173,7 +174,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       input: [...commands, '-gdb-exit', ''].join('\n'),
     });
     expect(stdout).toMatch(/\*stopped,reason="breakpoint-hit".*func="book"[^]*\^done,value="1"/);
-    expectRecordedHash(await session, project.hashOf(seed));
+    expectRecordedHash(await session);
     expect(existsSync(socket)).toBe(false);
   });
 

@@ -24,7 +24,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** The longest path of a Unix socket, in bytes. */
 const MAX_SOCKET_PATH = 107;
 
-/** Resolves with the comparison of the whole replay with the recording, or with undefined after a signal. */
+/** Resolves with the comparison of the replay with the recording, or with undefined after a signal. */
 export async function debugWithGdb(
   recording: AnyRecording,
   options: SessionOptions,
@@ -39,7 +39,7 @@ async function runSession(
   session: Session,
   stopPoint: StopPoint,
   socket: string,
-  { gdbArguments, write }: SessionOptions,
+  { gdbArguments, write, at, step, op }: SessionOptions,
 ): Promise<Comparison | undefined> {
   const server = await listen(socket);
   const removeSocket = removeAtExit(resolve(socket));
@@ -73,7 +73,9 @@ async function runSession(
     server.close();
     await serveGdb(client, session);
     await gdb;
-    return await finishSession(session, write);
+    // Whoever asks for a moment has no use for the rest of the run.
+    const isAtMoment = typeof (at ?? step ?? op) === 'number';
+    return (isAtMoment ? session.comparisonSoFar : undefined) ?? (await finishSession(session, write));
   } catch (error) {
     if (stop.signal.aborted) return undefined;
     throw error;

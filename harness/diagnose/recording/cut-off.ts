@@ -2,6 +2,7 @@
  * Decides how long a variation of a failing run may go on. A run that fails stops at its violation, but one that passes
  * would continue to the end of its load, and then wait up to a minute for the nodes to recover.
  */
+import type { ToolOptions } from '../../../tracer/index.ts';
 import type { CutOff } from '../../run/plan/executor.ts';
 import { failureTimeOf, type CheckedHistory } from './proof.ts';
 
@@ -19,4 +20,13 @@ export function cutOffAfter(run: CheckedHistory, checker: string): CutOff | unde
   const failure = failureTimeOf(run, checker);
   const loadEnd = run.history.find(({ f }) => f === 'final-reads')?.time ?? failure;
   return { at: withSlack(failure), afterLoad: withSlack(Math.max(0, failure - loadEnd)) };
+}
+
+/** A hold that has begun ends within this many ms, and is then listed with its length. */
+const TIMELINE_MARGIN_MS = 110;
+
+/** Returns the time after which a replay has nothing more to list, in ms. */
+export function endOfTimeline({ timeline }: ToolOptions): number | undefined {
+  const { until = Infinity } = timeline ?? {};
+  return until === Infinity ? undefined : Math.ceil(until) + TIMELINE_MARGIN_MS;
 }

@@ -18,9 +18,9 @@ import { readLogsInInterval } from '../../store/read-node-logs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { WhyEvent } from '../../store/why.ts';
+import { endOfTimeline } from './cut-off.ts';
 import { enteredFunctions, recordEnteredFunctions } from './entered-functions.ts';
-import { historyEvents } from './events.ts';
-import { holdEvents } from './hold-events.ts';
+import { eventsBetween } from './events.ts';
 import type {
   Experiment,
   HoldListAccessors,
@@ -178,6 +178,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
         resultsFolder: context.scratchFolder,
         signal,
         tools,
+        cutOff: { at: endOfTimeline(tools) },
       };
       const { path } = (await runPlanWithoutChecking(plan, options)).folder;
       try {
@@ -193,8 +194,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       ).flatMap(([node, lines]) =>
         lines.map(({ time, text }): WhyEvent => ({ at: time, kind: 'log', node, text })),
       );
-      const holds = holdEvents(readHolds(run.path)?.held ?? [], from, to);
-      return [...logs, ...holds, ...historyEvents(history(), from, to)].sort((a, b) => a.at - b.at);
+      return [...logs, ...eventsBetween(from, to, readHolds(run.path)?.held, history())].sort((a, b) => a.at - b.at);
     },
     useOwnVariables: () => context.useOwnVariables(),
     close: () => context.close(),

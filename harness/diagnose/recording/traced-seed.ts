@@ -28,8 +28,9 @@ import { judgeTracedSeed, type StoredSeed } from '../../run/stored-seed.ts';
 import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts';
 import { recordHolderOf } from '../../store/seed-folders.ts';
 import type { WhyEvent } from '../../store/why.ts';
+import { endOfTimeline } from './cut-off.ts';
 import { enteredFunctions } from './entered-functions.ts';
-import { holdEvents } from './hold-events.ts';
+import { eventsBetween } from './events.ts';
 import type { Experiment, RecordedRerun, Rerun } from './recording.ts';
 import { RerunContext } from './rerun-context.ts';
 import {
@@ -194,7 +195,8 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
           tools.timeline ? withLocations(recordedCase) : recordedCase,
           signal,
           (run) => use(run.folder),
-          { tools },
+          // The state after a crash is built from the whole run.
+          seed.crash ? { tools } : { tools, timeout: Math.min(command.settings.timeout, endOfTimeline(tools) ?? Infinity) },
         ),
       ),
     async events(from, to) {
@@ -204,7 +206,7 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
         .split('\n')
         .filter((text) => text !== '');
       const held = seed.held.length === 0 ? [] : await (locatedHolds ??= locateHolds());
-      return [...holdEvents(held, 0, to), ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text }))];
+      return [...eventsBetween(0, to, held), ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text }))];
     },
     async rebuild(out, signal) {
       command = await rebuiltCommand(seed, resultsFolderOf(seed, out), context.scratchFolder, signal);

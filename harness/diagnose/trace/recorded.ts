@@ -1,12 +1,12 @@
-/** The events that a run's folder holds, so that they need no replay. */
+/** The events that a run's folder holds, so that they need no replay. `trace` lists them, and `why` quotes a few. */
 import { basename, join } from 'node:path';
+import { FaultLog, wasActive, type Fault } from '../../../checkers/run/faults.ts';
 import { isList, getOwnProperty } from '../../../history/json.ts';
 import { formatValue } from '../../../history/notation.ts';
 import { isClientOp, type Json, type Op } from '../../../history/op.ts';
-import { readHistory } from '../../../history/reader.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import { describeFault } from '../../plan/faults/describe.ts';
-import { holdText, readDumps, readHolds } from '../../../tracer/index.ts';
+import { holdText, readDumps, type HeldThread } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -15,11 +15,32 @@ import type { TraceEvent } from './event.ts';
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
 const MIN_SHOWN_LAG_NS = 20e6;
 
-export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
-  const { nodeByInvocation: answeredBy, faultStarts } = readCompletions(history);
+export type HistoryEvent = TraceEvent & { readonly op: Op };
+
+/** A fault that took effect, and the op that reports its start. */
+export interface StartedFault {
+  readonly fault: Fault;
+  readonly op: Op;
+}
+
+export function startedFaults(history: Iterable<Op>): readonly StartedFault[] {
+  const log = new FaultLog();
+  const started: StartedFault[] = [];
+  for (const op of history) {
+    const fault = log.push(op);
+    if (fault !== undefined && op.type === 'ok' && op.f.endsWith('.start') && wasActive(fault)) started.push({ fault, op });
+  }
+  return started;
+}
+
+/** `readOps` is called more than once, because a history says some things only when an operation completes. */
+export function* historyEvents(readOps: () => Iterable<Op>): Generator<HistoryEvent> {
+  const answeredBy = new Map<number, string>();
+  const started = startedFaults(notingNodes(readOps(), answeredBy));
+  const faultStarts = new Map(started.map(({ fault, op }) => [fault.index, op]));
+  const shownIndices = new Set(started.map(({ op }) => op.index));
   const targets = new Map<Op['process'], readonly string[]>();
-  const shownIndices = new Set([...faultStarts.values()].map(({ index }) => index));
-  for (const recorded of readHistory(history)) {
+  for (const recorded of readOps()) {
     if (shownIndices.has(recorded.index)) continue;
     // A fault is reported after its first effects, so it is listed at its invocation.
     const op = faultStarts.get(recorded.index) ?? recorded;
@@ -46,23 +67,15 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
   }
 }
 
-/** What a history says only when an operation or a fault completes, by the index of its invocation. */
-interface Completions {
-  readonly nodeByInvocation: ReadonlyMap<number, string>;
-  readonly faultStarts: ReadonlyMap<number, Op>;
-}
-
-function readCompletions(history: string): Completions {
-  const [answeredBy, faultStarts] = [new Map<number, string>(), new Map<number, Op>()];
+/** Notes which node answered each operation, by the index of its invocation. */
+function* notingNodes(ops: Iterable<Op>, answeredBy: Map<number, string>): Generator<Op> {
   const open = new Map<Op['process'], number>();
-  for (const op of readHistory(history)) {
+  for (const op of ops) {
     const invocation = open.get(op.process);
     if (op.type === 'invoke') open.set(op.process, op.index);
-    else if (!open.delete(op.process)) continue;
-    else if (op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
-    else if (op.type === 'ok' && isFault(op) && op.f.endsWith('.start')) faultStarts.set(invocation!, op);
+    else if (open.delete(op.process) && op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
+    yield op;
   }
-  return { nodeByInvocation: answeredBy, faultStarts };
 }
 
 const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');
@@ -96,8 +109,8 @@ function parseLogLine(line: string): Json {
   }
 }
 
-export function holdEvents(folder: string): TraceEvent[] {
-  return (readHolds(folder)?.held ?? [])
+export function holdEvents(held: readonly HeldThread[] = []): TraceEvent[] {
+  return held
     .map((heldThread): TraceEvent => {
       const { time, hold, pid, thread, lasted, location } = heldThread;
       return {

@@ -1,7 +1,8 @@
 /** Collects the events of `faultline trace`: from the folder of a run, and from a replay for those that no folder holds. */
+import { readHistory } from '../../../history/reader.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import { compareRuns, type Comparison } from '../../../tracer/index.ts';
+import { compareRuns, readHolds, type Comparison } from '../../../tracer/index.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { listNodes } from '../../store/node-logs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
@@ -62,13 +63,13 @@ export async function replayTimeline(
       signal,
       async (folder) => {
         signal.throwIfAborted();
-        const comparison = compareRuns(recording.folder, folder);
+        const comparison = compareRuns(recording.folder, folder, filter.time?.until);
         if (comparison?.isExact !== true) return comparison;
         // The holds of a replay have their functions and lines.
         const stored =
           recording.kind === 'plan'
             ? storedEvents(recording.run)
-            : [holdEvents(folder), dumpEvents(recording.folder)];
+            : [holdEvents(readHolds(folder)?.held), dumpEvents(recording.folder)];
         const crash = recording.kind === 'seed' ? recording.seed.crash : undefined;
         const sources = [replayedEvents(folder), ...stored];
         await use(selected(crash === undefined ? sources : withCrashEvents(sources, crash), filter));
@@ -84,9 +85,9 @@ function storedEvents(run: RunFolder): readonly Iterable<TraceEvent>[] {
     throw new SetupError(read.isMissing ? `${run.path} ${read.problem}` : read.problem);
   const epoch = logEpochOf(run.path, read.verdict) ?? 0;
   return [
-    holdEvents(run.path),
+    holdEvents(readHolds(run.path)?.held),
     dumpEvents(run.path),
-    historyEvents(run),
+    historyEvents(() => readHistory(run.history)),
     ...listNodes(run.nodes).map((node) => logEvents(run, node, epoch)),
   ];
 }

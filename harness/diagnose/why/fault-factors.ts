@@ -9,7 +9,7 @@ import { hasValidTimes, type Fault } from '../shrink/change.ts';
 import { formatMilliseconds, formatRunTime } from '../../../platform/text/text.ts';
 import { minimizeFactors } from './reducers.ts';
 import type { Factor, Reducer } from './target.ts';
-import { startedFaults } from '../recording/events.ts';
+import { startedFaults } from '../trace/recorded.ts';
 
 /** `schedule` and `history` are those of the recording. */
 export function faultReducer(
@@ -17,7 +17,7 @@ export function faultReducer(
   history: readonly Op[],
   isDeterministic: boolean,
 ): Reducer<Plan> {
-  const started = startedFaults(history);
+  const started = startedFaults(history).map(({ fault: { lane, from } }) => ({ lane, at: from / 1e6 }));
   const timeOf = (fault: RecordedFault): number | undefined => {
     const nth = schedule.filter(({ lane }) => lane === fault.lane).indexOf(fault);
     return started.filter(({ lane }) => lane === `nemesis-${fault.lane}`)[nth]?.at;

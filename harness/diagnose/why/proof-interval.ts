@@ -1,8 +1,8 @@
 /** The interval between the operations that prove a wrong result, at which `why` starts. */
-import { FaultLog, wasActive } from '../../../checkers/run/faults.ts';
 import { excerpt } from '../../../history/notation.ts';
 import type { ProofInterval, WhySpan } from '../../store/why.ts';
 import { failureTimeOf, proofOperations, type CheckedHistory, type CitedOperation } from '../recording/proof.ts';
+import { startedFaults } from '../trace/recorded.ts';
 
 /** An operation that had completed this many ns before the last two began only sets the scene, as by writing the first value. */
 const CONTEXT_NS = 20e6;
@@ -18,14 +18,12 @@ export function findProofInterval(run: CheckedHistory, checker: string): Omit<Pr
   // A lost write has no second operation: it vanished at some time before the final reads.
   const isOneSided = proof.every(({ invocation }) => invocation.f === anchor.invocation.f) && checker !== 'transactions';
   const until = isOneSided ? failureTimeOf(run, checker) : Math.max(...proof.map(endOf));
-  const log = new FaultLog();
-  for (const op of run.history) log.push(op);
   return {
     from: from / 1e6,
     until: until / 1e6,
     operations: proof.map(describeOperation),
-    faults: log.faults
-      .filter((fault) => wasActive(fault) && fault.from < from && (fault.endTime ?? Infinity) > from)
+    faults: startedFaults(run.history).map(({ fault }) => fault)
+      .filter((fault) => fault.from < from && (fault.endTime ?? Infinity) > from)
       .map(({ name, description = '' }) => `${name} ${description}`.trim()),
   };
 }

@@ -7,12 +7,13 @@ import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
 import { findBrokenInterval } from '../recording/broken-interval.ts';
 import { cutOffAfter } from '../recording/cut-off.ts';
-import { buildEventSpan, startedFaults } from '../recording/events.ts';
+import { buildEventSpan } from '../recording/events.ts';
 import type { AnyRecording } from '../recording/open.ts';
 import { endTimeOf, type PlanRecording } from '../recording/plan-recording.ts';
 import { untilExact, type BranchableCase, type Experiment, type ExperimentRequest, type Recording } from '../recording/recording.ts';
 import { hasReachedFinalReads } from '../recording/same-failure.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
+import { startedFaults } from '../trace/recorded.ts';
 import { faultReducer } from './fault-factors.ts';
 import { findProofInterval } from './proof-interval.ts';
 import { holdReducer, withoutLaterHolds } from './reducers.ts';
@@ -82,7 +83,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
     recordedCase: plan,
     end,
     hasStopped,
-    faultTimes: startedFaults(history).map(({ at }) => at),
+    faultTimes: startedFaults(history).map(({ fault }) => fault.from / 1e6),
     reducers: [
       faultReducer(schedule, history, isDeterministic),
       ...statementReducers(system, plan),

@@ -1,6 +1,6 @@
 /** Extracts the fault windows for the report, with the client results during each fault. */
 import { detailsOf } from '../../../checkers/details.ts';
-import { getOwnProperty } from '../../../history/json.ts';
+import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
 import type { Json } from '../../../systems/contract.ts';
@@ -13,17 +13,13 @@ export class FaultDescriptions {
   /** The time of the last op in ns, until which a fault that was never healed lasted. */
   end = 0;
   readonly #descriptionsByStart = new Map<string, string>();
-  /** The time at which each nemesis lane last began an operation. */
-  readonly #lastInvokedAt = new Map<Op['process'], number>();
+  readonly #log = new FaultLog();
 
-  push({ process, type, f, time, value }: Op): void {
-    this.end = Math.max(this.end, time);
-    if (typeof process !== 'string' || !f.endsWith('.start')) return;
-    if (type === 'invoke') return void this.#lastInvokedAt.set(process, time);
-    const description = getOwnProperty(value, 'about');
-    if (typeof description !== 'string') return;
-    for (const start of [time, this.#lastInvokedAt.get(process)])
-      this.#descriptionsByStart.set(`${process} ${start}`, truncateText(description));
+  push(op: Op): void {
+    this.end = Math.max(this.end, op.time);
+    const fault = this.#log.push(op);
+    if (fault?.description === undefined) return;
+    for (const start of [fault.from, fault.started?.time]) this.#descriptionsByStart.set(`${fault.lane} ${start}`, truncateText(fault.description));
   }
 
   /** `start` is the time in ns at which the start of the fault was invoked or completed. */

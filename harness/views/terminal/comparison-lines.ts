@@ -6,11 +6,12 @@ import { otherBuildLines } from './change-lines.ts';
 
 /** `earlier` names the other run, such as "the recording". `causes` replace the guess at why the runs differ. */
 export function comparisonLines(
-  { isExact, steps, hash, difference, variables }: Comparison,
+  { isExact, until, steps, hash, difference, variables }: Comparison,
   earlier: string,
   causes: readonly string[] = [],
 ): readonly string[] {
-  if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (hash ${hash})`];
+  const extent = until === undefined ? `hash ${hash}` : `compared until ${formatRunTime(until)}`;
+  if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (${extent})`];
   const differenceLines =
     difference === null
       ? [`not exact: the schedule or the bytes written differ from ${earlier}`]
