@@ -26,6 +26,14 @@ const LANGUAGES = [
     timeouts: ['sleep'],
   },
   {
+    tool: 'cc',
+    source: 'files.c',
+    build: 'cc -g -O1 -o program files.c',
+    args: (name: string) => [name],
+    races: ['folder --no-holds', 'draft --no-holds'],
+    timeouts: [],
+  },
+  {
     tool: 'go',
     source: 'go/races_test.go',
     build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
@@ -144,7 +152,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
           expect(text).toMatch(/was held for|^Timing: /m);
         });
 
-      if (tool !== 'cc') return;
+      if (source !== 'races.c') return;
 
       test('--allow-timing passes a sleep that is too short, but not a race that follows a sleep', async () => {
         const exec = (name: string, seeds: string) =>

@@ -11,6 +11,7 @@ const LOCKING_FUNCTION =
   /(?<!un|[bc])lock(?:<.*>)?$|\bRwLock\b.*::(?:read|write)$|\b(?:lock_guard|lock_shared)$/i;
 /** How Go's scheduler delivers an expired timer. */
 const TIMER_FUNCTION = /^time\.(?:sendTime|goFunc)$/;
+const LOOKUP_CALL = /^(?:fstat|newfstatat|statx|lseek|ioctl|fcntl|epoll_ctl)\(/;
 const GO_STATEMENTS: readonly (readonly [RegExp, string])[] = [
   [/^runtime\.(?:chansend|selectnbsend)/, 'sends to'],
   [/^runtime\.(?:chanrecv|selectnbrecv)/, 'receives from'],
@@ -125,8 +126,8 @@ function choosePair(
     late.filter((other) => !isBy(one.actor)(other)).map((other) => [one, other] as const),
   );
   const conflicts = pairs.filter(([one, other]) => conflictOf(one, other));
-  // The `fstat` with which a library follows `open` is in the same step, and says less.
-  const isTelling = (operation: Operation): boolean => !operation.isReadOnly || namesPath(operation) || operation.kind !== 'syscall';
+  // A library follows `open` with calls such as `fstat` in the same step, and those say less.
+  const isTelling = (operation: Operation): boolean => namesPath(operation) || !LOOKUP_CALL.test(operation.call ?? '');
   return conflicts.findLast((pair) => pair.every(isTelling)) ?? conflicts.at(-1) ?? pairs[0];
 }
 

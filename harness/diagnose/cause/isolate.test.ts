@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import type { CommandSubject } from '../../run/command/subject.ts';
+import { isolateFailure, nameToIsolate } from './isolate.ts';
+
+const failureOf = (name: string) => ({ checker: 'test', kind: name, summary: `${name} failed: 1 != 2` });
+const suiteWith = (...names: string[]) => ['x', 'y', 'z', ...names].map((name) => ({ name, isQuiet: () => false }));
+
+test.each([
+  ['TestStop', ['pool:TestStopAll', 'pool:TestStop'], 'pool:TestStop'],
+  ['TestStop/two_workers', ['TestStop'], 'TestStop/two_workers'],
+  ['b.py::Queue::test_get[3]', ['a.py::Queue::test_get', 'b.py::Queue::test_get'], 'b.py::Queue::test_get'],
+  ['timers > waits once', ['a.test.js:fires once', 'a.test.js:waits once'], 'a.test.js:waits once'],
+  ['shop.CartTest.adds', ['shop.ListTest#adds', 'shop.CartTest#adds'], 'shop.CartTest#adds'],
+  ['TestUnlisted', ['TestStop'], undefined],
+  ['x', [], undefined],
+])('the failure of %s among %j runs alone as %s', (failed, names, expected) => {
+  expect(nameToIsolate(failureOf(failed), suiteWith(...names))).toBe(expected);
+});
+
+test.each([
+  ['fails in the same way in its ninth seed', { 3: 'b', 9: 'a' }, 100, [9, 9]],
+  ['never passes alone', { 1: 'a', 2: 'a', 3: 'a', 4: 'a' }, 100, [undefined, 4]],
+  ['takes most of the time of its suite', { 9: 'a' }, 900, [undefined, 4]],
+  ['never fails alone', {}, 100, [undefined, 120]],
+])('the seed that is examined, and the number of runs, for a test that %s', async (_, failures: Record<number, string>, cpuMs, expected) => {
+  let runs = 0;
+  const run: CommandSubject['run'] = ({ seed }) => {
+    runs++;
+    const findings = [failures[seed] ?? []].flat().map(failureOf);
+    const verdict = findings.length > 0 ? 'invalid' : 'valid';
+    return Promise.resolve({ kind: 'judged', verdict, findings, undecided: [], virtual: 0, effort: { cpuMs, isCut: false }, details: { seed } as never });
+  };
+  const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000 };
+  const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, { deadline: Infinity, signal: new AbortController().signal });
+  expect([found?.seed, runs]).toEqual(expected);
+});
