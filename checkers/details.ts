@@ -19,6 +19,7 @@ import type { TotalQueueDetails } from './objects/total-queue.ts';
 import type { UniqueIdsDetails } from './objects/unique-ids.ts';
 import type { AssertionsDetails } from './run/assertions.ts';
 import type { AvailabilityDetails } from './run/availability.ts';
+import type { LogPatternDetails } from './run/crashes/log-pattern.ts';
 import type { NodesDetails } from './run/crashes/nodes.ts';
 import type { NonVacuityDetails } from './run/non-vacuity.ts';
 import type { RecoveryDetails } from './run/recovery.ts';
@@ -58,6 +59,7 @@ type DetailsByChecker = {
   invariants: InvariantsDetails;
   lease: BreachDetails;
   linearizable: LinearizableDetails;
+  'log-pattern': LogPatternDetails;
   nodes: NodesDetails;
   'non-vacuity': NonVacuityDetails;
   recovery: RecoveryDetails;

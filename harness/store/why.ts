@@ -114,7 +114,16 @@ const proofIntervalSchema = spanSchema.extend({
   from: z.number(),
   until: z.number(),
   /** In order of invocation. `until` is absent if the run ended first. */
-  operations: z.array(z.object({ text: z.string(), node: z.string().optional(), from: z.number(), until: z.number().optional() })).readonly(),
+  operations: z
+    .array(
+      z.object({
+        text: z.string(),
+        node: z.string().optional(),
+        from: z.number(),
+        until: z.number().optional(),
+      }),
+    )
+    .readonly(),
   /** The faults that were active at `from`. */
   faults: z.array(z.string()).readonly(),
   /** As for a broken invariant, but on all nodes, and followed by the common functions. */
@@ -146,7 +155,9 @@ const whyReportSchema = z.object({
 });
 
 export type WhyReport = z.infer<typeof whyReportSchema>;
-export type WhyAnswers = Partial<Pick<WhyReport, 'broken' | 'proof' | 'cause' | 'timeline' | 'factors' | 'functions'>>;
+export type WhyAnswers = Partial<
+  Pick<WhyReport, 'broken' | 'proof' | 'cause' | 'timeline' | 'factors' | 'functions'>
+>;
 export type BrokenInterval = z.infer<typeof brokenIntervalSchema>;
 export type ProofInterval = z.infer<typeof proofIntervalSchema>;
 export type FieldChange = BrokenInterval['changes'][number];

@@ -19,7 +19,11 @@ export interface Comparison {
 }
 
 /** Returns undefined unless the tracer completed a run in both folders. A difference after the time `until` does not count. */
-export function compareRuns(recordedFolder: string, folder: string, until = Infinity): Comparison | undefined {
+export function compareRuns(
+  recordedFolder: string,
+  folder: string,
+  until = Infinity,
+): Comparison | undefined {
   const [recorded, now] = [readSummary(recordedFolder), readSummary(folder)];
   if (recorded === undefined || now === undefined) return undefined;
   const isExact = recorded.hash === now.hash && recorded.steps === now.steps;
@@ -33,7 +37,10 @@ export function compareRuns(recordedFolder: string, folder: string, until = Infi
   const variables = names.filter(
     (name) => !fillers.has(name) && recorded.environment[name] !== now.environment[name],
   );
-  if (difference !== undefined && [difference.recorded, difference.now].every((step) => (step?.ms ?? Infinity) > until))
+  if (
+    difference !== undefined &&
+    [difference.recorded, difference.now].every((step) => (step?.ms ?? Infinity) > until)
+  )
     return { isExact: true, until, steps: difference.step - 1, hash: now.hash, difference: null, variables };
   return { isExact, steps: now.steps, hash: now.hash, difference: difference ?? null, variables };
 }

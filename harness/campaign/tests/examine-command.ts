@@ -10,7 +10,12 @@ import { selectionText } from '../../run/runners/suite/suite.ts';
 import { verdictOf } from '../report/campaign-result.ts';
 import type { CampaignReport } from '../report/report.ts';
 import type { Triage } from '../triage.ts';
-import { examinationDeadline, examineFailures, type ExaminationOptions, type ExaminedTests } from './examine-failures.ts';
+import {
+  examinationDeadline,
+  examineFailures,
+  type ExaminationOptions,
+  type ExaminedTests,
+} from './examine-failures.ts';
 import { examplesOf, groupByCause, withCauses, type Example, type SharedCause } from './shared-causes.ts';
 
 /** Further findings only run a second time. */
@@ -85,13 +90,22 @@ async function withIsolatedRuns(
   const { suite } = subject;
   if (suite === undefined || shrink !== true || isSingleSeed === true) return examples;
   const deadline = performance.now() + (end - performance.now()) * ISOLATION_SHARE;
-  const options = { deadline, signal, onRun: (test: string, runs: number) => listener.onIsolating?.(test, runs) };
+  const options = {
+    deadline,
+    signal,
+    onRun: (test: string, runs: number) => listener.onIsolating?.(test, runs),
+  };
   return mapConcurrently(examples, jobs, async (example, index): Promise<Example<SeedResult>> => {
     const { finding, runs } = example;
     const { seed, selection, output } = runs[0]!;
     const cpuMs = readSummary(dirname(output!))?.cpuMs;
     if (index >= MAX_EXPLAINED_RUNS || cpuMs === undefined) return example;
-    const alone = await isolateFailure(subject, suite.tests, { finding, seed, only: selection?.only, cpuMs }, options);
+    const alone = await isolateFailure(
+      subject,
+      suite.tests,
+      { finding, seed, only: selection?.only, cpuMs },
+      options,
+    );
     return alone === undefined ? example : { finding, runs: [{ ...alone, result: 'invalid' }, ...runs] };
   }).finally(listener.clear);
 }

@@ -61,11 +61,17 @@ export async function examineFirstSeeds(
       ? []
       : { folder: first!.folder!, name: `${test}, seed ${first!.seed}`, shrinks: options.shrink === true },
   );
-  return { report, examined: await examineFailures(failedSeeds, examinationDeadline(report, options), options) };
+  return {
+    report,
+    examined: await examineFailures(failedSeeds, examinationDeadline(report, options), options),
+  };
 }
 
 /** Returns the value of `performance.now()` after which no run starts. */
-export function examinationDeadline({ elapsed }: CampaignReport, { for: duration = Infinity }: ExaminationOptions): number {
+export function examinationDeadline(
+  { elapsed }: CampaignReport,
+  { for: duration = Infinity }: ExaminationOptions,
+): number {
   const least = Math.min(MIN_BUDGET_MS, Math.max(MIN_TIMED_BUDGET_MS, duration - elapsed));
   return performance.now() + Math.max(least, elapsed * SHARE_OF_SEARCH);
 }
@@ -83,7 +89,14 @@ export async function examineFailures(
   const examine = async ({ folder, name, shrinks, signatures }: FailedSeed, index: number) => {
     const budget = (deadline - performance.now()) * (index + jobs < distinct.length ? SHARE_OF_FAILURE : 1);
     const onProgress = (holds: number, runs: number): void => listener.onExamining(name, holds, runs);
-    const options = { shrinks, signatures, budget, signal, onProgress, jobs: Math.ceil(jobs / distinct.length) };
+    const options = {
+      shrinks,
+      signatures,
+      budget,
+      signal,
+      onProgress,
+      jobs: Math.ceil(jobs / distinct.length),
+    };
     return [folder, await examineFailure(folder, options)] as const;
   };
   return new Map(await mapConcurrently(distinct, jobs, examine).finally(listener.clear));

@@ -109,7 +109,11 @@ export function withCauses(
     if (example === undefined) return group;
     const { seed, selection, output } = example.runs[0]!;
     // A run of the failed test alone may have been added after the search.
-    const first = group.failures.find((one) => one.output === output) ?? { seed, output: output!, ...(selection && { selection }) };
+    const first = group.failures.find((one) => one.output === output) ?? {
+      seed,
+      output: output!,
+      ...(selection && { selection }),
+    };
     const failures = [
       { ...first, folder: dirname(first.output!) },
       ...group.failures.filter((other) => other !== first),

@@ -18,7 +18,12 @@ export interface SeedOfTestAlone {
 }
 
 /** Resolves with a seed to examine instead of the recording, if there is one. `budget` is in ms. */
-export async function findSeedOfTestAlone(recording: AnyRecording, finding: Finding, budget: number, signal: AbortSignal): Promise<SeedOfTestAlone | undefined> {
+export async function findSeedOfTestAlone(
+  recording: AnyRecording,
+  finding: Finding,
+  budget: number,
+  signal: AbortSignal,
+): Promise<SeedOfTestAlone | undefined> {
   if (recording.kind !== 'seed') return undefined;
   const start = performance.now();
   const status = statusLine(stderr);

@@ -12,7 +12,8 @@ const MAX_DISTANCE_MS = 10;
 const MAX_CALLS = 16;
 const MAX_SHOWN_CALLS = 4;
 /** Without its flags, a call that opens a file is not known to change it, but one of these usually follows. */
-const CHANGING_CALL = /^(?:p?write|f?truncate|rename|unlink|mkdir|rmdir|(?:sym)?link|creat|f?chmod|flock)|= EEXIST$/;
+const CHANGING_CALL =
+  /^(?:p?write|f?truncate|rename|unlink|mkdir|rmdir|(?:sym)?link|creat|f?chmod|flock)|= EEXIST$/;
 
 export interface FileConflict {
   readonly object: SharedObject;
@@ -44,18 +45,33 @@ export function findFileConflicts(log: readonly Operation[], limit: number): rea
 
 /** Returns the calls around the quick change of actor that is nearest to the last error, or else around the last. */
 function callsAroundSwitch(calls: readonly Operation[]): readonly Operation[] {
-  const isNear = (one: Operation, other: Operation): boolean => Math.abs(one.time - other.time) <= MAX_DISTANCE_MS;
+  const isNear = (one: Operation, other: Operation): boolean =>
+    Math.abs(one.time - other.time) <= MAX_DISTANCE_MS;
   const lastError = calls.findLastIndex(hasFailed);
   const focus = lastError < 0 ? calls.length : lastError;
   const [at] = [...calls.keys()]
-    .filter((nth) => nth > 0 && !isBy(calls[nth]!.actor)(calls[nth - 1]!) && isNear(calls[nth]!, calls[nth - 1]!))
+    .filter(
+      (nth) => nth > 0 && !isBy(calls[nth]!.actor)(calls[nth - 1]!) && isNear(calls[nth]!, calls[nth - 1]!),
+    )
     .sort((a, b) => Math.abs(a - focus) - Math.abs(b - focus));
-  return at === undefined ? [] : calls.slice(Math.max(0, at - MAX_CALLS / 2), at + MAX_CALLS / 2).filter((one) => isNear(one, calls[at]!));
+  return at === undefined
+    ? []
+    : calls
+        .slice(Math.max(0, at - MAX_CALLS / 2), at + MAX_CALLS / 2)
+        .filter((one) => isNear(one, calls[at]!));
 }
 
 /** Returns what the two sides of a swap did with the file just before and after, without mere lookups and closes. */
-export function callsOnFile(log: readonly Operation[], pair: readonly [Operation, Operation], object: SharedObject): readonly Operation[] {
-  const telling = log.filter((one) => pair.includes(one) || (uses(object)(one) && (namesPath(one) || /^p?(?:read|write)/.test(one.call ?? ''))));
+export function callsOnFile(
+  log: readonly Operation[],
+  pair: readonly [Operation, Operation],
+  object: SharedObject,
+): readonly Operation[] {
+  const telling = log.filter(
+    (one) =>
+      pair.includes(one) ||
+      (uses(object)(one) && (namesPath(one) || /^p?(?:read|write)/.test(one.call ?? ''))),
+  );
   return pair.flatMap((swapped) => {
     const own = telling.filter(isBy(swapped.actor));
     const at = own.includes(swapped) ? own.indexOf(swapped) : own.length;

@@ -69,20 +69,23 @@ async function search(
   const isLateOnly = held.length > 0 && held.every(isLateEvent);
   const calls = wanted.races ? (await trials.run({ listsCalls: true })).operations : [];
   // The points and timers of an interpreter are not the program's, but its file calls are.
-  if (failing.hasManagedThreads) return isLateOnly ? {} : { cause: await findRaceOnFiles(trials, failing, calls) };
+  if (failing.hasManagedThreads)
+    return isLateOnly ? {} : { cause: await findRaceOnFiles(trials, failing, calls) };
   const betweenCalls =
-    (await findRaceAtReuses(trials, failing, calls)) ?? (held.length === 0 ? await findRaceOnFiles(trials, failing, calls) : undefined);
+    (await findRaceAtReuses(trials, failing, calls)) ??
+    (held.length === 0 ? await findRaceOnFiles(trials, failing, calls) : undefined);
   if (betweenCalls !== undefined) return { cause: betweenCalls };
   if (held.length > 0 && new Set(held.map(siteOf)).size <= MAX_TELLING_SITES) {
     const span = { from: held[0]!.time, until: Math.max(...held.map(({ time, lasted }) => time + lasted)) };
     // A late event delays data instead of a thread. Unless it outlasts a timer, its own description is the cause.
     if (isLateOnly) {
- const timing = wanted.timing ? await findTiming(trials, failing, span) : undefined;
- return { cause: timing ?? (await findRaceOnFiles(trials, failing, calls)) };
-}
+      const timing = wanted.timing ? await findTiming(trials, failing, span) : undefined;
+      return { cause: timing ?? (await findRaceOnFiles(trials, failing, calls)) };
+    }
     const cause =
       (wanted.timing ? await findTiming(trials, failing, span) : undefined) ??
-      (wanted.races ? await findRaceAtHolds(trials, failing) : undefined) ?? (await findRaceOnFiles(trials, failing, calls));
+      (wanted.races ? await findRaceAtHolds(trials, failing) : undefined) ??
+      (await findRaceOnFiles(trials, failing, calls));
     if (cause !== undefined) return { cause };
   }
   const step = await findDecisiveStep(trials, stepTimes);
@@ -97,11 +100,22 @@ async function search(
 /** Prepares a search with this `quiet`. Resolves with undefined if it is not worth making. */
 type Lead = (quiet: number) => Promise<SwapSearch | undefined>;
 
-function findRaceOnFiles(trials: Trials, failing: TrialResult, calls: readonly Operation[]): Promise<RaceCause | undefined> {
+function findRaceOnFiles(
+  trials: Trials,
+  failing: TrialResult,
+  calls: readonly Operation[],
+): Promise<RaceCause | undefined> {
   const leads = findFileConflicts(calls, MAX_FILES).flatMap((conflict) => {
     const firstOfEachActor = new Map(conflict.calls.toReversed().map((call) => [actorKey(call.actor), call]));
     // The side that came second has usually entered the other's critical section.
-    return [...firstOfEachActor.values()].sort((a, b) => b.step - a.step).slice(0, 2).map((first): Lead => (quiet) => searchOnFile(trials, failing, conflict, first, quiet));
+    return [...firstOfEachActor.values()]
+      .sort((a, b) => b.step - a.step)
+      .slice(0, 2)
+      .map(
+        (first): Lead =>
+          (quiet) =>
+            searchOnFile(trials, failing, conflict, first, quiet),
+      );
   });
   return firstRace(trials, failing, leads);
 }
@@ -114,13 +128,24 @@ async function searchOnFile(
   first: Operation,
   quiet: number,
 ): Promise<SwapSearch> {
-  const window = { from: stepTimes[first.step - STEPS.lead] ?? -1, until: calls.at(-1)!.time + TURN_MS, isStepwise: true };
+  const window = {
+    from: stepTimes[first.step - STEPS.lead] ?? -1,
+    until: calls.at(-1)!.time + TURN_MS,
+    isStepwise: true,
+  };
   const { operations } = await trials.run({ window, listsFrom: window.from });
-  const own = operations.filter((one) => one.point >= 0 && one.step >= first.step && one.step <= calls.at(-1)!.step && isBy(first.actor)(one));
+  const own = operations.filter(
+    (one) =>
+      one.point >= 0 && one.step >= first.step && one.step <= calls.at(-1)!.step && isBy(first.actor)(one),
+  );
   return { window, quiet, object, points: [...new Set(own.map(({ point }) => point))] };
 }
 
-function findRaceAtReuses(trials: Trials, failing: TrialResult, calls: readonly Operation[]): Promise<RaceCause | undefined> {
+function findRaceAtReuses(
+  trials: Trials,
+  failing: TrialResult,
+  calls: readonly Operation[],
+): Promise<RaceCause | undefined> {
   const leads = findReuses(calls, MAX_REUSES).map(
     (reuse): Lead =>
       (quiet) =>
@@ -229,7 +254,8 @@ async function firstRace(
       const swap = place && (await findSwap(trials, place));
       if (place === undefined || swap === undefined) continue;
       const listsFrom =
-        stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ?? Math.min(0, place.window.from);
+        stepTimes[stepTimes.findIndex((time) => time >= place.window.from) - STEPS.listed] ??
+        Math.min(0, place.window.from);
       const cause = await explainSwap(trials, swap, listsFrom, place.object);
       if (cause !== undefined) return cause;
     }

@@ -14,7 +14,11 @@ const MIN_STEPS = 1000;
  * Resolves with the folder of a new seed beside the stored one. New seeds run in the project as it is now, so there are
  * none if it has changed or moved.
  */
-export async function isolateStoredSeed(recording: SeedRecording, finding: Finding, options: IsolationOptions): Promise<string | undefined> {
+export async function isolateStoredSeed(
+  recording: SeedRecording,
+  finding: Finding,
+  options: IsolationOptions,
+): Promise<string | undefined> {
   const { seed, folder, summary } = recording;
   const { argv, builtBy = argv, settings, cwd } = seed.command;
   const { only, skip: _, ...common } = settings;
@@ -23,9 +27,13 @@ export async function isolateStoredSeed(recording: SeedRecording, finding: Findi
   const isInPlace = cwd === process.cwd() && commandFolder(builtBy, out) === dirname(folder);
   if (summary === undefined || summary.steps < MIN_STEPS || !isPlainSeed || !isInPlace) return undefined;
   const failed = failedTestOf(finding);
-  if (failed === undefined || only?.endsWith(failed) === true || readCause(folder) !== undefined) return undefined;
+  if (failed === undefined || only?.endsWith(failed) === true || readCause(folder) !== undefined)
+    return undefined;
   if (hasChangedSources(seed) === true || recording.changedInputs().length > 0) return undefined;
-  const subject = await openCommand({ command: 'exec', argv: builtBy, settings: common }, { out, jobs: 1, signal: options.signal, onNote() {} });
+  const subject = await openCommand(
+    { command: 'exec', argv: builtBy, settings: common },
+    { out, jobs: 1, signal: options.signal, onNote() {} },
+  );
   try {
     const failure = { finding, seed: seed.seed, only, cpuMs: summary.cpuMs };
     const alone = await isolateFailure(subject, (await subject.listTests?.()) ?? [], failure, options);

@@ -3,7 +3,8 @@ import type { CommandSubject } from '../../run/command/subject.ts';
 import { isolateFailure, nameToIsolate } from './isolate.ts';
 
 const failureOf = (name: string) => ({ checker: 'test', kind: name, summary: `${name} failed: 1 != 2` });
-const suiteWith = (...names: string[]) => ['x', 'y', 'z', ...names].map((name) => ({ name, isQuiet: () => false }));
+const suiteWith = (...names: string[]) =>
+  ['x', 'y', 'z', ...names].map((name) => ({ name, isQuiet: () => false }));
 
 test.each([
   ['TestStop', ['pool:TestStopAll', 'pool:TestStop'], 'pool:TestStop'],
@@ -22,15 +23,29 @@ test.each([
   ['never passes alone', { 1: 'a', 2: 'a', 3: 'a', 4: 'a' }, 100, [undefined, 4]],
   ['takes most of the time of its suite', { 9: 'a' }, 900, [undefined, 4]],
   ['never fails alone', {}, 100, [undefined, 120]],
-])('the seed that is examined, and the number of runs, for a test that %s', async (_, failures: Record<number, string>, cpuMs, expected) => {
-  let runs = 0;
-  const run: CommandSubject['run'] = ({ seed }) => {
-    runs++;
-    const findings = [failures[seed] ?? []].flat().map(failureOf);
-    const verdict = findings.length > 0 ? 'invalid' : 'valid';
-    return Promise.resolve({ kind: 'judged', verdict, findings, undecided: [], virtual: 0, effort: { cpuMs, isCut: false }, details: { seed } as never });
-  };
-  const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000 };
-  const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, { deadline: Infinity, signal: new AbortController().signal });
-  expect([found?.seed, runs]).toEqual(expected);
-});
+])(
+  'the seed that is examined, and the number of runs, for a test that %s',
+  async (_, failures: Record<number, string>, cpuMs, expected) => {
+    let runs = 0;
+    const run: CommandSubject['run'] = ({ seed }) => {
+      runs++;
+      const findings = [failures[seed] ?? []].flat().map(failureOf);
+      const verdict = findings.length > 0 ? 'invalid' : 'valid';
+      return Promise.resolve({
+        kind: 'judged',
+        verdict,
+        findings,
+        undecided: [],
+        virtual: 0,
+        effort: { cpuMs, isCut: false },
+        details: { seed } as never,
+      });
+    };
+    const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000 };
+    const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, {
+      deadline: Infinity,
+      signal: new AbortController().signal,
+    });
+    expect([found?.seed, runs]).toEqual(expected);
+  },
+);

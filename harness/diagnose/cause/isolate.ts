@@ -68,7 +68,11 @@ export async function isolateFailure(
   let found: CommandDetails | undefined;
   let hasPassed = false;
   let cheapestMs = Infinity;
-  for (let runs = 0, spentMs = 0; spentMs < SUITE_RUNS * failure.cpuMs && performance.now() < deadline; runs++) {
+  for (
+    let runs = 0, spentMs = 0;
+    spentMs < SUITE_RUNS * failure.cpuMs && performance.now() < deadline;
+    runs++
+  ) {
     if (runs >= PROBATION.runs && (!hasPassed || cheapestMs > PROBATION.share * failure.cpuMs)) break;
     onRun?.(only, runs);
     const seed = (failure.seed + runs) >>> 0;
@@ -77,7 +81,11 @@ export async function isolateFailure(
     const cpuMs = Math.max(1, outcome.effort?.cpuMs ?? 0);
     spentMs += cpuMs;
     cheapestMs = Math.min(cheapestMs, cpuMs);
-    if (outcome.verdict === 'invalid' && outcome.findings.some((one) => signatureOf(one) === signatureOf(failure.finding))) found ??= outcome.details;
+    if (
+      outcome.verdict === 'invalid' &&
+      outcome.findings.some((one) => signatureOf(one) === signatureOf(failure.finding))
+    )
+      found ??= outcome.details;
     hasPassed ||= outcome.verdict === 'valid';
     if (found !== undefined && hasPassed) return found;
   }

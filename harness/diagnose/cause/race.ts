@@ -127,7 +127,8 @@ function choosePair(
   );
   const conflicts = pairs.filter(([one, other]) => conflictOf(one, other));
   // A library follows `open` with calls such as `fstat` in the same step, and those say less.
-  const isTelling = (operation: Operation): boolean => namesPath(operation) || !LOOKUP_CALL.test(operation.call ?? '');
+  const isTelling = (operation: Operation): boolean =>
+    namesPath(operation) || !LOOKUP_CALL.test(operation.call ?? '');
   return conflicts.findLast((pair) => pair.every(isTelling)) ?? conflicts.at(-1) ?? pairs[0];
 }
 

@@ -12,7 +12,9 @@ const RUN_FOLDER = 'results/latest';
 
 /** Without `hash`, the session has started at a given moment, and the replay ends with it. */
 function expectRecordedHash({ all, exitCode }: { all: string; exitCode?: number }, hash?: string): void {
-  expect(all).toContain(`the same bytes as the recording (${hash === undefined ? 'compared until' : `hash ${hash})`}`);
+  expect(all).toContain(
+    `the same bytes as the recording (${hash === undefined ? 'compared until' : `hash ${hash})`}`,
+  );
   expect(exitCode, all).toBe(0);
 }
 
@@ -153,7 +155,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       const result = await project.debug([RUN_FOLDER, '--node', 'n1', '--at', '10ms'], commands);
       expect(gdbPrintedValues(result.all), result.all).toEqual(['2', '1']);
       expect(result.all).toMatch(/^#1 .* in main\.serve /m);
-      expectRecordedHash(result);
+      expectRecordedHash(result, project.hashOf(RUN_FOLDER));
     },
   );
 

@@ -93,7 +93,8 @@ export class Session {
   /** Returns undefined unless the run is known to be the recorded one up to the stop. */
   get comparisonSoFar(): Comparison | undefined {
     const { steps, hash, time } = this.stop;
-    const isSame = this.end === undefined && hasHashAt(join(this.recording.folder, STEPS_FILE), steps, hash) === true;
+    const isSame =
+      this.end === undefined && hasHashAt(join(this.recording.folder, STEPS_FILE), steps, hash) === true;
     return isSame ? { isExact: true, until: time, steps, hash, difference: null, variables: [] } : undefined;
   }
 

@@ -194,7 +194,9 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       ).flatMap(([node, lines]) =>
         lines.map(({ time, text }): WhyEvent => ({ at: time, kind: 'log', node, text })),
       );
-      return [...logs, ...eventsBetween(from, to, readHolds(run.path)?.held, history())].sort((a, b) => a.at - b.at);
+      return [...logs, ...eventsBetween(from, to, readHolds(run.path)?.held, history())].sort(
+        (a, b) => a.at - b.at,
+      );
     },
     useOwnVariables: () => context.useOwnVariables(),
     close: () => context.close(),

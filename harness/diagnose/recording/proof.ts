@@ -12,7 +12,10 @@ export interface CitedOperation {
 }
 
 const evidenceFor = ({ checks }: CheckedHistory, checker: string) =>
-  evidenceOf(checks.filter((check) => check.checker === checker), undefined);
+  evidenceOf(
+    checks.filter((check) => check.checker === checker),
+    undefined,
+  );
 
 /** Returns the client operations that a check cites, or that wrote an element which it cites, in order of invocation. */
 export function proofOperations(run: CheckedHistory, checker: string): readonly CitedOperation[] {
@@ -23,9 +26,12 @@ export function proofOperations(run: CheckedHistory, checker: string): readonly 
     if (op.type === 'invoke') open.set(op.process, op);
     const invocation = open.get(op.process) ?? op;
     const hasValue = op === invocation && values.length > 0 && values.includes(JSON.stringify(op.value));
-    if (hasValue || indexes.includes(op.index) || cited.has(invocation)) cited.set(invocation, op === invocation ? undefined : op);
+    if (hasValue || indexes.includes(op.index) || cited.has(invocation))
+      cited.set(invocation, op === invocation ? undefined : op);
   }
-  return [...cited].map(([invocation, completion]) => ({ invocation, completion })).sort((a, b) => a.invocation.index - b.invocation.index);
+  return [...cited]
+    .map(([invocation, completion]) => ({ invocation, completion }))
+    .sort((a, b) => a.invocation.index - b.invocation.index);
 }
 
 /** Returns the time by which the history shows the failure, in ns. Most checks need all of it. */
@@ -39,5 +45,7 @@ export function failureTimeOf(run: CheckedHistory, checker: string): number {
     return run.history.findLast(({ index }) => indexes.includes(index))?.time ?? end;
   }
   const proof = checker === 'linearizable' ? proofOperations(run, checker) : [];
-  return proof.length === 0 ? end : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));
+  return proof.length === 0
+    ? end
+    : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));
 }

@@ -11,7 +11,9 @@ const MAX_FUNCTIONS = 200;
  */
 export function rareCodeOf(coverage: RunCoverage): readonly RareCode[] {
   const all = coverage.flatMap(rareCodeIn);
-  const rare = all.filter(({ isCommon }) => !isCommon).sort((a, b) => a.earlierRuns - b.earlierRuns || b.at - a.at);
+  const rare = all
+    .filter(({ isCommon }) => !isCommon)
+    .sort((a, b) => a.earlierRuns - b.earlierRuns || b.at - a.at);
   const common = all.filter(({ isCommon }) => isCommon).sort((a, b) => a.at - b.at);
   return [...rare.slice(0, MAX_FUNCTIONS), ...common.slice(0, MAX_FUNCTIONS)];
 }

@@ -3,7 +3,14 @@
  * interface. A *case* is the input of one such run: the recording's own, or a variation of it.
  */
 import type { Branch } from '../../../nemesis/branching.ts';
-import type { Comparison, CoverageOptions, HeldThread, Hold, ToolOptions, TracerSummary } from '../../../tracer/index.ts';
+import type {
+  Comparison,
+  CoverageOptions,
+  HeldThread,
+  Hold,
+  ToolOptions,
+  TracerSummary,
+} from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { RunEvent } from '../../run/plan/events.ts';
 import type { CutOff } from '../../run/plan/executor.ts';

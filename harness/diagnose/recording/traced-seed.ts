@@ -196,7 +196,9 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
           signal,
           (run) => use(run.folder),
           // The state after a crash is built from the whole run.
-          seed.crash ? { tools } : { tools, timeout: Math.min(command.settings.timeout, endOfTimeline(tools) ?? Infinity) },
+          seed.crash
+            ? { tools }
+            : { tools, timeout: Math.min(command.settings.timeout, endOfTimeline(tools) ?? Infinity) },
         ),
       ),
     async events(from, to) {
@@ -206,7 +208,10 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
         .split('\n')
         .filter((text) => text !== '');
       const held = seed.held.length === 0 ? [] : await (locatedHolds ??= locateHolds());
-      return [...eventsBetween(0, to, held), ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text }))];
+      return [
+        ...eventsBetween(0, to, held),
+        ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text })),
+      ];
     },
     async rebuild(out, signal) {
       command = await rebuiltCommand(seed, resultsFolderOf(seed, out), context.scratchFolder, signal);

@@ -55,7 +55,10 @@ export async function shrinkFirstFailing(
       {
         ...options,
         trial,
-        recorded: original !== undefined && resolveExecutionMode(plan).isTraced ? storedRunOf(plan, original) : undefined,
+        recorded:
+          original !== undefined && resolveExecutionMode(plan).isTraced
+            ? storedRunOf(plan, original)
+            : undefined,
         isStrict: index < plans.length - 1,
         keepFolder: { resultsFolder: out, reproduce },
       },
@@ -84,7 +87,11 @@ export async function shrinkFirstFailing(
 /** Returns undefined if the plan has another host or seed than the run in `folder`. */
 function storedRunOf({ host, seed }: Plan, folder: string): TrialRun | undefined {
   const read = readVerdict(new RunFolder(folder).verdict);
-  const isSame = 'verdict' in read && read.verdict.host === host && read.verdict.seed === seed && readSummary(folder) !== undefined;
+  const isSame =
+    'verdict' in read &&
+    read.verdict.host === host &&
+    read.verdict.seed === seed &&
+    readSummary(folder) !== undefined;
   return isSame ? readTrialRun({ folder, verdict: read.verdict }) : undefined;
 }
 

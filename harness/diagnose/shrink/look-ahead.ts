@@ -41,7 +41,10 @@ type RunPlan = (plan: Plan, signal: AbortSignal) => Promise<TrialRun | undefined
 export class EarlyRuns {
   readonly #run: RunPlan;
   readonly #signal: AbortSignal;
-  readonly #started = new Map<string, { readonly stop: AbortController; readonly result: ReturnType<RunPlan> }>();
+  readonly #started = new Map<
+    string,
+    { readonly stop: AbortController; readonly result: ReturnType<RunPlan> }
+  >();
 
   constructor(run: RunPlan, signal: AbortSignal) {
     this.#run = run;

@@ -199,24 +199,28 @@ test('shrinking the same plan twice gives the same result, and the reported size
   expect(first[1].map(({ attemptCount }) => attemptCount)).toEqual(first[1].map((_, i) => i + 1));
 });
 
-test.each([2, 8])('with %i jobs, runs overlap, none outlives the search, and the result is that of one job', async (jobs) => {
-  const judge = (plan: Plan): SimulationResult => resultOf(plan, hasAllThreeCauses(plan) && plan.seeds.network === 1);
-  const options = { passes: [fewerFaults, fewerOperations], retriesPerStage: [0, 1] };
-  let running = 0;
-  let most = 0;
-  const found = await search(failingRun(initialPlan), isNotLinearizable, {
-    ...options,
-    jobs,
-    hasTimeLeft: () => true,
-    signal: new AbortController().signal,
-    onProgress: () => undefined,
-    async run(plan) {
-      most = Math.max(most, ++running);
-      await new Promise(setImmediate);
-      running--;
-      return judge(plan);
-    },
-  });
-  expect([most, running]).toEqual([jobs, 0]);
-  expect(await runShrink(initialPlan, { ...options, judge })).toMatchObject(found);
-});
+test.each([2, 8])(
+  'with %i jobs, runs overlap, none outlives the search, and the result is that of one job',
+  async (jobs) => {
+    const judge = (plan: Plan): SimulationResult =>
+      resultOf(plan, hasAllThreeCauses(plan) && plan.seeds.network === 1);
+    const options = { passes: [fewerFaults, fewerOperations], retriesPerStage: [0, 1] };
+    let running = 0;
+    let most = 0;
+    const found = await search(failingRun(initialPlan), isNotLinearizable, {
+      ...options,
+      jobs,
+      hasTimeLeft: () => true,
+      signal: new AbortController().signal,
+      onProgress: () => undefined,
+      async run(plan) {
+        most = Math.max(most, ++running);
+        await new Promise(setImmediate);
+        running--;
+        return judge(plan);
+      },
+    });
+    expect([most, running]).toEqual([jobs, 0]);
+    expect(await runShrink(initialPlan, { ...options, judge })).toMatchObject(found);
+  },
+);

@@ -96,7 +96,11 @@ export async function search(
     return draws;
   }
 
-  async function attempt(candidate: Plan, position: PassPosition, redraws: number): Promise<FailingRun | undefined> {
+  async function attempt(
+    candidate: Plan,
+    position: PassPosition,
+    redraws: number,
+  ): Promise<FailingRun | undefined> {
     const key = digest(candidate);
     const pass = position.passes[0]!;
     const redrawsIn = ({ retries = 0 }: Pass): number => Math.max(redraws, retries);
@@ -137,7 +141,11 @@ export async function search(
     const isDue = ({ turn }: Pass): boolean => turn === undefined || !hasProgressed;
     for (const [index, pass] of passes.entries()) {
       if (isOver() || !isDue(pass)) continue;
-      const position: PassPosition = { passes: passes.slice(index).filter(isDue), from: smallestRun, answers: [] };
+      const position: PassPosition = {
+        passes: passes.slice(index).filter(isDue),
+        from: smallestRun,
+        answers: [],
+      };
       const before = { attemptCount, failed };
       await pass.shrink(smallestRun, async (candidate) => {
         const answer = await attempt(candidate, position, redraws);

@@ -109,7 +109,9 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const passes = selectShrinkPasses(system, finding.checker, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       run: async (candidate, runSignal) =>
- trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate, { signal: runSignal, cutOff }) : undefined,
+        trial.cost === 'thread' || isRunnable(candidate, catalogue)
+          ? run(candidate, { signal: runSignal, cutOff })
+          : undefined,
       jobs: isTraced ? (options.jobs ?? 1) : 1,
       passes: stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
       // In real time, a candidate that passed once gets a second run.
@@ -153,14 +155,20 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     };
   } catch (error) {
     if (!(error instanceof StaleRecording)) throw error;
-    return signal.aborted ? undefined : await shrinkRun(plan, { ...options, budget: budget - elapsed(), recorded: undefined });
+    return signal.aborted
+      ? undefined
+      : await shrinkRun(plan, { ...options, budget: budget - elapsed(), recorded: undefined });
   } finally {
     await closeTracers();
     keptRuns.removeAllBut(result);
   }
 }
 
-function storedFailure(plan: Plan, signature: string | undefined, run: TrialRun | undefined): (FailingRun & { readonly finding: Finding }) | undefined {
+function storedFailure(
+  plan: Plan,
+  signature: string | undefined,
+  run: TrialRun | undefined,
+): (FailingRun & { readonly finding: Finding }) | undefined {
   if (run === undefined || signature === undefined) return undefined;
   const finding = findingBySignature(run, signature);
   return finding && { plan: withExpectedFinding(plan, finding, findingsOf(run)), run, finding };

@@ -28,7 +28,8 @@ export function startedFaults(history: Iterable<Op>): readonly StartedFault[] {
   const started: StartedFault[] = [];
   for (const op of history) {
     const fault = log.push(op);
-    if (fault !== undefined && op.type === 'ok' && op.f.endsWith('.start') && wasActive(fault)) started.push({ fault, op });
+    if (fault !== undefined && op.type === 'ok' && op.f.endsWith('.start') && wasActive(fault))
+      started.push({ fault, op });
   }
   return started;
 }
@@ -73,7 +74,8 @@ function* notingNodes(ops: Iterable<Op>, answeredBy: Map<number, string>): Gener
   for (const op of ops) {
     const invocation = open.get(op.process);
     if (op.type === 'invoke') open.set(op.process, op.index);
-    else if (open.delete(op.process) && op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
+    else if (open.delete(op.process) && op.node !== undefined && isClientOp(op))
+      answeredBy.set(invocation!, op.node);
     yield op;
   }
 }

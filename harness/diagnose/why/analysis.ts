@@ -23,7 +23,10 @@ export async function analyze<Case extends BranchableCase>(
   const broken = target.broken && { ...target.broken, code: replayed.observation.rareCode };
   const proof = target.proof && { ...target.proof, code: replayed.observation.rareCode };
   options.onAnswer?.({ broken, proof });
-  if (target.cutOffTime !== undefined) experiments.notes.add(`No run went beyond ${formatMilliseconds(target.cutOffTime)}, so a later failure counts as a pass.`);
+  if (target.cutOffTime !== undefined)
+    experiments.notes.add(
+      `No run went beyond ${formatMilliseconds(target.cutOffTime)}, so a later failure counts as a pass.`,
+    );
   const original = isDeterministic ? await shortenFailure(experiments, replayed) : replayed;
   const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
@@ -43,8 +46,8 @@ export async function analyze<Case extends BranchableCase>(
   await whileExact('finding when the failure became inevitable', 0.5, () => search.findInterval());
   const timelineOf = createTimelineBuilder(target, curve, search);
   const announceTimeline = async (): Promise<void> => {
- if (isExact && search.interval !== undefined) options.onAnswer?.({ timeline: await timelineOf(rises) });
-};
+    if (isExact && search.interval !== undefined) options.onAnswer?.({ timeline: await timelineOf(rises) });
+  };
   // Rises belong to the same answer, and only cheap runs look for them.
   if (!target.isCheap) await announceTimeline();
   let functions: WhyReport['functions'];
@@ -64,8 +67,8 @@ export async function analyze<Case extends BranchableCase>(
   }
   // The neighbours of the failing run branch at the start of the interval, so they come last.
   await whileExact('comparing the functions that ran', 1, async () => {
- functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
-});
+    functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
+  });
   if (isExact && search.isUnfinished && search.interval !== undefined)
     experiments.notes.add('A larger --budget may narrow the interval.');
   return {

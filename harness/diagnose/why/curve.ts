@@ -51,15 +51,21 @@ export class FailureCurve<Case extends BranchableCase> {
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
     while (wantsMore(this.pointAt(at)) && !experiments.shouldStop && !this.hasTooManyUndecided(at)) {
       const length = Math.min(experiments.jobs, runs - this.pointAt(at).runs);
-      const batch = Array.from({ length }, () => addBranch(kept, { at, seed: experiments.newSeed(), faults: false }));
+      const batch = Array.from({ length }, () =>
+        addBranch(kept, { at, seed: experiments.newSeed(), faults: false }),
+      );
       for (const run of await experiments.runAll(batch)) this.#add(at, run);
     }
     return this.pointAt(at);
   }
 
   #add(at: number, run: Observation | undefined): void {
-    if (run === undefined) return void this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
+    if (run === undefined)
+      return void this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
     if (run.prefixUntil(at) !== this.#originalFailure.observation.prefixUntil(at)) throw new DivergedError();
-    this.#failures.set(at, [...(this.#failures.get(at) ?? []), run.outcome === 'failed' ? run.end : Infinity]);
+    this.#failures.set(at, [
+      ...(this.#failures.get(at) ?? []),
+      run.outcome === 'failed' ? run.end : Infinity,
+    ]);
   }
 }

@@ -25,7 +25,11 @@ export async function failingFunctions<Case extends BranchableCase>(
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
     const kind = attempts++ % 3;
     const at = kind === 2 ? from / 2 : from;
-    return addBranch(target.withoutLaterHolds(original, at), { at, seed: experiments.newSeed(), faults: kind !== 1 });
+    return addBranch(target.withoutLaterHolds(original, at), {
+      at,
+      seed: experiments.newSeed(),
+      faults: kind !== 1,
+    });
   };
   while (attempts < runCount * ATTEMPTS_PER_NEIGHBOUR && neighbours < runCount && !experiments.shouldStop) {
     const batch = Array.from({ length: Math.min(experiments.jobs, runCount - neighbours) }, nextNeighbour);

@@ -1,7 +1,12 @@
 /** The interval between the operations that prove a wrong result, at which `why` starts. */
 import { excerpt } from '../../../history/notation.ts';
 import type { ProofInterval, WhySpan } from '../../store/why.ts';
-import { failureTimeOf, proofOperations, type CheckedHistory, type CitedOperation } from '../recording/proof.ts';
+import {
+  failureTimeOf,
+  proofOperations,
+  type CheckedHistory,
+  type CitedOperation,
+} from '../recording/proof.ts';
 import { startedFaults } from '../trace/recorded.ts';
 
 /** An operation that had completed this many ns before the last two began only sets the scene, as by writing the first value. */
@@ -9,20 +14,25 @@ const CONTEXT_NS = 20e6;
 const MAX_OPERATIONS = 8;
 
 /** Returns undefined if the check cites no operation. */
-export function findProofInterval(run: CheckedHistory, checker: string): Omit<ProofInterval, keyof WhySpan> | undefined {
+export function findProofInterval(
+  run: CheckedHistory,
+  checker: string,
+): Omit<ProofInterval, keyof WhySpan> | undefined {
   const proof = proofOperations(run, checker).slice(-MAX_OPERATIONS);
   const [anchor] = proof.slice(-2);
   if (anchor === undefined) return undefined;
   const endOf = ({ invocation, completion = invocation }: CitedOperation): number => completion.time;
   const from = proof.find((one) => endOf(one) >= anchor.invocation.time - CONTEXT_NS)!.invocation.time;
   // A lost write has no second operation: it vanished at some time before the final reads.
-  const isOneSided = proof.every(({ invocation }) => invocation.f === anchor.invocation.f) && checker !== 'transactions';
+  const isOneSided =
+    proof.every(({ invocation }) => invocation.f === anchor.invocation.f) && checker !== 'transactions';
   const until = isOneSided ? failureTimeOf(run, checker) : Math.max(...proof.map(endOf));
   return {
     from: from / 1e6,
     until: until / 1e6,
     operations: proof.map(describeOperation),
-    faults: startedFaults(run.history).map(({ fault }) => fault)
+    faults: startedFaults(run.history)
+      .map(({ fault }) => fault)
       .filter((fault) => fault.from < from && (fault.endTime ?? Infinity) > from)
       .map(({ name, description = '' }) => `${name} ${description}`.trim()),
   };
@@ -34,5 +44,10 @@ function describeOperation({ invocation, completion }: CitedOperation): ProofInt
   const returned = excerpt(completion?.value ?? null);
   const hasResult = value === null || (completion?.value !== undefined && returned !== excerpt(value));
   const result = completion?.type === 'ok' ? (hasResult ? returned : 'ok') : (completion?.error ?? '?');
-  return { text: `op ${index}: ${request} → ${result}`, node: completion?.node, from: time / 1e6, until: completion && completion.time / 1e6 };
+  return {
+    text: `op ${index}: ${request} → ${result}`,
+    node: completion?.node,
+    from: time / 1e6,
+    until: completion && completion.time / 1e6,
+  };
 }

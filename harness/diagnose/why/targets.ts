@@ -10,7 +10,13 @@ import { cutOffAfter } from '../recording/cut-off.ts';
 import { buildEventSpan } from '../recording/events.ts';
 import type { AnyRecording } from '../recording/open.ts';
 import { endTimeOf, type PlanRecording } from '../recording/plan-recording.ts';
-import { untilExact, type BranchableCase, type Experiment, type ExperimentRequest, type Recording } from '../recording/recording.ts';
+import {
+  untilExact,
+  type BranchableCase,
+  type Experiment,
+  type ExperimentRequest,
+  type Recording,
+} from '../recording/recording.ts';
 import { hasReachedFinalReads } from '../recording/same-failure.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
 import { startedFaults } from '../trace/recorded.ts';
@@ -69,10 +75,13 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const interval = broken
     ? { node: broken.node, from: broken.from, until: broken.until + ROUNDING_MS }
     : proof && { from: proof.from, until: proof.until, includesCommon: true };
-  const cutOffTime = isProgram && isDeterministic && hasStopped ? cutOffAfter(checked, finding.checker)?.at : undefined;
+  const cutOffTime =
+    isProgram && isDeterministic && hasStopped ? cutOffAfter(checked, finding.checker)?.at : undefined;
   const cutOff = cutOffTime !== undefined && cutOffTime > end ? { at: cutOffTime } : undefined;
   const events: Target<Plan>['events'] = (from, to) => eventsWithStatusChanges(recording, from, to);
-  const duringProof = (proof ? await events(proof.from, proof.until) : []).filter(({ kind, at }) => kind !== 'operation' && at >= proof!.from && at < proof!.until);
+  const duringProof = (proof ? await events(proof.from, proof.until) : []).filter(
+    ({ kind, at }) => kind !== 'operation' && at >= proof!.from && at < proof!.until,
+  );
   return {
     ...commonParts(recording, finding, { interval, cutOff }),
     broken,
@@ -108,7 +117,14 @@ function commonParts<Case extends BranchableCase>(
   { interval, cutOff }: Pick<ExperimentRequest, 'interval' | 'cutOff'> = {},
 ): Pick<
   Target<Case>,
-  'finding' | 'isConcurrent' | 'isDeterministic' | 'recordedCase' | 'events' | 'replay' | 'run' | 'withoutLaterHolds'
+  | 'finding'
+  | 'isConcurrent'
+  | 'isDeterministic'
+  | 'recordedCase'
+  | 'events'
+  | 'replay'
+  | 'run'
+  | 'withoutLaterHolds'
 > {
   const { isDeterministic, recordedCase, events, holds } = recording;
   const observe = (run: Experiment): Observation => ({ ...run, outcome: run.outcomeOf(finding) });

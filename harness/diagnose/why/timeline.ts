@@ -33,7 +33,11 @@ export class TimelineSearch<Case extends BranchableCase> {
 
   constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
     const { isCheap, end, faultTimes, broken, proof } = experiments.target;
-    const suspects = broken ? [broken.from, broken.until] : proof ? [proof.from, proof.operations.at(-1)!.from, proof.until] : [];
+    const suspects = broken
+      ? [broken.from, broken.until]
+      : proof
+        ? [proof.from, proof.operations.at(-1)!.from, proof.until]
+        : [];
     this.#suspectTimes = suspects.map(floorToMicrosecond);
     [this.#experiments, this.#curve, this.#runCounts] = [
       experiments,

@@ -2,7 +2,8 @@
 import {
   failingStartOf,
   functionsByTime,
-  type BrokenInterval, type ProofInterval,
+  type BrokenInterval,
+  type ProofInterval,
   type WhyReport,
   type WhyEvent,
   type WhyFactor,
@@ -77,7 +78,11 @@ function brokenContent(broken: BrokenInterval): Content {
 }
 
 function proofContent(proof: ProofInterval): Content {
-  return [markup`<h3>Between the operations of the proof</h3>`, codeBlock(proofEventLines(proof)), codeTable('Code that ran then', proof.code)];
+  return [
+    markup`<h3>Between the operations of the proof</h3>`,
+    codeBlock(proofEventLines(proof)),
+    codeTable('Code that ran then', proof.code),
+  ];
 }
 
 function codeTable(title: string, entries: BrokenInterval['code'] = []): Content {
@@ -87,7 +92,10 @@ function codeTable(title: string, entries: BrokenInterval['code'] = []): Content
     formatPreciseSeconds(one.at),
     one.isCommon ? 'many' : String(one.earlierRuns),
   ]);
-  return rows.length > 0 && longTable([title, 'Line', numberColumn('Time'), numberColumn('Earlier runs')], rows, MAX_ROWS);
+  return (
+    rows.length > 0 &&
+    longTable([title, 'Line', numberColumn('Time'), numberColumn('Earlier runs')], rows, MAX_ROWS)
+  );
 }
 
 function timelineContent(timeline: WhyTimeline, id: string): Content {

@@ -19,7 +19,8 @@ export class FaultDescriptions {
     this.end = Math.max(this.end, op.time);
     const fault = this.#log.push(op);
     if (fault?.description === undefined) return;
-    for (const start of [fault.from, fault.started?.time]) this.#descriptionsByStart.set(`${fault.lane} ${start}`, truncateText(fault.description));
+    for (const start of [fault.from, fault.started?.time])
+      this.#descriptionsByStart.set(`${fault.lane} ${start}`, truncateText(fault.description));
   }
 
   /** `start` is the time in ns at which the start of the fault was invoked or completed. */

@@ -28,12 +28,26 @@ export function intervalLines(interval: BrokenInterval): readonly string[] {
 }
 
 /** Returns what the history and the logs say, without the code. */
-export function proofEventLines({ from, until, operations, faults, events, omitted }: ProofInterval): readonly string[] {
+export function proofEventLines({
+  from,
+  until,
+  operations,
+  faults,
+  events,
+  omitted,
+}: ProofInterval): readonly string[] {
   const time = (ms: number): string => `${(ms / 1000).toFixed(4)} s`;
-  const row = (...cells: readonly (string | undefined)[]): string => `  ${elideMiddle(cells.filter(Boolean).join('  '))}`;
+  const row = (...cells: readonly (string | undefined)[]): string =>
+    `  ${elideMiddle(cells.filter(Boolean).join('  '))}`;
   return [
     'The operations of the proof:',
-    ...operations.map((one) => row(`${time(one.from)} to ${one.until === undefined ? 'the end' : time(one.until)}`, one.node, one.text)),
+    ...operations.map((one) =>
+      row(
+        `${time(one.from)} to ${one.until === undefined ? 'the end' : time(one.until)}`,
+        one.node,
+        one.text,
+      ),
+    ),
     `Between ${time(from)} and ${time(until)}${faults.length + events.length === 0 ? ', no fault was active, and no node printed a line.' : ':'}`,
     ...faults.map((fault) => row('already active:', fault)),
     ...events.map(({ at, node, text }) => row(time(at), node, text)),
@@ -45,20 +59,30 @@ export function proofLines(proof: ProofInterval): readonly string[] {
   const { code = [] } = proof;
   return [
     ...proofEventLines(proof),
-    ...codeLines('Code that ran then, and rarely before:', code.filter(({ isCommon }) => !isCommon)),
-    ...codeLines('Functions that ran then, and often before, in order:', code.filter(({ isCommon }) => isCommon)),
+    ...codeLines(
+      'Code that ran then, and rarely before:',
+      code.filter(({ isCommon }) => !isCommon),
+    ),
+    ...codeLines(
+      'Functions that ran then, and often before, in order:',
+      code.filter(({ isCommon }) => isCommon),
+    ),
   ];
 }
 
 function codeLines(heading: string, code: readonly RareCode[]): readonly string[] {
   const row = (one: RareCode): string => {
-    const rarity = one.isCommon ? '' : `, ${one.earlierRuns === 0 ? 'never' : plural(one.earlierRuns, 'time')} before`;
+    const rarity = one.isCommon
+      ? ''
+      : `, ${one.earlierRuns === 0 ? 'never' : plural(one.earlierRuns, 'time')} before`;
     const text = `${elideMiddle(rareCodeName(one))}${one.place === undefined ? '' : ` (${one.place})`}`;
     return `  ${printableLine(text)}  ${chalk.dim(formatRunTime(one.at) + rarity)}`;
   };
   return [
     ...(code.length === 0 ? [] : [printableLine(heading)]),
     ...code.slice(0, MAX_FUNCTIONS).map(row),
-    ...(code.length > MAX_FUNCTIONS ? [`  and ${formatWithCommas(code.length - MAX_FUNCTIONS)} more in why.json`] : []),
+    ...(code.length > MAX_FUNCTIONS
+      ? [`  and ${formatWithCommas(code.length - MAX_FUNCTIONS)} more in why.json`]
+      : []),
   ];
 }

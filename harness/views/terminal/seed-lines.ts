@@ -93,7 +93,8 @@ export function explanationLines({ shrunk, ...result }: ExplainedSeed): readonly
   ];
 }
 
-export const isolationProgressText = (test: string, runs: number): string => printableLine(`running ${test} alone · ${plural(runs, 'seed')}`);
+export const isolationProgressText = (test: string, runs: number): string =>
+  printableLine(`running ${test} alone · ${plural(runs, 'seed')}`);
 
 export const shrinkProgressText = (name: string, holds: number, runs: number): string =>
   `shrinking ${name} · ${plural(holds, 'hold')} left · ${plural(runs, 'run')}`;

@@ -34,19 +34,28 @@ const formatFailureRatio = ({ runs, failed }: FailureTally): string =>
 const safeText = (text: string): string => printableLine(elideMiddle(text));
 
 /** Returns a function that takes further answers, and returns the lines that it has not returned before. */
-export function createAnswerLines({ summary, signature }: WhyReport['finding']): (answers: WhyAnswers) => readonly string[] {
-  const heading = [chalk.bold(printableLine(elidedSummary(summary))), chalk.dim(`signature: ${printableLine(shellWord(signature))}`)];
+export function createAnswerLines({
+  summary,
+  signature,
+}: WhyReport['finding']): (answers: WhyAnswers) => readonly string[] {
+  const heading = [
+    chalk.bold(printableLine(elidedSummary(summary))),
+    chalk.dim(`signature: ${printableLine(shellWord(signature))}`),
+  ];
   const shown = new Set<string>();
   let known: WhyAnswers = {};
   return (answers) => {
     const isRevised = known.timeline !== undefined;
     known = { ...known, ...answers };
-    return [...heading.splice(0), ...sectionsOf(known).flatMap(([title, lines]) => {
-      const text = lines.join('\n');
-      if (shown.has(text)) return [];
-      shown.add(text);
-      return sectionLines(title === 'When' && isRevised ? 'When, after more runs' : title, lines);
-    })];
+    return [
+      ...heading.splice(0),
+      ...sectionsOf(known).flatMap(([title, lines]) => {
+        const text = lines.join('\n');
+        if (shown.has(text)) return [];
+        shown.add(text);
+        return sectionLines(title === 'When' && isRevised ? 'When, after more runs' : title, lines);
+      }),
+    ];
   };
 }
 
@@ -66,7 +75,10 @@ const isTimeOpen = ({ broken, proof, cause, timeline }: WhyAnswers): boolean =>
   (broken ?? proof ?? cause) !== undefined && !timeline?.interval && failingStartOf(timeline) === undefined;
 
 /** Returns the answers that `answerLines` has not returned yet, and the notes. */
-export function whyLines(whyReport: WhyReport, answerLines = createAnswerLines(whyReport.finding)): readonly string[] {
+export function whyLines(
+  whyReport: WhyReport,
+  answerLines = createAnswerLines(whyReport.finding),
+): readonly string[] {
   const { timeline, notes, runs, undecided, elapsedMs } = whyReport;
   const realTime = whyReport.isDeterministic
     ? []

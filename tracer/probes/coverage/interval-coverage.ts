@@ -7,7 +7,11 @@ import { join } from 'node:path';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import { COVERAGE_FILE, type RunCoverage } from '../../client/coverage/run-coverage.ts';
-import { MAX_EARLIER_RUNS, type CoverageInterval, type CoverageOptions } from '../../client/settings/coverage.ts';
+import {
+  MAX_EARLIER_RUNS,
+  type CoverageInterval,
+  type CoverageOptions,
+} from '../../client/settings/coverage.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
@@ -31,9 +35,9 @@ export class IntervalCoverage implements Probe {
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
     const { from, includesCommon = false } = this.#interval;
     if (includesCommon && !this.#recordsCommon && this.#clock.now / MILLISECOND >= from) {
- this.#recordsCommon = true;
- this.#versions = new WeakMap();
-}
+      this.#recordsCommon = true;
+      this.#versions = new WeakMap();
+    }
     if (this.#versions.get(space) === space.version) return;
     this.#versions.set(space, space.version);
     if (process.group.name === CLIENTS || !coversProgram(space.executable)) return;
@@ -57,7 +61,12 @@ export class IntervalCoverage implements Probe {
     const [{ node, from, until }, now] = [this.#interval, this.#clock.now / MILLISECOND];
     if (now < from) return ++runs[site]! <= MAX_EARLIER_RUNS;
     const { name } = process.group;
-    if (now <= until && name === (node ?? name) && this.#isWanted(file.binary.sites.flags[site]!, runs[site]!)) covered.record(site, now, name);
+    if (
+      now <= until &&
+      name === (node ?? name) &&
+      this.#isWanted(file.binary.sites.flags[site]!, runs[site]!)
+    )
+      covered.record(site, now, name);
     return false;
   }
 

@@ -33,7 +33,9 @@ export class Places {
   #pythonPlace(thread: Thread): CodePlace | undefined {
     const { executable } = this.#world.breakpoints.getAddressSpace(thread.process);
     const frames = /\/python[\d.]*$/.test(executable) ? pythonFramesOf(thread) : [];
-    return frames.length === 0 ? undefined : { stack: frames.map((frame) => ({ ...frame, address: basename(frame.file), isOwn: true })) };
+    return frames.length === 0
+      ? undefined
+      : { stack: frames.map((frame) => ({ ...frame, address: basename(frame.file), isOwn: true })) };
   }
 
   /** Call once, at the end of the run, because it may start a process. Returns the place of each owner. */

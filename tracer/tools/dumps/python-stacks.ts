@@ -49,7 +49,11 @@ export function pythonStacks(threads: readonly Thread[]): readonly (readonly str
   for (const thread of threads) {
     const found = findStates(thread);
     if (found === undefined) continue;
-    return found.states.map((state) => framesOf(thread.memory, state, found.layout).map((frame) => `${basename(frame.file, '.py')}:${frame.function}`));
+    return found.states.map((state) =>
+      framesOf(thread.memory, state, found.layout).map(
+        (frame) => `${basename(frame.file, '.py')}:${frame.function}`,
+      ),
+    );
   }
   return [];
 }
@@ -64,12 +68,15 @@ interface PythonFrame {
 export function pythonFramesOf(thread: Thread): readonly PythonFrame[] {
   const found = findStates(thread);
   const isOwn = (state: number): boolean =>
-    found!.states.length === 1 || STATE_THREAD_IDS.some((offset) => follow(thread.memory, state, [offset]) === thread.id);
+    found!.states.length === 1 ||
+    STATE_THREAD_IDS.some((offset) => follow(thread.memory, state, [offset]) === thread.id);
   const state = found?.states.find(isOwn);
   return state === undefined ? [] : framesOf(thread.memory, state, found!.layout);
 }
 
-function findStates(thread: Thread): { readonly states: readonly number[]; readonly layout: Layout } | undefined {
+function findStates(
+  thread: Thread,
+): { readonly states: readonly number[]; readonly layout: Layout } | undefined {
   const { memory } = thread;
   for (const state of stackWords(thread)) {
     const layout = LAYOUTS.find(
@@ -144,7 +151,8 @@ function lineOf(memory: Memory, frame: number, code: number, { firstLine }: Layo
   const table = follow(memory, code, [CODE_LINE_TABLE]);
   if (firstLine === undefined || typeOf(memory, table) !== 'bytes') return undefined;
   // The instructions follow the fixed part of the code object.
-  const offset = follow(memory, frame, [FRAME_INSTRUCTION]) - code - follow(memory, code, [OBJECT.type, OBJECT.basicSize]);
+  const offset =
+    follow(memory, frame, [FRAME_INSTRUCTION]) - code - follow(memory, code, [OBJECT.type, OBJECT.basicSize]);
   const length = Math.min(follow(memory, table, [OBJECT.length]), MAX_LINE_TABLE_BYTES);
   const first = memory.readStruct(code + firstLine, 4).readInt32LE();
   return lineAt(memory.read(table + OBJECT.bytes, length), first, offset);

@@ -69,9 +69,13 @@ export async function shrinkStoredSeed(
       }
       const holds = shrunk.held.map(({ hold }) => hold);
       const onRun = (): void => status.show(() => `finding the cause of seed ${seed}`);
-      const result = await findCause(recording, finding, { holds, deadline, signal, onRun, jobs: options.jobs }).finally(
-        status.clear,
-      );
+      const result = await findCause(recording, finding, {
+        holds,
+        deadline,
+        signal,
+        onRun,
+        jobs: options.jobs,
+      }).finally(status.clear);
       if (result.cause !== undefined)
         for (const { folder } of [recording, shrunk]) saveCause(folder, result.cause);
       makeFolder(options.out);
@@ -88,7 +92,9 @@ export async function shrinkStoredSeed(
       return EXIT.met;
     }),
   );
-  return alone !== undefined && code === EXIT.met ? shrinkStoredSeed(alone.path, alone.budget, { ...options, finding: alone.finding }) : code;
+  return alone !== undefined && code === EXIT.met
+    ? shrinkStoredSeed(alone.path, alone.budget, { ...options, finding: alone.finding })
+    : code;
 }
 
 /** The command of `exec` fails while the bug is there, which suits a regression test. */

@@ -45,7 +45,11 @@ const LOG_EVERY_MS = 10_000;
 
 const seconds = (ms: number): number => Math.round(ms / 1000);
 
-export async function why(path: string, options: WhyOptions, givenBudget = parseBudget(options.budget)): Promise<ExitCode> {
+export async function why(
+  path: string,
+  options: WhyOptions,
+  givenBudget = parseBudget(options.budget),
+): Promise<ExitCode> {
   let alone: SeedOfTestAlone | undefined;
   const code = await withRecording(path, options, (recording) =>
     interruptibly(async (signal) => {
@@ -108,7 +112,9 @@ export async function why(path: string, options: WhyOptions, givenBudget = parse
       return isDecided(report) ? EXIT.met : EXIT.unknown;
     }),
   );
-  return alone !== undefined && code === EXIT.met ? why(alone.path, { ...options, finding: alone.finding }, givenBudget && alone.budget) : code;
+  return alone !== undefined && code === EXIT.met
+    ? why(alone.path, { ...options, finding: alone.finding }, givenBudget && alone.budget)
+    : code;
 }
 
 function saveAndDescribe(folder: string, path: string, report: WhyReport): string {

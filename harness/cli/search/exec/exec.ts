@@ -147,7 +147,14 @@ async function runAndReport(
       );
       output.lines(report.tests!.holdNotes);
       if (options.json === true)
-        stdout.json(execJson(argv, campaign, { results: [...new Set([...results, ...shown])], seeds: seeds.size, examined }, rerunCommand));
+        stdout.json(
+          execJson(
+            argv,
+            campaign,
+            { results: [...new Set([...results, ...shown])], seeds: seeds.size, examined },
+            rerunCommand,
+          ),
+        );
       return finishTestCampaign(campaign, subject, settings, options);
     },
   });

@@ -44,13 +44,17 @@ const SHORT_RUN_MS = 100;
 const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
 
 const onlyIf = (applies: (from: FailingRun) => boolean, ...passes: readonly Pass[]): readonly Pass[] =>
-  passes.map((pass) => ({ ...pass, shrink: async (from, attempt) => (applies(from) ? pass.shrink(from, attempt) : from) }));
+  passes.map((pass) => ({
+    ...pass,
+    shrink: async (from, attempt) => (applies(from) ? pass.shrink(from, attempt) : from),
+  }));
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
 export function selectShrinkPasses(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
-  if (trial.cost === 'processes') return trial.isDeterministic ? tracedProgramPasses(checker, nodes.min) : realTimePasses(nodes.min);
+  if (trial.cost === 'processes')
+    return trial.isDeterministic ? tracedProgramPasses(checker, nodes.min) : realTimePasses(nodes.min);
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(
@@ -103,7 +107,8 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
   const hasManyOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > FEW_OPERATIONS;
   const hasSeveralFaults = (from: FailingRun): boolean => measurePlanSize(from).faults > 1;
   const isLong = ({ plan }: FailingRun): boolean => plan.time > SHORT_RUN_MS;
-  const drawsHolds = ({ plan: { holds } }: FailingRun): boolean => holds === true || (typeof holds === 'object' && holds.list === undefined);
+  const drawsHolds = ({ plan: { holds } }: FailingRun): boolean =>
+    holds === true || (typeof holds === 'object' && holds.list === undefined);
   return [
     ...onlyIf((from) => isLong(from) || hasManyOperations(from), aroundTheFailure(checker, false)),
     untilTheFailure(checker),
@@ -122,7 +127,14 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
     fewerHolds,
     fewerBranches,
     ...onlyIf(isLong, shorterRun),
-    ...onlyIf(hasManyOperations, fewerFaults, fewerNodes(leastNodes), everySecondOperation, fewerKeys, fewerClients),
+    ...onlyIf(
+      hasManyOperations,
+      fewerFaults,
+      fewerNodes(leastNodes),
+      everySecondOperation,
+      fewerKeys,
+      fewerClients,
+    ),
     ...onlyIf(isLong, closeGaps(LARGE_GAP_SHARE)),
     simplerFaults,
     ...onlyIf(hasManyOperations, fewerOperations),

@@ -8,14 +8,26 @@ import { measurePlanSize, type FailingRun } from '../failing.ts';
 import { failingRun, listedOperation, pauseFault, planOf, recordingAttempt } from '../testing/oracle.ts';
 import { aroundTheFailure } from './leaps.ts';
 
-const operations = Array.from({ length: 60 }, (_, nth) => listedOperation(nth * 500, nth % 3, `k${1 + (nth % 2)}`));
-const schedule = [pauseFault(1000, 2000, 'n1'), pauseFault(19_500, 25_000, 'n2'), pauseFault(27_000, 28_000, 'n3')];
+const operations = Array.from({ length: 60 }, (_, nth) =>
+  listedOperation(nth * 500, nth % 3, `k${1 + (nth % 2)}`),
+);
+const schedule = [
+  pauseFault(1000, 2000, 'n1'),
+  pauseFault(19_500, 25_000, 'n2'),
+  pauseFault(27_000, 28_000, 'n3'),
+];
 
 /** Each operation takes 1 ms, and the proof cites those with these numbers. */
 function runWithProof(...cited: number[]): FailingRun {
   const { plan, run } = failingRun(planOf({ operations, schedule, time: 30_000, holds: true }));
   const history = operations.flatMap(({ at, client, ...op }, nth) =>
-    (['invoke', 'ok'] as const).map((type, late): Op => ({ ...op, type, process: client, index: 2 * nth + late, time: (at + late) * 1e6 })),
+    (['invoke', 'ok'] as const).map((type, late): Op => ({
+      ...op,
+      type,
+      process: client,
+      index: 2 * nth + late,
+      time: (at + late) * 1e6,
+    })),
   );
   const counterexample = { operations: cited.map((nth) => ({ invoke: 2 * nth })) };
   const checks = [{ ...run.checks[0]!, details: { keys: [{ verdict: 'invalid', counterexample }] } }];
@@ -30,8 +42,14 @@ async function leap(from: FailingRun, fails: (plan: Plan) => boolean): Promise<r
 
 test('the second try has only the operations of the proof, inside the fault that was active', async () => {
   const tried = await leap(runWithProof(40, 42), (plan) => plan.schedule!.length > 0);
-  expect(tried.map((plan) => [plan.schedule, plan.holds])).toEqual([[[], undefined], [[pauseFault(0, 30, 'n2')], undefined]]);
-  expect(tried[1]!.workload.operations).toMatchObject([{ at: 10, value: 'v20000' }, { at: 20, value: 'v21000' }]);
+  expect(tried.map((plan) => [plan.schedule, plan.holds])).toEqual([
+    [[], undefined],
+    [[pauseFault(0, 30, 'n2')], undefined],
+  ]);
+  expect(tried[1]!.workload.operations).toMatchObject([
+    { at: 10, value: 'v20000' },
+    { at: 20, value: 'v21000' },
+  ]);
 });
 
 test('every guess keeps the proof in order, ends with it, and is smaller', async () => {
@@ -43,7 +61,10 @@ test('every guess keeps the proof in order, ends with it, and is smaller', async
       for (const plan of tried) {
         const values = plan.workload.operations!.toSorted((a, b) => a.at - b.at).map(({ value }) => value);
         const { ops, faults } = measurePlanSize(failingRun(plan));
-        expect([values.filter((value) => proof.includes(value)), values.at(-1)]).toEqual([proof, proof.at(-1)]);
+        expect([values.filter((value) => proof.includes(value)), values.at(-1)]).toEqual([
+          proof,
+          proof.at(-1),
+        ]);
         expect(ops + faults).toBeLessThan(operations.length + schedule.length);
       }
     }),
@@ -57,5 +78,9 @@ test('a try is cut off soon after the proof, unless its check needs the whole ru
 });
 
 test('the interval of a proof leaves out an operation that only wrote the first value', () => {
-  expect(findProofInterval(runWithProof(2, 40, 42).run, 'linearizable')).toMatchObject({ from: 20_000, until: 21_001, operations: { length: 3 } });
+  expect(findProofInterval(runWithProof(2, 40, 42).run, 'linearizable')).toMatchObject({
+    from: 20_000,
+    until: 21_001,
+    operations: { length: 3 },
+  });
 });

@@ -26,7 +26,8 @@ export const aroundTheFailure = (checker: string, keepsSettings: boolean): Pass 
   async shrink(from, attempt) {
     const { ops, faults, time } = measurePlanSize(from);
     const isSmaller = ({ workload: { operations }, schedule, time: length }: Plan): boolean =>
-      (operations?.length ?? ops) + schedule!.length < ops + faults || (time > SHORT_PLAN_MS && length < time / 2);
+      (operations?.length ?? ops) + schedule!.length < ops + faults ||
+      (time > SHORT_PLAN_MS && length < time / 2);
     const candidates = guessesFor(from, checker)
       .map((plan) => (keepsSettings ? plan : withoutSettings(plan)))
       .filter((plan) => fitsInRun(plan) && isSmaller(plan));
@@ -40,7 +41,8 @@ export const untilTheFailure = (checker: string): Pass => ({
   async shrink(from, attempt) {
     const plan = listedUntilFailure(from, checker);
     const { ops, time } = measurePlanSize(from);
-    const isSmaller = (plan.time < time - NEAR_MS || (plan.workload.operations?.length ?? ops) < ops) && fitsInRun(plan);
+    const isSmaller =
+      (plan.time < time - NEAR_MS || (plan.workload.operations?.length ?? ops) < ops) && fitsInRun(plan);
     return (isSmaller ? await attempt(plan) : undefined) ?? from;
   },
 });
@@ -75,8 +77,12 @@ function listedUntilFailure(from: FailingRun, checker: string): Plan {
   const time = Math.min(plan.time, Math.ceil(Math.max(0, failureTime)) + STEP_MS);
   const operations = plan.workload.operations?.filter(({ at }) => at < time);
   // A run that stops at its violation heals its faults then, which in the next run may be a moment too early.
-  const schedule = plan.schedule!.filter(({ at }) => at < time).map((fault) => (fault.until >= failureTime ? { ...fault, until: time } : fault));
-  return mapPlanTimes({ ...(operations ? replaceOperations(plan, operations) : plan), schedule }, (at) => Math.min(at, time));
+  const schedule = plan
+    .schedule!.filter(({ at }) => at < time)
+    .map((fault) => (fault.until >= failureTime ? { ...fault, until: time } : fault));
+  return mapPlanTimes({ ...(operations ? replaceOperations(plan, operations) : plan), schedule }, (at) =>
+    Math.min(at, time),
+  );
 }
 
 function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
@@ -91,13 +97,25 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
   const onKeys = operations.filter(({ key }) => keys.size === 0 || keys.has(key));
   const guess = (kept: readonly PlanOperation[], schedule: readonly Fault[], first = 0): Plan =>
     mapPlanTimes(
-      { ...replaceOperations(plan, kept.filter(({ at }) => at >= first)), schedule: schedule.filter(({ until }) => until > first || first === 0) },
+      {
+        ...replaceOperations(
+          plan,
+          kept.filter(({ at }) => at >= first),
+        ),
+        schedule: schedule.filter(({ until }) => until > first || first === 0),
+      },
       (at) => Math.max(at, first),
     );
   const recent = onKeys.filter(({ at }) => at <= end + NEAR_MS);
   const half = Math.min(start, plan.time / 2);
   return [
-    ...(proof.length === 0 ? [] : [withGapsUpTo(STEP_MS, guess(proof, [])), withGapsUpTo(STEP_MS, guess(proof, near)), withoutIdleEnds(guess(proof, near))]),
+    ...(proof.length === 0
+      ? []
+      : [
+          withGapsUpTo(STEP_MS, guess(proof, [])),
+          withGapsUpTo(STEP_MS, guess(proof, near)),
+          withoutIdleEnds(guess(proof, near)),
+        ]),
     withoutIdleEnds(guess(recent, [], start - NEAR_MS)),
     withoutIdleEnds(guess(recent, near, Math.min(start, ...near.map(({ at }) => at)) - NEAR_MS)),
     ...(half > NEAR_MS ? [withoutIdleEnds(guess(onKeys, plan.schedule!, half))] : []),
@@ -105,14 +123,24 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
 }
 
 /** Returns the listed operations that were those of the proof. A final read is not listed. */
-function listedProof(from: FailingRun, checker: string, operations: readonly PlanOperation[]): readonly PlanOperation[] {
+function listedProof(
+  from: FailingRun,
+  checker: string,
+  operations: readonly PlanOperation[],
+): readonly PlanOperation[] {
   const chosen = new Set<PlanOperation | undefined>();
   const loadEnd = from.run.history.find(({ f }) => f === 'final-reads')?.index ?? Infinity;
   for (const { invocation } of proofOperations(from.run, checker)) {
     const { index, time, f, key, value } = invocation;
     if (index > loadEnd) continue;
     const at = toPlanTime(from, time)!;
-    const alike = operations.filter((one) => !chosen.has(one) && one.f === f && one.key === key && isDeepStrictEqual(one.value ?? null, value ?? null));
+    const alike = operations.filter(
+      (one) =>
+        !chosen.has(one) &&
+        one.f === f &&
+        one.key === key &&
+        isDeepStrictEqual(one.value ?? null, value ?? null),
+    );
     chosen.add(alike.sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at))[0]);
   }
   return operations.filter((operation) => chosen.has(operation));
@@ -140,6 +168,11 @@ function withGapsUpTo(longest: number, { branches: _, ...plan }: Plan): Plan {
 
 const withoutIdleEnds = (plan: Plan): Plan => withGapsUpTo(Infinity, plan);
 
-function withoutSettings({ holds: _, startup: __, workload: { burst: ___, ...workload }, ...plan }: Plan): Plan {
+function withoutSettings({
+  holds: _,
+  startup: __,
+  workload: { burst: ___, ...workload },
+  ...plan
+}: Plan): Plan {
   return { ...plan, workload };
 }

@@ -79,7 +79,8 @@ export const shorterRun: Pass = {
 export const roundAllTimes = (units: readonly number[]): Pass => ({
   name: 'round times',
   async shrink(from, attempt) {
-    const rounded = units.map((grid) => mapPlanTimes(from.plan, (time) => roundDown(time, grid)))
+    const rounded = units
+      .map((grid) => mapPlanTimes(from.plan, (time) => roundDown(time, grid)))
       .filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
     return (await firstFailingCandidate(from, rounded, attempt)) ?? from;
   },

@@ -30,7 +30,9 @@ export function readLoggedTimes({ folder, verdict }: RunOutcome): { readonly [ch
   };
   return Object.fromEntries(
     Object.entries(cited).flatMap(([checker, lines = []]) => {
-      const firstOfKinds = new Map(lines.toReversed().map((line) => [line.text.replaceAll(/\d+/g, ''), line]));
+      const firstOfKinds = new Map(
+        lines.toReversed().map((line) => [line.text.replaceAll(/\d+/g, ''), line]),
+      );
       return lines.length === 0 ? [] : [[checker, Math.max(...[...firstOfKinds.values()].map(timeOf))]];
     }),
   );
