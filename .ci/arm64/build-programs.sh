@@ -13,7 +13,7 @@ for source in "$checkout"/tracer/calls/fixtures/*.c; do
   # That one needs AddressSanitizer, whose check for leaks takes minutes in an emulator.
   [ "$name" = ptrace ] || compile -o "calls/$name" "$source"
 done
-cp "$checkout"/tracer/arch/arm64/fixtures/* .
+cp "$checkout"/tracer/{arch/arm64/fixtures/*,client/holds/fixtures/events.*} .
 compile -o chance chance.c
 compile -g -O2 -mno-outline-atomics -o exclusive exclusive.c
 compile -g -O1 -o tickets-c tickets.c

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readFunctions } from '../../dist/tracer/binaries/binary.js';
 import { OUTPUT_FILE, runInLockstep } from '../../dist/tracer/client/command.js';
@@ -50,9 +50,9 @@ async function traceTwice(argv, options) {
   return { ...first, list };
 }
 
-function plantedLines(source) {
+function plantedLines(source, mark = '// race') {
   const lines = readFileSync(source, 'utf8').split('\n');
-  return lines.flatMap((line, index) => (line.endsWith('// race') ? [index + 1] : []));
+  return lines.flatMap((line, index) => (line.endsWith(mark) ? [index + 1] : []));
 }
 
 for (const name of readdirSync('calls'))
@@ -113,6 +113,11 @@ await check(
   },
 );
 
+await check('holds: code is never shared with the tracer, whose stores would not flush the instruction cache', async () => {
+  const { shareCode } = await import('../../dist/tracer/probes/breakpoints/share-code.js');
+  shareCode(new Proxy({}, { get: () => assert.fail('shareCode uses the thread') }));
+});
+
 await check('stacks: a crash is traced through its signal handler and a leaf function', async () => {
   const { folder } = await trace(['./tickets-c', 'crash'], { tools: { dumps: true } });
   const [{ functions }] = JSON.parse(readFileSync(join(folder, CRASHES_FILE), 'utf8'));
@@ -121,7 +126,7 @@ await check('stacks: a crash is traced through its signal handler and a leaf fun
 
 await check('coverage: it lists the functions that ran, and does not change the run', async () => {
   const { folder, hash } = await trace(['./exclusive', 'swap'], { coverage: { level: 'blocks' } });
-  const { functions } = readCoverage(folder).binaries.find(({ path }) => path.endsWith('/exclusive'));
+  const { functions } = readCoverage(folder).find(({ path }) => path.endsWith('/exclusive'));
   const entered = functions.map(({ name }) => name);
   assert.ok(entered.includes('swap') && !entered.includes('spin'), entered.join());
   assert.equal(hash, (await trace(['./exclusive', 'swap'])).hash);
@@ -142,6 +147,17 @@ await check(
     );
   },
 );
+
+for (const [interpreter, file, event, mark] of [
+  [process.execPath, 'events.mjs', 'mkdirat direct', 'mkdir direct'],
+  ['/usr/bin/python3', 'events.py', 'openat direct', 'openat direct'],
+].filter(([path]) => existsSync(path)))
+  await check(`late events: a file call of ${file} is late, and gets its line`, async () => {
+    const list = [{ binary: event, at: 'file', from: 0, pass: 1, for: 2 }];
+    const { folder, output } = await trace([interpreter, file, 'origins'], { holds: { list, findsOrigins: true } });
+    assert.equal(output, '');
+    assert.deepEqual(readHolds(folder).held.map(({ origin }) => origin?.line), plantedLines(file, mark));
+  });
 
 for (const language of ['c', 'go'])
   await check(`cause: exec explains the race in tickets.${language} with both lines`, () => {

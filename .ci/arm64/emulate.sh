@@ -17,7 +17,7 @@ LIMIT=20m
 [ -f "$guest/$pages.initrd" ] || PAGES=$pages bash .ci/arm64/build-guest.sh "$guest"
 bash .ci/arm64/build-programs.sh "$scratch/programs"
 mkdir "$scratch/host"
-tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} package.json .ci/arm64 \
+tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} package.json .ci/arm64 node_modules/{piscina,zod} \
   dist/{bundled,tracer,platform,nemesis,history,harness/cli/main.js,harness/views/html} -C "$scratch" programs
 cat >"$scratch/host/main.sh" <<END
 mkdir /work && tar -xf /host/work.tar -C /work && cd /work/programs &&

@@ -35,5 +35,5 @@ jobs:
           sudo "$(command -v node)" "$GITHUB_WORKSPACE/.ci/arm64/checks.mjs"
       - name: Tests of the tracer
         run: >-
-          npm run test:deep -- tracer/arch tracer/calls/differential.test.ts tracer/client/holds
+          npm run test:deep -- tracer/arch tracer/calls/differential.test.ts tracer/client/holds/holds.test.ts
           harness/diagnose/cause/cause.test.ts harness/cli/search/exec/omissions.test.ts

@@ -11,9 +11,12 @@ import { findUnrepeatable, trapFor } from './unrepeatable.ts';
 const { pc, sp, fp, link, call, x0, x8 } = REGISTERS;
 const AT_HWCAP = 16;
 const AT_HWCAP2 = 26;
-/** The identification registers would reveal RNDR, and differ between cores. The key of `pacga` is random and cannot be disabled. */
-const HWCAP = { cpuid: 1 << 11, pacg: 1 << 31 } as const;
-const HWCAP2_RNG = 1 << 16;
+/**
+ * The identification registers would reveal RNDR, and differ between cores. The key of `pacga` is random and cannot be disabled.
+ * A signal's frame is larger while a thread has the state of SVE, which the kernel drops if it preempts a system call.
+ */
+const HWCAP = { cpuid: 1 << 11, sve: 1 << 22, pacg: 1 << 31 } as const;
+const HWCAP2 = { sveExtensions: 0x1e7e, rng: 1 << 16 } as const;
 /** The space that the kernel leaves for the stack. */
 const STACK_GAP_BYTES = 128 * 1024 ** 2;
 
@@ -28,10 +31,10 @@ export const arm64: Architecture = {
     features: { atomics: 'the atomic instructions of Armv8.1 (LSE)' },
   },
   hiddenFeatures: {
-    names: ['cpuid', 'pacg', 'rng'],
+    names: ['cpuid', 'pacg', 'rng', 'sve', 'sve2'],
     bits: new Map([
-      [AT_HWCAP, HWCAP.cpuid | HWCAP.pacg],
-      [AT_HWCAP2, HWCAP2_RNG],
+      [AT_HWCAP, HWCAP.cpuid | HWCAP.sve | HWCAP.pacg],
+      [AT_HWCAP2, HWCAP2.sveExtensions | HWCAP2.rng],
     ]),
   },
   elfMachine: 183,
