@@ -47,6 +47,17 @@ describe('every command', () => {
   });
 });
 
+test("the package's Go files are in modules of their own, so `go test ./...` in a user's project skips them", () => {
+  const modules = packagedFiles
+    .filter((path) => path.endsWith('/go.mod'))
+    .map((path) => path.replace(/go\.mod$/, ''));
+  expect(
+    packagedFiles.filter(
+      (path) => path.endsWith('.go') && !modules.some((folder) => path.startsWith(folder)),
+    ),
+  ).toEqual([]);
+});
+
 test.each(documents)('%s: links resolve in the installed package', (file) => {
   const text = readFileSync(join(root, file), 'utf8').replaceAll(/^```.*?^```/gms, '');
   for (const [, target] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
