@@ -113,10 +113,13 @@ await check(
   },
 );
 
-await check('holds: code is never shared with the tracer, whose stores would not flush the instruction cache', async () => {
-  const { shareCode } = await import('../../dist/tracer/probes/breakpoints/share-code.js');
-  shareCode(new Proxy({}, { get: () => assert.fail('shareCode uses the thread') }));
-});
+await check(
+  'holds: code is never shared with the tracer, whose stores would not flush the instruction cache',
+  async () => {
+    const { shareCode } = await import('../../dist/tracer/probes/breakpoints/share-code.js');
+    shareCode(new Proxy({}, { get: () => assert.fail('shareCode uses the thread') }));
+  },
+);
 
 await check('stacks: a crash is traced through its signal handler and a leaf function', async () => {
   const { folder } = await trace(['./tickets-c', 'crash'], { tools: { dumps: true } });
@@ -154,9 +157,14 @@ for (const [interpreter, file, event, mark] of [
 ].filter(([path]) => existsSync(path)))
   await check(`late events: a file call of ${file} is late, and gets its line`, async () => {
     const list = [{ binary: event, at: 'file', from: 0, pass: 1, for: 2 }];
-    const { folder, output } = await trace([interpreter, file, 'origins'], { holds: { list, findsOrigins: true } });
+    const { folder, output } = await trace([interpreter, file, 'origins'], {
+      holds: { list, findsOrigins: true },
+    });
     assert.equal(output, '');
-    assert.deepEqual(readHolds(folder).held.map(({ origin }) => origin?.line), plantedLines(file, mark));
+    assert.deepEqual(
+      readHolds(folder).held.map(({ origin }) => origin?.line),
+      plantedLines(file, mark),
+    );
   });
 
 for (const language of ['c', 'go'])

@@ -2,12 +2,13 @@
 import { relative } from 'node:path';
 import { printable } from '../../../platform/text/printable.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
+import { arch } from '../../../tracer/index.ts';
 
 export function debugLines(folder: string): readonly string[] {
   const displayPath = printable(shellWord(relative(process.cwd(), folder) || '.'));
   return [
     `to explain:    faultline why ${displayPath}`,
     `timeline:      faultline trace ${displayPath}`,
-    `to debug:      faultline debug ${displayPath}`,
+    ...(arch.gdb === undefined ? [] : [`to debug:      faultline debug ${displayPath}`]),
   ];
 }

@@ -37,9 +37,9 @@ export function debug(
       if (gdbArguments.length > 0) throw needsNativeRun('gdb');
       return interruptibly((signal) => printGoroutines(recording, options, signal));
     }
-    if (arch.gdb === undefined)
+    if (arch.gdb === undefined && core === undefined)
       throw new SetupError(
-        `debug is not supported on ${arch.name}; "faultline trace" and "faultline why" work here`,
+        `debug is not supported on ${arch.name}, except with --core; "faultline trace" and "faultline why" work here`,
       );
     if (core !== undefined)
       return interruptibly((signal) => saveCores(recording, { ...options, file: core }, signal));
