@@ -49,3 +49,46 @@ test('a true `sometimes` assertion and a reached `reachable` assertion are recor
   ];
   expect(check(...lines).details).toEqual({ failed: [], marks: { a: 1, b: 1 } });
 });
+
+const FAILED = assertionLine('always', 'terms grow', false);
+const withDetails = (details: string): string =>
+  FAILED.replace('"location"', `"details":${details},"location"`);
+
+test.each([
+  [
+    'numbers that JSON lacks',
+    withDetails('[NaN,-Infinity,-nan,"inf"]'),
+    ' · ["NaN","-Infinity","-nan","inf"]',
+  ],
+  ['control characters', withDetails('"a\tb\nc"'), ' · "a\\tb\\nc"'],
+  ['details that are not JSON', withDetails('<object>'), ''],
+  ['indentation', JSON.stringify(JSON.parse(FAILED), null, 2), ''],
+  ['another record in its line', `{"antithesis_sdk":{"lang${FAILED}`, ''],
+])('a failed assertion with %s is read', (_, text, details) => {
+  expect(check(...text.split('\n')).anomalies?.[0]?.summary).toBe(
+    `an assertion failed on n2: terms grow; see a.go:7${details}`,
+  );
+});
+
+test('a failed assertion never passes after it is cut anywhere or loses any character', () => {
+  const held = assertionLine('always', 'fine', true);
+  for (let at = 1; at < FAILED.length; at++)
+    for (const damaged of [
+      FAILED.slice(0, at),
+      FAILED.slice(at),
+      FAILED.slice(0, at) + FAILED.slice(at + 1),
+    ]) {
+      expect(check(held, damaged, held).verdict, damaged).not.toBe('valid');
+      const { verdict, warnings } = check(held, damaged);
+      expect(verdict !== 'valid' || warnings !== undefined, damaged).toBe(true);
+    }
+});
+
+test('a `sometimes` that was declared or false, and never true, is listed', () => {
+  const lines = [
+    assertionLine('sometimes', 'a', false, false),
+    assertionLine('sometimes', 'b', false),
+    assertionLine('sometimes', 'c', false),
+  ];
+  expect(check(...lines, assertionLine('sometimes', 'c', true)).summary).toMatch(/; never met: "a", "b"$/);
+});

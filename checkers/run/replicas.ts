@@ -1,7 +1,7 @@
 /**
  * Judges the `replicas` entry, with which the runner records each node's own copy of the keys on which the nodes differ
  * at the end of a run. The runner has repeated those reads, so a difference that it marks as lasting is no lag. A copy that
- * could not be read may differ, so the verdict is then `unknown`.
+ * could not be read may differ, so the verdict is then `unknown`, unless its node seems not to hold the key.
  *
  * `details`: `ReplicaReport`, or null if the history has no such entry.
  */
@@ -25,6 +25,9 @@ export type ReplicaReport = {
   readonly nodes: readonly string[];
   /** The last error of each node that did not return all its copies. */
   readonly unread: { readonly [node: string]: string };
+  /** With `unread`: whether one of these nodes should have had a copy, and of how many keys two copies were read. */
+  readonly isInDoubt?: boolean;
+  readonly comparedKeys?: number;
   /** The number of keys that differ, and the first of them. */
   readonly differing: number;
   readonly differences: readonly ReplicaDifference[];
@@ -44,7 +47,6 @@ export class ReplicasChecker implements Checker {
     if (details === undefined) return { checker, verdict: 'valid', summary: 'not compared', details: null };
     const {
       keys,
-      nodes,
       unread,
       differing,
       differences: [first],
@@ -54,17 +56,10 @@ export class ReplicasChecker implements Checker {
     );
     const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
     if (first === undefined) {
-      const compared = nodes.filter((node) => !Object.hasOwn(unread, node));
-      const summary =
-        compared.length < 2
-          ? 'no two nodes were compared'
-          : `${compared.join(', ')} agree on ${formatCount(keys, 'key')}`;
-      return {
-        checker,
-        details,
-        verdict: warnings.length > 0 ? 'unknown' : 'valid',
-        summary: [...warnings, summary].join('; '),
-      };
+      const summary = describeAgreement(details);
+      return details.isInDoubt === true
+        ? { checker, details, verdict: 'unknown', summary: [...warnings, summary].join('; ') }
+        : { ...common, verdict: 'valid', summary };
     }
     const summary = `replicas differ on ${differing} of ${formatCount(keys, 'key')}: ${describeDifference(first)}`;
     return first.isLasting
@@ -75,6 +70,14 @@ export class ReplicasChecker implements Checker {
           summary: `${summary}; they were still changing, so raise \`settle\``,
         };
   }
+}
+
+function describeAgreement({ keys, nodes, unread, comparedKeys = 0 }: ReplicaReport): string {
+  const complete = nodes.filter((node) => !Object.hasOwn(unread, node));
+  if (complete.length > 1) return `${complete.join(', ')} agree on ${formatCount(keys, 'key')}`;
+  return comparedKeys === 0
+    ? 'no two nodes were compared'
+    : `the copies that were read agree, for ${comparedKeys} of ${formatCount(keys, 'key')}`;
 }
 
 /** Shows lists by the first element that some lack, or else by the first position at which they differ. */

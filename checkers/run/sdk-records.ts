@@ -77,9 +77,13 @@ function parseLeniently(text: string): Json | undefined {
   }
 }
 
+/** The end of an assertion may start like an event too, but it closes more objects than it opens. */
+const startsOtherEvent = (text: string): boolean =>
+  OTHER_EVENT.test(text) && text.split('{').length >= text.split('}').length;
+
 function recordOf(text: string, value: Json | undefined): SdkAssertion | 'unreadable' | undefined {
   if (!ASSERTION_FIELD.test(text))
-    return value !== undefined || OTHER_EVENT.test(text) ? undefined : 'unreadable';
+    return value !== undefined || startsOtherEvent(text) ? undefined : 'unreadable';
   const assertion = getOwnProperty(value, 'antithesis_assert');
   const field = (name: string, of = assertion): Json | undefined =>
     assertion === undefined ? salvagedField(text, name) : getOwnProperty(of, name);

@@ -34,3 +34,20 @@ export function waitingFunctions(threads: readonly WaitingThread[]): string | un
   if (names.length <= MAX_SHOWN) return names.join(',') || undefined;
   return `${names.slice(0, MAX_SHOWN - 1).join(',')},others@${crc32(names.join()).toString(16)}`;
 }
+
+/** Go ends a deadlocked program itself, and prints the stacks of all goroutines in `following`. */
+export function deadlockedGoFunctions(error: string, following: readonly string[]): string | undefined {
+  if (!error.includes('all goroutines are asleep')) return undefined;
+  const stacks = following
+    .join('\n')
+    .split(/^goroutine \d+ /m)
+    .slice(1);
+  return waitingFunctions(
+    stacks
+      .filter((stack) => !/^testing\.\(\*T\)\.(?:Run|Parallel)\(/m.test(stack))
+      .map((stack) => ({
+        functions: [...stack.matchAll(/^(?:[\w.~-]+\/)*(\S+)\([^()]*\)$/gm)].map(([, name]) => name!),
+        awaitsLock: /^sync\.\(\*(?:RW)?Mutex\)\.R?Lock\(/m.test(stack),
+      })),
+  );
+}

@@ -39,5 +39,5 @@ export function triage(
   if (divided.failures.length > 0) return { status: 'invalid', ...divided };
   if (outcome.isSkipped) return { status: 'skipped', ...divided };
   if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };
-  return { status: undecided.length === 0 || explainsUnknown(findings) ? 'known' : 'unknown', ...divided };
+  return { status: explainsUnknown(findings, undecided) ? 'known' : 'unknown', ...divided };
 }

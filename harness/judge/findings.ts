@@ -93,7 +93,10 @@ export function meetsExpectation(
   const findings = findingsOf(run);
   const fresh = findings.filter((finding) => !matchesAnySignature(finding, knownSignatures));
   if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
-  const isConclusive = run.checks.every(({ verdict }) => verdict !== 'unknown') || explainsUnknown(findings);
+  const isConclusive = explainsUnknown(
+    findings,
+    run.checks.filter(({ verdict }) => verdict === 'unknown'),
+  );
   return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
 }
 

@@ -137,3 +137,21 @@ test.each([
 ])('a report counts as a closed connection only if a stream has ended (%j: %s)', (output, expected) => {
   expect(findCrashReports(output.split('\n')).map(({ isDisconnect }) => isDisconnect)).toEqual([expected]);
 });
+
+test.each([
+  ['..s.', true],
+  ['test_send (a.T.test_send) ... ', true],
+  ['tests/test_mail.py .', true],
+  ['sending 3 mails', true],
+  ['    ', false],
+  ['caught ', false],
+  ['12:00:01 the child said ', false],
+])('a report after %j on the same line is a crash: %s', (before, isCrash) => {
+  for (const report of [
+    `Exception in thread Thread-1:\n${TRACEBACK}`,
+    'Exception in thread "a" java.lang.Error: lost\n\tat a.B.run(B.java:3)',
+    "thread 'a' panicked at src/a.rs:3:5:\nlost",
+    'panic: lost\n\ngoroutine 7 [running]:',
+  ])
+    expect(causesIn(before + report)).toEqual(isCrash ? [causesIn(report)[0]] : []);
+});

@@ -6,6 +6,7 @@ import { isClosedConnection } from './excuses.ts';
 import { formatLogLine } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 import { headingAfterText } from './unfinished-lines.ts';
+import { deadlockedGoFunctions } from '../waiting-functions.ts';
 
 export interface CrashReport {
   /** The line that shows the cause. */
@@ -14,6 +15,8 @@ export interface CrashReport {
   readonly template: string;
   /** The program's innermost function in the report's stack, unless `text` names it. */
   readonly function: string | undefined;
+  /** For a deadlock, the functions in which the threads wait. */
+  readonly waiting?: string | undefined;
   /** The report's first line, and its number, starting at 1. */
   readonly heading: string;
   readonly line: number;
@@ -76,6 +79,7 @@ function parseReport(heading: string, following: readonly string[]): Omit<CrashR
     text,
     template: anomalyKindFromOutput(text),
     function: name !== undefined && text.split(/[\s'`]/).includes(name) ? undefined : name,
+    waiting: deadlockedGoFunctions(heading, stack),
     heading,
     isDisconnect: isClosedConnection(text, stack),
   };

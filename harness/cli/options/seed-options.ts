@@ -93,7 +93,10 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
       '--known <file>',
       'YAML file with the signatures of known findings, which do not fail the command',
     )
-    .option('--update-known', 'append the signatures of new findings to the --known file')
+    .option(
+      '--update-known',
+      'append the signatures of new findings to the --known file, and narrow its wide entries',
+    )
     .option('--allow-timing', 'count a failure as known if a timeout or a sleep is proven to be its cause')
     .addOption(maxUnknownOption())
     .addOption(reporterOption('also report each finding as a test case: junit=FILE or github'))

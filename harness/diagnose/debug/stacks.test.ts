@@ -44,14 +44,18 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     [
       'deadlock',
       /was deadlocked[^]*thread 1, waiting in futex[^]*main \(failures[^]*thread 2[^]*lock_backwards/,
-      'stall: deadlock in futex',
+      'stall: deadlock in futex (in lock_backwards,main)',
     ],
     ['overflow', /<signal handler called>\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],
     ['unhandled-overflow', /thread 1\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],
-    ['stall', /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/, 'stall: timeout'],
+    [
+      'stall',
+      /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/,
+      'stall: timeout (in poll_forever)',
+    ],
     ['spin', /was spinning.*\n {2}thread 1\n {4}count_forever/, undefined],
   ])(
-    'exec prints the thread stacks of a command that crashes or hangs, and puts only the crashing function in the signature: %s',
+    'exec prints the thread stacks of a command that crashes or hangs, and puts the crashing or waiting functions in the signature: %s',
     async (mode, stacks, signature) => {
       const project = await Project.create(BUILD_FAILURES);
       const { all } = await project.exec('--timeout', '5s', '--limit', '300ms', '--', './failures', mode);

@@ -35,9 +35,13 @@ export function fulfilsExpectation(findings: readonly Finding[], expectation: Ex
   );
 }
 
-/** Returns whether the findings of a run explain why some of its checks have no verdict. */
-export function explainsUnknown(findings: readonly Finding[]): boolean {
-  return findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
+/** Returns whether the findings of a run explain why its `undecided` checks have no verdict. No crash explains an unreadable assertion. */
+export function explainsUnknown(
+  findings: readonly Finding[],
+  undecided: readonly Pick<Finding, 'checker'>[],
+): boolean {
+  if (undecided.some(({ checker }) => checker === 'assertions')) return false;
+  return undecided.length === 0 || findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
 }
 
 /** Returns whether a run that should be valid has findings, all of which `--known` lists. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { quotedSignature } from './finding.ts';
-import { addKnownFindings, readKnownSignatures } from './known.ts';
+import { addKnownFindings, narrowKnownFindings, readKnownSignatures } from './known.ts';
 
 function writeKnownFindingsFile(content: string | Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-known-'));
@@ -46,3 +46,23 @@ test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n', '# reviewed\n- 
     expect(readFileSync(file, 'utf8')).toContain('# reviewed');
   },
 );
+
+test('a wide entry is replaced by what it has matched, and keeps its note and comment', () => {
+  const file = writeKnownFindingsFile(
+    "- 'set: lost'\n# ticket 7\n- signature: 'stall: timeout'\n  note: slow disk\n",
+  );
+  const stall = { checker: 'stall', kind: 'timeout', summary: 'still running' };
+  narrowKnownFindings(file, [
+    { ...stall, kind: 'timeout (in flush)', wideEntries: ['stall: timeout'] },
+    stall,
+  ]);
+  expect(readFileSync(file, 'utf8')).toBe(`- 'set: lost'
+# ticket 7
+- signature: 'stall: timeout (in flush)'
+  note: slow disk
+# ticket 7
+- signature: 'stall: timeout'
+  note: slow disk
+  exact: true
+`);
+});

@@ -44,6 +44,12 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'panic: test timed out after 10m0s\n\trunning tests:\n\t\tTestStop (10m0s)\n\t\tTestStop/late (10m0s)\n\t\tTestAdd (10m0s)\n\ngoroutine 9 [running]:\ntesting.(*M).startAlarm.func1()\n',
     ['exit: exit code 2: panic: test timed out after #m#s (in TestAdd,TestStop)'],
   ],
+  [
+    'a deadlock that Go detects',
+    2,
+    'fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [semacquire]:\nsync.(*WaitGroup).Wait(0x1)\nmain.main()\n\ngoroutine 7 [sync.Mutex.Lock]:\ninternal/sync.(*Mutex).lockSlow(0x1)\nsync.(*Mutex).Lock(...)\nmain.flush()\n',
+    ['exit: exit code 2: fatal error: all goroutines are asleep - deadlock! (in main.flush)'],
+  ],
   ['no output', 3, '', ['exit: exit code 3']],
   [
     'a signal after unrelated output',
@@ -291,4 +297,94 @@ test.each([
   ['> Task :core:test FROM-CACHE\n> Task :app:test\n', 'passed'],
 ])('a script in which Gradle prints %j is %s', (output, status) => {
   expect(outcomeOf(0, output).status).toBe(status);
+});
+
+test.each([
+  ['FAIL a\nResult: FAIL', 'FAIL b\nFAIL a\nResult: FAIL'],
+  ['FAIL a', 'FAIL b\nFAIL a'],
+  ['test 1 failed\ndone', 'test 1 failed\ntest 2 failed\ndone'],
+  ['a: 1 is not 2\n3 tests, 1 failure', 'b: 1 is not 2\n3 tests, 1 failure'],
+  ['.F.\nPassed: 2, Failed: 1', '.F.\nPassed: 1, Failed: 2'],
+  [
+    'a.cc:3: FAILED:\n  REQUIRE(open)\ntest cases: 2 | 1 passed | 1 failed',
+    'a.cc:9: FAILED:\n  REQUIRE(shut)\ntest cases: 2 | 1 passed | 1 failed',
+  ],
+  ['a is off\nSome tests failed', 'a is off\nb is off\nSome tests failed'],
+])('the failure of an unknown runner in %j does not cover %j', (first, second) => {
+  const known = signaturesOf(1, first);
+  expect(signaturesOf(1, `PASS another\n12:00:01 ERROR retrying\n${first}`)).toEqual(known);
+  expect(signaturesOf(1, second).filter((signature) => !known.includes(signature))).not.toEqual([]);
+});
+
+const PROVE_FAILURE =
+  't/a.t (Wstat: 0 Tests: 2 Failed: 1)\n  Failed test:  2\nFiles=1, Tests=2,  0 wallclock secs\nResult: FAIL\n';
+
+test.each([
+  [1, PROVE_FAILURE, 'test: t/a.t > test 2: not ok', 'exit: exit code 1: Result: FAIL'],
+  [
+    2,
+    `${PROVE_FAILURE}make: *** [Makefile:2: test] Error 1`,
+    'test: t/a.t > test 2: not ok',
+    'exit: test exited with 1: Result: FAIL',
+  ],
+  [
+    1,
+    '  1) Failure:\nShop#test_b [m.rb:4]:\nExpected: 1\n\n4 runs, 1 assertions, 1 failures, 0 errors, 0 skips',
+    'test: Shop#test_b: Expected: # (m.rb)',
+    'exit: exit code 1: # runs, # assertions, # failures, # errors, # skips',
+  ],
+  [
+    1,
+    "Failures:\n\n  1) Shop c\n     Failure/Error: raise\n\n     RuntimeError:\n       lost\n     # ./a_spec.rb:4:in `x'\n\nFinished in 1 second\n2 examples, 1 failure\n\nFailed examples:\n\nrspec ./a_spec.rb:4 # Shop c",
+    'test: Shop c: RuntimeError: lost (a_spec.rb)',
+    'exit: exit code 1: Failed examples:',
+  ],
+  [
+    2,
+    '  1) test c (ShopTest)\n     e.exs:6\n     ** (RuntimeError) lost\n\nFinished in 0.2 seconds (0.00s async, 0.02s sync)\n5 tests, 1 failure',
+    'test: test c (ShopTest): ** (RuntimeError) lost (e.exs)',
+    'exit: exit code 2: # tests, # failure',
+  ],
+  [
+    2,
+    'There was 1 error:\n\n1) ShopTest::testC\nException: lost\n\n/a/ShopTest.php:6\n\nERRORS!\nTests: 5, Assertions: 1, Errors: 1.',
+    'test: ShopTest::testC: Exception: lost (ShopTest.php)',
+    'exit: exit code 2: Tests: #, Assertions: #, Errors: #.',
+  ],
+  [1, 'FAIL a\n1 test failed', 'exit: exit code 1: FAIL a', 'exit: exit code 1: # test failed'],
+])(
+  'a summary is no signature, but still matches as release 0.2 listed it (%#)',
+  (code, output, signature, released) => {
+    const { findings, missing } = outcomeOf(code, output);
+    expect([findings.map(signatureOf), missing]).toEqual([[signature], undefined]);
+    expect(matchesAnySignature(findings[0]!, new Set([released]))).toBe(true);
+  },
+);
+
+test.each([
+  ['a failure whose exit code a script drops', 'failed', TAP_FAILURE],
+  ['a second attempt by a script', 'failed', 'FAILED a.py::test_x\n1 failed in 0.03s\n1 passed in 0.03s'],
+  ['a rerun by pytest', 'failed', '2 passed, 1 rerun in 0.03s'],
+  [
+    'a TestMain that drops the result',
+    'failed',
+    '[go test] a.test in .\n=== RUN   TestA\n--- FAIL: TestA (0.00s)\nFAIL',
+  ],
+  ['fewer results than planned', 'unknown', '1..2\nok 1 - a'],
+  [
+    'a Go program that ends in a test',
+    'unknown',
+    '[go test] a.test in .\n--- PASS: TestA (0.00s)\n=== RUN   TestB',
+  ],
+  ['totals with a failure that is not shown', 'unknown', '1 failed, 1 passed in 0.03s'],
+  ['a test that prints the failure of a runner', 'passed', `${TAP_FAILURE}.\nRan 1 test in 0.1s\n\nOK`],
+])('exit code 0 after %s is %s', (_, status, output) => {
+  expect(outcomeOf(0, output).status).toBe(status);
+});
+
+test('a closing error of the runner is a finding beside a failed test', () => {
+  const output = 'FAIL Required test coverage of 90% not reached\nFAILED a.py::test_x\n1 failed in 0.03s';
+  expect(signaturesOf(1, output)).toContain(
+    'exit: exit code 1: FAIL Required test coverage of #% not reached',
+  );
 });

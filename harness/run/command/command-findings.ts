@@ -13,7 +13,7 @@ import { readTestResults, type TestResults } from '../runners/read-reports.ts';
 import { removedVariableNotes } from '../runners/variables.ts';
 import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
 import type { SeedFinding, SeedRun } from './engine.ts';
-import { kindWithFunction, kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
+import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { waitingFunctions } from '../../../checkers/run/waiting-functions.ts';
 import {
   hasHiddenFailure,
@@ -22,7 +22,7 @@ import {
   whyFailuresAreMissing,
   type RunAccount,
 } from '../runners/account.ts';
-import { withFunction } from '../runners/findings/crash-sites.ts';
+import { withFunction, withOtherFunction } from '../runners/findings/crash-sites.ts';
 
 interface EndedCommand {
   readonly end: TracerEnd;
@@ -104,14 +104,10 @@ function judgeFailure(evidence: Evidence, only: string | undefined): CommandOutc
     unfinished !== undefined &&
     crashes.length === 0 &&
     (tests.isDirect || kind === kindWithoutFunction(kind));
-  const named = failures.map((finding) => (isAnonymous(finding) ? withTest(finding, test) : finding));
+  const named = failures.map((finding) =>
+    isAnonymous(finding) ? withOtherFunction(finding, test) : finding,
+  );
   return { status: 'failed', reason, findings: [...named, ...(stall ? [stall] : []), ...assertions] };
-}
-
-/** Replaces the function, which in an interpreter is not the test's own. */
-function withTest(finding: SeedFinding, test: string | undefined): SeedFinding {
-  if (test === undefined) return finding;
-  return { ...withFunction(finding, test), kind: kindWithFunction(kindWithoutFunction(finding.kind), test) };
 }
 
 function isTestMissing({ reports: [report] }: TestResults, code: number | undefined): boolean {

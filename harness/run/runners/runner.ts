@@ -92,14 +92,14 @@ export class TestReport {
     else this.ends.push({ first: line, last: line });
   }
 
-  /** Adds the counts of a summary such as "3 passed, 1 skipped". */
-  addCounts(summary: string): void {
+  /** Adds the counts of a summary such as "3 passed, 1 skipped". A test may have several failures, hence `leastFailures`. */
+  addCounts(summary: string, leastFailures = 0): void {
     for (const [, count, word] of summary.matchAll(
       /(\d+) (passed|xfailed|xpassed|measured|skipped|ignored|todo)\b/g,
     ))
       if (/^(?:skipped|ignored|todo)$/.test(word!)) this.skipped += Number(count);
       else this.passed += Number(count);
-    this.failureTotals.push(sumOf(/(\d+) (?:failed|errors?|timed out)\b/g, summary));
+    this.failureTotals.push(Math.max(leastFailures, sumOf(/(\d+) (?:failed|errors?|timed out)\b/g, summary)));
   }
 }
 

@@ -2,12 +2,15 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import fc from 'fast-check';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import { determineCommandOutcome, testNotes } from '../command/command-findings.ts';
 import { testContextWriter } from './read-reports.ts';
 import { withTestReport } from './runners.ts';
+import { caseCount } from '../../../testing/same-draws.ts';
+import { testOf } from './findings/failure-findings.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-runners-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
@@ -314,3 +317,48 @@ test("the notes name the user's variables that tests do not get", () => {
   expect(notes).toMatch(/did not get .*SSH_/);
   expect(notes).not.toMatch(/DISPLAY|CI_DATABASE_URL/);
 });
+
+const DAMAGED_FIXTURES = [
+  'go-v',
+  'cargo',
+  'nextest',
+  'pytest',
+  'node-tap',
+  'node-spec',
+  'jest',
+  'vitest',
+  'gtest',
+  'ctest',
+];
+
+test.each(DAMAGED_FIXTURES)(
+  'known failures of %s never hide another test after one part of the output is lost',
+  { tags: ['drawn'] },
+  (name) => {
+    const { findings, folder, missing } = judge(name);
+    expect(missing).toBeUndefined();
+    const run = {
+      folder,
+      outputFile: join(folder, 'output.log'),
+      end: { kind: 'exited', code: CODES[name] ?? 1 },
+    } as const;
+    const lines = readFileSync(run.outputFile, 'utf8').split('\n');
+    // An output that ends between two programs is the complete output of a smaller project.
+    const lastProgram = lines.findLastIndex((line) => /^running \d+ tests|^=== RUN {3}TestPanic$/.test(line));
+    const losses = lines.flatMap((_, at) =>
+      (at > lastProgram ? [1, lines.length] : [1]).map((length) => [at, length] as const),
+    );
+    const count = caseCount(losses.length);
+    const [drawn] = fc.sample(fc.shuffledSubarray(losses, { minLength: count, maxLength: count }), 1);
+    for (const [at, length] of drawn!) {
+      writeFileSync(run.outputFile, lines.toSpliced(at, length).join('\n'));
+      const damaged = determineCommandOutcome(run, 1000, false);
+      if (damaged.missing !== undefined || damaged.account?.isComplete === false) continue;
+      const hidden = findings.map(testOf).filter((test) => {
+        const known = new Set(findings.filter((other) => testOf(other) !== test).map(signatureOf));
+        return damaged.findings.every((finding) => matchesAnySignature(finding, known));
+      });
+      expect.soft(hidden, `without ${length} lines from ${lines[at]}`).toEqual([]);
+    }
+  },
+);

@@ -42,7 +42,10 @@ export function exploreCommand(): Command {
       '--known <file>',
       'YAML file of known findings, which do not fail the exploration; each is identified by its signature (check and kind of violation), such as "set: lost element"',
     )
-    .option('--update-known', 'append the signatures of new findings to the --known file')
+    .option(
+      '--update-known',
+      'append the signatures of new findings to the --known file, and narrow its wide entries',
+    )
     .addOption(
       new Option(
         '--moments',

@@ -29,9 +29,9 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
   test.each([
     ['thread', 'lockstep', 1, ["nodes: crash: uncaught KeyError: 'peer' in replicate (failing.py:#)"]],
     ['abort', 'netns', 1, ['nodes: crash: killed by SIGABRT']],
-    ['read-only', 'lockstep', 1, ['recovery: writes stuck']],
-    ['deadlock', 'lockstep', 1, ['recovery: stuck']],
-    ['no-reads, read-only', 'lockstep', 1, ['recovery: stuck']],
+    ['read-only', 'lockstep', 1, ['recovery: writes stuck (in failing:<module>)']],
+    ['deadlock', 'lockstep', 1, ['recovery: stuck (in failing:<module>,failing:do_GET)']],
+    ['no-reads, read-only', 'lockstep', 1, ['recovery: stuck (in failing:<module>)']],
     ['no-reads', 'lockstep', 2, []],
     ['read-only', 'netns', 2, []],
     ['io-uring', 'lockstep', 2, []],

@@ -114,13 +114,15 @@ describe('catching up', () => {
 });
 
 describe('comparing replicas', () => {
-  async function judge(copy: (node: string, seconds: number) => Json | undefined, isUnordered = false) {
+  async function judge(
+    copy: (node: string, seconds: number) => Json | undefined,
+    isUnordered = false,
+    error = 'status 503',
+  ) {
     const timeline = instantTimeline();
     const invoke = ({ node = '' }): Promise<Completion> => {
       const value = copy(node, timeline.now() / 1000);
-      return Promise.resolve(
-        value === undefined ? { type: 'fail', error: 'status 503' } : { type: 'ok', value, node },
-      );
+      return Promise.resolve(value === undefined ? { type: 'fail', error } : { type: 'ok', value, node });
     };
     const reads = new ReplicaReads(members, {
       reads: [{ f: 'read', key: 'k1' }],
@@ -164,6 +166,14 @@ describe('comparing replicas', () => {
     expect(await judge((node) => (node === 'n3' ? undefined : 1))).toMatchObject({
       verdict: 'unknown',
       summary: 'the copy of n3 could not be read: status 503; n1, n2 agree on 1 key',
+    });
+  });
+
+  test('a node that does not hold the key is named in a warning', async () => {
+    expect(await judge((node) => (node === 'n3' ? undefined : 1), false, 'MOVED 7 n1')).toMatchObject({
+      verdict: 'valid',
+      summary: 'n1, n2 agree on 1 key',
+      warnings: ['the copy of n3 could not be read: MOVED 7 n1'],
     });
   });
 

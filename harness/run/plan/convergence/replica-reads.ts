@@ -1,6 +1,9 @@
 /**
  * Reads each node's own copy of the final state, until the copies agree or have stopped changing. A failed read is no
  * evidence: it neither ends the wait nor interrupts a difference, and is repeated until the node has failed for the whole limit.
+ *
+ * A node also fails the read of a key that it does not hold. Its failures therefore leave the result in doubt only if the
+ * copies differed before, or if it has returned no key and its error does not say that the key is elsewhere.
  */
 import { identityKey } from '../../../../checkers/identity.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
@@ -21,6 +24,8 @@ interface ReplicaReadOptions {
 
 /** After this many failures in a row, a node is not asked again in the same round. */
 const MAX_FAILURES = 2;
+const ELSEWHERE =
+  /\b(?:30[178]|421|moved)\b|wrong (?:shard|node|group)|not (?:\w+ )?(?:here|mine|own\w*|hold|held|responsible|replica)\b/i;
 const MAX_REPORTED_KEYS = 10;
 
 export class ReplicaReads {
@@ -28,6 +33,7 @@ export class ReplicaReads {
   /** The latest copies of each read that differ, or that a node has not returned. */
   readonly #unsettled = new Map<Invocation, ReadonlyMap<NodeId, Json>>();
   readonly #answered = new Set<NodeId>();
+  readonly #compared = new Set<Invocation>();
   readonly #errors = new Map<NodeId, string>();
   #members: readonly Member[];
 
@@ -50,9 +56,13 @@ export class ReplicaReads {
       for (const { node } of this.#members) {
         if ((failures.get(node) ?? 0) >= MAX_FAILURES || this.#options.signal.aborted) continue;
         const copy = await this.#readCopy(read, node);
-        failures.set(node, copy === undefined ? (failures.get(node) ?? 0) + 1 : 0);
+        failures.set(
+          node,
+          copy === undefined && !this.#pointsElsewhere(node) ? (failures.get(node) ?? 0) + 1 : 0,
+        );
         if (copy !== undefined) copies.set(node, copy);
       }
+      if (copies.size > 1) this.#compared.add(read);
       if (this.#unreadNodes(copies).length === 0 && this.#differingNodes(copies) === undefined)
         this.#unsettled.delete(read);
       else this.#unsettled.set(read, copies);
@@ -79,7 +89,9 @@ export class ReplicaReads {
         else if (differing !== undefined)
           lasting.set(read, { key: read.key ?? '', copies: differing, isLasting: true });
         // A node whose last copy differed may have caught up since, so it must answer once more.
-        isWaiting ||= !isStalled || (!lasting.has(read) && this.#differingNodes(last) !== undefined);
+        if (this.#differingNodes(last) !== undefined) isWaiting ||= !lasting.has(read);
+        else
+          isWaiting ||= !isStalled && !this.#unreadNodes(last).every((node) => this.#pointsElsewhere(node));
       }
       if (signal.aborted || patience.isExhausted || !isWaiting) {
         const found = [...this.#unsettled.keys()].flatMap((read) => {
@@ -89,10 +101,14 @@ export class ReplicaReads {
             (copies === undefined ? [] : { key: read.key ?? '', copies, isLasting: false })
           );
         });
-        return { ...this.#report(found), within: limit };
+        return { ...this.#report(found, lastCopies), within: limit };
       }
       await patience.pause(signal);
     }
+  }
+
+  #pointsElsewhere(node: NodeId): boolean {
+    return ELSEWHERE.test(this.#errors.get(node) ?? '');
   }
 
   /** A group in which no node has a key does not hold that key, if another group does. */
@@ -103,8 +119,20 @@ export class ReplicaReads {
       .map(({ node }) => node);
   }
 
-  #report(differences: readonly ReplicaDifference[]): Omit<ReplicaReport, 'within'> {
-    const unread = new Set([...this.#unsettled.values()].flatMap((copies) => this.#unreadNodes(copies)));
+  #report(
+    differences: readonly ReplicaDifference[],
+    lastCopies: ReadonlyMap<Invocation, ReadonlyMap<NodeId, Json>>,
+  ): Omit<ReplicaReport, 'within'> {
+    const unread = new Set<NodeId>();
+    let isInDoubt = false;
+    for (const [read, copies] of this.#unsettled) {
+      const last = lastCopies.get(read)!;
+      const hasDiffered = this.#differingNodes(last) !== undefined;
+      for (const node of this.#unreadNodes(hasDiffered ? copies : last)) {
+        unread.add(node);
+        isInDoubt ||= hasDiffered || !(this.#answered.has(node) || this.#pointsElsewhere(node));
+      }
+    }
     const read = this.#members.filter(({ node }) => this.#answered.has(node) && !unread.has(node));
     const compared = read.filter((member) =>
       read.some((other) => other !== member && other.group === member.group),
@@ -115,6 +143,7 @@ export class ReplicaReads {
       keys: this.#options.reads.length,
       nodes: compared.map(({ node }) => node),
       unread: Object.fromEntries([...unread].map((node) => [node, this.#errors.get(node) ?? 'no answer'])),
+      ...(unread.size > 0 && { isInDoubt, comparedKeys: this.#compared.size }),
       differing: shown.length,
       differences: shown.slice(0, MAX_REPORTED_KEYS),
     };

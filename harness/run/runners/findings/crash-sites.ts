@@ -21,6 +21,12 @@ export function withFunction<T extends Finding>(finding: T, name: string | undef
   };
 }
 
+/** Like `withFunction`, but replaces a function that says less. */
+export function withOtherFunction<T extends Finding>(finding: T, name: string | undefined): T {
+  if (name === undefined) return finding;
+  return { ...withFunction(finding, name), kind: kindWithFunction(kindWithoutFunction(finding.kind), name) };
+}
+
 /**
  * Returns the function in which a program crashed. `ending` says how it ended, and `crash` is its report. If the report
  * has no stack, `traced` decides, unless it names several functions: other processes may have crashed too.

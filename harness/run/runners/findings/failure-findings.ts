@@ -11,7 +11,7 @@ import { outputLines, type RunOutput, type TestResults } from '../read-reports.t
 import type { FailedProgram, Line } from '../runner.ts';
 import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
-import { functionOfCrash, withFunction } from './crash-sites.ts';
+import { functionOfCrash, withFunction, withOtherFunction } from './crash-sites.ts';
 import { findExitCause, withCause, type CommandExit, type ExitCause } from './exit-cause.ts';
 import { findFailedSteps } from './failed-steps.ts';
 import { ReleasedSignatures } from './released-signatures.ts';
@@ -136,7 +136,8 @@ function exitFinding(
 ): SeedFinding {
   // If a signal has killed the command, that was the last crash.
   const name = functionOfCrash(description, cause?.crash, code === undefined ? traced.slice(-1) : traced);
-  return withFunction({ checker: 'exit', ...withCause(description, cause), aliases }, name);
+  const finding = withFunction({ checker: 'exit', ...withCause(description, cause), aliases }, name);
+  return withOtherFunction(finding, cause?.crash?.waiting);
 }
 
 /** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */
@@ -178,7 +179,11 @@ function programFinding(
         : `ended with ${formatLogLine(ending)}`;
   const finding = { checker: isTest ? 'test' : 'exit', ...withCause(`${name} ${how}`, cause), aliases };
   // The name of a test already tells its crash from those of other tests.
-  return isTest ? finding : withFunction(finding, functionOfCrash(how, cause?.crash, traced));
+  if (isTest) return finding;
+  return withOtherFunction(
+    withFunction(finding, functionOfCrash(how, cause?.crash, traced)),
+    cause?.crash?.waiting,
+  );
 }
 
 function crashesIn(tail: readonly Line[]): readonly CrashReport[] {

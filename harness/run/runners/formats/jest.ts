@@ -1,7 +1,7 @@
 /** The JSON report of Jest, or else its output. Both describe a failure in the same text. */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
-import type { Line, TestReport, TestRunner } from '../runner.ts';
+import { sumOf, type Line, type TestReport, type TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore, linesOf, splitMessage } from './blocks.ts';
 import { programName, withOptions } from './command-line.ts';
 import { stackPlaces } from './stack-frames.ts';
@@ -85,18 +85,30 @@ export function readJsonReport(text: string | undefined, report: TestReport) {
 
 function readFailures(lines: Iterable<Line>, firstFile: string | undefined, report: TestReport): void {
   let file = firstFile;
+  /** The failures that the totals leave out: those of whole files, and the further ones of a test. */
+  let uncounted = 0;
+  const silentFiles = new Set<string | undefined>();
   for (const { heading, body } of blocksOf(lines, (text) =>
     [FILE_RESULT, FAILURE, TOTALS].some((one) => one.test(text)),
   )) {
     const { text, number } = heading;
     file = FILE_RESULT.exec(text)?.[1] ?? file;
+    if (/^ ?FAIL /.test(text)) silentFiles.add(file);
     const test = FAILURE.exec(text)?.[1];
     if (TOTALS.test(text)) {
-      report.addCounts(text);
+      const failed = sumOf(/(\d+) failed/g, text);
+      report.addCounts(text, failed === 0 ? 0 : failed + uncounted + silentFiles.size);
+      uncounted = 0;
+      silentFiles.clear();
       report.end(number + linesBefore(body, /^(?!Snapshots:|Time:|Ran all|Test results)/).length);
     } else if (test !== undefined && test !== 'Console') {
       const own = linesBefore(body, /^\S/);
       const places = [...stackPlaces(own), ...(file === undefined ? [] : [{ file }])];
+      const previous = report.failures.at(-1);
+      const isFirstOfFile = silentFiles.delete(file);
+      const isFurther =
+        !isFirstOfFile && previous?.test === test && previous.places[0]?.line !== places[0]?.line;
+      if (isFurther || test === 'Test suite failed to run') uncounted++;
       report.fail({ test, ...splitMessage(linesBefore(own, AFTER_MESSAGE)), places, line: number });
     }
   }

@@ -115,10 +115,11 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     previous = block;
   }
   for (const failure of failures) report.fail(failure);
+  // In `spec`, a plan can only be the output of a test.
+  if (previous?.heading.text.startsWith('ℹ') !== true) report.hasEndedEarly ||= tap.ended < tap.planned;
   // Perl's test modules exit with the number of failed tests.
   if (!counted.hasTotals) {
     report.exitCodes.add(failures.length);
-    report.hasEndedEarly ||= tap.ended < tap.planned;
     if (tap.planned > 0) report.failureTotals.push(tap.failed);
     [report.passed, report.skipped] = [report.passed + counted.pass, counted.skipped];
   }

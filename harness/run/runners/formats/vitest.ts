@@ -14,6 +14,7 @@ const TOTALS = /^ +Tests {2}(?:\d+ |no tests)/;
 const CONFIGURATION_FILES = ['vitest', 'vite'].flatMap((name) =>
   ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `${name}.config.${extension}`),
 );
+const ERROR_COUNT = /^⎯+\[\d+\/(\d+)\]⎯$/;
 const FRAME = /^ ❯ /;
 
 export const VITEST: TestRunner = {
@@ -45,12 +46,17 @@ export const VITEST: TestRunner = {
     /** Tests with the same error are listed together above it. */
     let tests: { test: string; releasedName: string }[] = [];
     let last = 0;
+    let errors = 0;
     const isHeading = (text: string): boolean =>
       FAILURE.test(text) || text.startsWith('⎯') || TOTALS.test(text) || text.startsWith(' Test Files ');
     for (const { heading, body, end } of blocksOf(lines, isHeading)) {
       const { text, number } = heading;
       last = end;
-      if (TOTALS.test(text)) report.addCounts(text);
+      errors = Number(ERROR_COUNT.exec(text)?.[1] ?? errors);
+      if (TOTALS.test(text)) {
+        report.addCounts(text, errors);
+        errors = 0;
+      }
       if (TOTALS.test(text) || text.startsWith(' Test Files ')) report.end(number);
       const [, project, coloredProject = project, name = UNHANDLED_ERROR.exec(text)?.[1]] =
         FAILURE.exec(text) ?? [];

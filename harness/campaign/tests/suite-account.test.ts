@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import type { JudgedTest } from '../../run/command/test-subject.ts';
+import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
+import { SuiteAccount } from './suite-account.ts';
+
+type Run = readonly [only: string | undefined, outcome: Partial<JudgedTest>];
+
+const listed = (name: string, ...parts: string[]): ListedTest => ({
+  name,
+  isQuiet: () => true,
+  ...(parts.length > 0 && { parts: parts.map((part) => listed(part)) }),
+});
+const TESTS = [listed('open'), listed('file', 'read', 'close')];
+const PASSED: JudgedTest = {
+  kind: 'judged',
+  verdict: 'valid',
+  findings: [],
+  undecided: [],
+  virtual: 0,
+  details: null,
+};
+const CRASHED = { verdict: 'invalid', account: { isComplete: false } } as const;
+
+const whole = (isComplete: boolean, passed?: string[], ...failed: string[]): Run => [
+  undefined,
+  {
+    account: { isComplete, passed },
+    findings: failed.map((kind) => ({ checker: 'test', kind, summary: kind })),
+  },
+];
+const excused = (name: string): Run => [
+  name,
+  { verdict: 'unknown', isSkipped: true, effort: { cpuMs: 1, isCut: false, unconfirmed: ['test: x'] } },
+];
+
+async function close(runs: readonly Run[], tests = TESTS, closing: Partial<JudgedTest> = {}) {
+  const account = new SuiteAccount({ tests: ['go'], suite: { tests, listingMs: 0, canSkip: true } });
+  for (const [only, outcome] of runs)
+    account.add(
+      { test: 'go', seed: 1, selection: only === undefined ? undefined : { only } },
+      { ...PASSED, ...outcome },
+    );
+  const cases = await account.closingCases([], () => undefined);
+  const names = [];
+  for (let next = cases.next().value; next !== undefined; next = cases.next().value) {
+    names.push(next.selection!.only);
+    account.add(next, { ...PASSED, ...closing });
+  }
+  return { names, gap: account.gap };
+}
+
+test.each<[string, string[], Run[]]>([
+  ['one complete run among others', [], [whole(false, []), whole(true, [])]],
+  ['a crash after the first test', ['file'], [whole(false, ['open'])]],
+  ['a crash inside a file', ['close'], [whole(false, ['open', 'read'])]],
+  ['a crash that also ends a file alone', ['read', 'close'], [whole(false, ['open']), ['file', CRASHED]]],
+  ['a test that fails alone and passes with the others', [], [whole(true, ['close']), excused('close')]],
+  [
+    'a test that fails alone and is absent from the whole run',
+    ['close'],
+    [whole(true, ['read']), excused('close')],
+  ],
+  [
+    'a runner that names only its failures',
+    ['read'],
+    [whole(true, undefined, 'read(a.T): lost'), excused('file')],
+  ],
+])('after %s, the tests %j run alone', async (_, names, runs) => {
+  expect(await close(runs)).toEqual({ names, gap: undefined });
+});
+
+test('tests that cannot be listed, or have no verdict alone, leave a gap with its cause', async () => {
+  expect((await close([whole(false, [], 'panic')], [])).gap).toMatch(/stopped the runner.*panic/);
+  expect((await close([whole(false, ['open'])], TESTS, { verdict: 'unknown' })).gap).toContain(
+    'file had no result',
+  );
+});
