@@ -5,7 +5,13 @@ import { measurePlanSize, type FailingRun, type Pass } from '../failing.ts';
 import { fewerBranches, fewerLanes, lowerLoad, explicitPlanPass, shorterRunWithOtherSeed } from './drawn.ts';
 import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
-import { aroundTheFailure, aroundTheProof, noIdleStart, untilTheFailure } from './leaps.ts';
+import {
+  aroundTheFailure,
+  aroundTheProof,
+  noIdleStart,
+  untilFailureMoves,
+  untilTheFailure,
+} from './leaps.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   eachOperation,
@@ -127,20 +133,22 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
     fewerHolds,
     fewerBranches,
     ...onlyIf(isLong, shorterRun),
+    // A race between the operations of the proof may need several schedules, which are cheap for so short a plan.
     ...onlyIf(
       hasManyOperations,
+      patiently(aroundTheFailure(checker, true)),
       fewerFaults,
       fewerNodes(leastNodes),
       everySecondOperation,
       fewerKeys,
-      fewerClients,
     ),
     ...onlyIf(isLong, closeGaps(LARGE_GAP_SHARE)),
     simplerFaults,
-    ...onlyIf(hasManyOperations, fewerOperations),
-    eachOperation,
+    ...onlyIf(hasManyOperations, untilFailureMoves(fewerOperations)),
+    ...onlyIf((from) => !hasManyOperations(from), eachOperation),
     removeUnusedIds,
     fewerNodes(leastNodes),
+    ...onlyIf(hasManyOperations, { ...fewerClients, turn: 'last' }),
     { ...patiently(fewerFaults), turn: 'last' },
     { ...noIdleStart, turn: 'cosmetic' },
     { ...roundAllTimes([100, 10, 1]), turn: 'cosmetic' },

@@ -61,6 +61,19 @@ export const aroundTheProof = (checker: string): Pass => ({
   },
 });
 
+/** Ends a long pass as soon as a run fails before its last operations: that is a new proof, from which guesses are quicker. */
+export const untilFailureMoves = (pass: Pass): Pass => ({
+  ...pass,
+  shrink(from, attempt) {
+    let hasMoved = false;
+    return pass.shrink(from, async (candidate) => {
+      const failing = hasMoved ? undefined : await attempt(candidate);
+      hasMoved ||= failing !== undefined && failing.run.ops < measurePlanSize(failing).ops;
+      return failing;
+    });
+  },
+});
+
 /** Starts a plan at its first event. */
 export const noIdleStart: Pass = {
   name: 'gaps',
