@@ -16,6 +16,7 @@ import {
   type AppliedChanges,
   type ViewOptions,
 } from '../../../tracer/index.ts';
+import { readCrash } from '../../store/crash.ts';
 import { differencesFromRecording, type Difference } from '../../store/files/differences.ts';
 import { scriptOf } from '../../store/files/program-files.ts';
 import { realPathOf, recordFiles } from '../../store/files/recorded-files.ts';
@@ -77,7 +78,8 @@ export class SeedFiles {
     const name = scriptOf(run.argv);
     const script = name && this.#shown(realPathOf(resolve(cwd, name)));
     recordFiles(folder, run.store, { root: project?.shownAs, ownFolders: this.#ownFolders, script });
-    keepWrittenFiles(folder, run.store, project?.shownAs);
+    // A crash leaves other files than the end of its run, and a replay derives them again.
+if (readCrash(folder) === undefined) keepWrittenFiles(folder, run.store, project?.shownAs);
   }
 
   /** Declares the run in `folder` to be the result of its seed. */

@@ -27,6 +27,8 @@ export interface PageVersion {
   /** The size that the file has at least if this version is on the disk. */
   readonly end: number;
   durableAt: number;
+/** If its sync has failed: the moment at which a later one succeeded without it. */
+droppedAt?: number;
 }
 
 export interface FileChange {
@@ -34,6 +36,8 @@ export interface FileChange {
   readonly sizeBefore: number;
   readonly sizeAfter: number;
   readonly versions: readonly PageVersion[];
+/** The moment from which these versions and all earlier ones of the file are durable. */
+allDurableAt: number;
 }
 
 interface FileHistory {
@@ -48,6 +52,8 @@ interface CachedFile {
   readonly pages: Map<number, Page>;
   readonly unsynced: Map<number, PageVersion[]>;
   readonly dirty: Set<number>;
+/** The versions whose sync has failed since the last successful one. */
+readonly failed: PageVersion[];
 }
 
 export class DiskHistory {
@@ -61,6 +67,7 @@ export class DiskHistory {
   readonly fileChanges = new Map<number, FileChange>();
   /** The operations that a cut can undo: all changes except overwrites. */
   readonly journal: readonly number[];
+readonly nameChanges: readonly number[];
   readonly #data: Buffer;
   readonly #output: Buffer;
   readonly #printedBytes = [0];
@@ -76,7 +83,7 @@ export class DiskHistory {
       size: initial.size,
       pages: new Map(initial.pages),
       unsynced: new Map(),
-      dirty: new Set(),
+      dirty: new Set(), failed: [],
     }));
     for (const [index, operation] of log.operations.entries()) {
       this.#printedBytes.push(
@@ -95,7 +102,11 @@ export class DiskHistory {
     this.journal = log.operations.flatMap((one, index) =>
       isChange(one) && !this.isOverwrite(index) ? index : [],
     );
-    this.#goneAt = this.#findRemovals();
+    this.nameChanges = this.journal.filter((index) => 'at' in log.operations[index]!);
+this.#goneAt = this.#findRemovals();
+for (const { changes } of this.files)
+for (const [place, change] of changes.entries())
+change.allDurableAt = change.versions.reduce((latest, { durableAt }) => Math.max(latest, durableAt), changes[place - 1]?.allDurableAt ?? 0);
   }
 
   /** The moment after the last operation. */
@@ -175,7 +186,7 @@ export class DiskHistory {
         file.dirty.add(number);
       }
     }
-    const change = { index, sizeBefore, sizeAfter: file.size, versions };
+    const change = { index, sizeBefore, sizeAfter: file.size, versions, allDurableAt: 0 };
     this.files[node]!.changes.push(change);
     this.fileChanges.set(index, change);
   }
@@ -196,15 +207,17 @@ export class DiskHistory {
 }
 
 function syncPages(
-  { unsynced, dirty }: CachedFile,
+  { unsynced, dirty, failed }: CachedFile,
   { covers, range, error }: Sync & Call,
   moment: number,
 ): void {
-  for (const number of dirty) {
+  if (error === undefined) for (const version of failed.splice(0)) version.droppedAt = moment;
+for (const number of dirty) {
     if (range !== undefined && !overlapsPage(number, range)) continue;
     const versions = unsynced.get(number)!;
     const covered = versions.findLastIndex(({ operation }) => operation < covers) + 1;
     if (covered === versions.length) dirty.delete(number);
     if (error === undefined) for (const version of versions.splice(0, covered)) version.durableAt = moment;
+else for (const version of versions.slice(0, covered)) failed.push(version);
   }
 }

@@ -57,3 +57,15 @@ export function byVariety(operations: readonly Operation[], moments: readonly nu
     inTurns([...spread(groupBy(alike, fileBefore))].map(spread));
   return [...inTurns(groupBy(moments, callsAround).map(byFile))];
 }
+
+/** Counts the items at the start that pass `test`, which must fail for all later ones. */
+export function countWhile<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (test(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -6,8 +6,8 @@
  * is undone takes the later writes to its file with it.
  */
 import { PAGE_BYTES } from '../pages.ts';
-import { addDigests, createContents, digestOf, erasePages, type Contents } from './contents.ts';
-import type { DiskHistory, PageVersion } from './disk-history.ts';
+import { addDigests, createContents, digestOf, erasePages, type Contents, type Page } from './contents.ts';
+import type { DiskHistory, FileChange, PageVersion } from './disk-history.ts';
 import {
   ROOT_NODE,
   type LoggedNode,
@@ -17,6 +17,7 @@ import {
   type NodeId,
   type Stop,
 } from './operations.ts';
+import { countWhile } from './order.ts';
 
 export interface StateFile extends Pick<LoggedNode, 'kind' | 'target'> {
   readonly node: NodeId;
@@ -27,8 +28,26 @@ export interface StateFile extends Pick<LoggedNode, 'kind' | 'target'> {
 /** The files that the log knows, by absolute path. A folder precedes its entries. */
 export type DiskState = ReadonlyMap<string, StateFile>;
 
-/** Most states share most files, so each node keeps its last result. */
-const lastFiles = new WeakMap<object, { readonly changeCount: number; readonly file: StateFile }>();
+interface FileOnDisk {
+  readonly pages: Map<number, Page>;
+  readonly size: number;
+  /** The size that it has if all pages before the cut arrive. */
+  readonly journaledSize: number;
+  readonly attributes: NodeAttributes;
+  readonly modified: number | undefined;
+}
+
+/** Most states share most files, and most changes of the others, so a state need not go through the whole log. */
+interface FileCache {
+  /** The file after equal numbers of changes, with nothing lost. */
+  readonly checkpoints: FileOnDisk[];
+  last?: { readonly count: number; readonly file: StateFile };
+}
+
+const MIN_CHECKPOINT_INTERVAL = 4;
+const MAX_CHECKPOINTS = 32;
+
+const caches = new WeakMap<LoggedNode, FileCache>();
 const fileDigests = new WeakMap<StateFile, { readonly path: string; readonly digest: number }>();
 
 export function isUndone(
@@ -100,7 +119,7 @@ function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, Readon
     else folders.get(folder)!.set(name, node);
   };
   for (const [name, node] of history.log.names) bind(name, node);
-  for (const index of history.journal) {
+  for (const index of history.nameChanges) {
     if (index >= stop.moment) break;
     const operation = history.operations[index]!;
     if (!('at' in operation) || isUndone(history, stop, index)) continue;
@@ -113,23 +132,37 @@ function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, Readon
 }
 
 export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = lossTest(stop)): StateFile {
-  const fileHistory = history.files[node]!;
-  const changes = fileHistory.changes.filter(({ index }) => index < stop.moment);
-  const isWhole = !changes.some(
-    ({ index, versions }) => isUndone(history, stop, index) || versions.some(isLost),
-  );
-  const last = lastFiles.get(fileHistory);
-  if (isWhole && last?.changeCount === changes.length) return last.file;
-
+  const { moment, cut = moment, lost = [] } = stop;
+  const { changes, initial } = history.files[node]!;
   const logged = history.log.nodes[node]!;
-  const pages = new Map(fileHistory.initial.pages);
-  let attributes: NodeAttributes = logged;
-  let { size, modified } = logged;
-  let journaledSize = size;
-  // What precedes the last truncation to nothing leaves no page.
-  const emptiedBy = changes.findLast(
-    (one) => one.sizeAfter === 0 && one.sizeBefore > 0 && !isUndone(history, stop, one.index),
-  );
+  if (!caches.has(logged)) {
+    const { size, modified } = logged;
+    caches.set(logged, { checkpoints: [{ pages: new Map(initial.pages), size, journaledSize: size, attributes: logged, modified }] });
+  }
+  const cache = caches.get(logged)!;
+  const count = countWhile(changes, ({ index }) => index < moment);
+  let intact = countWhile(changes, ({ index, allDurableAt }) => index < Math.min(cut, moment - 1) && (lost.length === 0 || allDurableAt <= moment));
+  const isIntact = ({ index, versions }: FileChange): boolean => !isUndone(history, stop, index) && !versions.some(isLost);
+  while (intact < count && isIntact(changes[intact]!)) intact++;
+  if (intact === count && cache.last?.count === count) return cache.last.file;
+
+  const { checkpoints } = cache;
+  const interval = Math.max(MIN_CHECKPOINT_INTERVAL, Math.ceil(changes.length / MAX_CHECKPOINTS));
+  const nearest = Math.floor(intact / interval);
+  const applyFrom = (checkpoint: number, end: number): FileOnDisk =>
+    applyChanges(history, checkpoints[checkpoint]!, changes.slice(checkpoint * interval, end), stop, isLost);
+  while (checkpoints.length <= nearest) checkpoints.push(applyFrom(checkpoints.length - 1, checkpoints.length * interval));
+  const { pages, size, attributes, modified } = applyFrom(nearest, count);
+  const { mode, user, group } = attributes;
+  const { kind, target } = logged;
+  const file = { node, kind, target, contents: createContents(size, pages), attributes: { mode, user, group, modified } };
+  if (intact === count) cache.last = { count, file };
+  return file;
+}
+
+function applyChanges(history: DiskHistory, start: FileOnDisk, changes: readonly FileChange[], stop: Stop, isLost: (version: PageVersion) => boolean): FileOnDisk {
+  const pages = new Map(start.pages);
+  let { size, journaledSize, attributes, modified } = start;
   for (const { index, sizeBefore, sizeAfter, versions } of changes) {
     const operation = history.operations[index]!;
     const isKept = !isUndone(history, stop, index);
@@ -138,7 +171,6 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
       if (isKept) modified = attributes.modified ?? modified;
       continue;
     }
-    if (index < (emptiedBy?.index ?? 0)) continue;
     if (!isKept && operation.kind !== 'write') break;
     if (isKept) {
       journaledSize = sizeAfter;
@@ -148,21 +180,10 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
     if (operation.kind === 'resize') size = sizeAfter;
     if (sizeAfter < sizeBefore) erasePages(pages, { from: sizeAfter, to: Infinity });
     for (const version of versions) {
-      if (isLost(version)) continue;
-      pages.set(version.number, version.page);
-      if (version.number * PAGE_BYTES < journaledSize)
-        size = Math.max(size, Math.min(version.end, journaledSize));
+      if (!isLost(version)) pages.set(version.number, version.page);
+      else if (stop.keepsSizes !== true || (version.droppedAt ?? Infinity) > stop.moment) continue;
+      if (version.number * PAGE_BYTES < journaledSize) size = Math.max(size, Math.min(version.end, journaledSize));
     }
   }
-  const { mode, user, group } = attributes;
-  const { kind, target } = logged;
-  const file = {
-    node,
-    kind,
-    target,
-    contents: createContents(size, pages),
-    attributes: { mode, user, group, modified },
-  };
-  if (isWhole) lastFiles.set(fileHistory, { changeCount: changes.length, file });
-  return file;
+  return { pages, size, journaledSize, attributes, modified };
 }

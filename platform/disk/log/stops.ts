@@ -10,7 +10,7 @@
 import { randomStream } from '../../../nemesis/random.ts';
 import type { DiskHistory, PageVersion } from './disk-history.ts';
 import type { LostWrites, Stop } from './operations.ts';
-import { byVariety, firstOf, groupBy, inTurns, spread } from './order.ts';
+import { byVariety, countWhile, firstOf, groupBy, inTurns, spread } from './order.ts';
 
 /** How many stops of one sort the tiers have at one moment. */
 const PER_MOMENT = {
@@ -120,8 +120,10 @@ function momentsOf(history: DiskHistory, first: number): readonly number[] {
   );
 }
 
-const cutsAt = (history: DiskHistory, moment: number): readonly number[] =>
-  history.journal.filter((index) => index < moment && moment < history.committedAt(index));
+function cutsAt(history: DiskHistory, moment: number): readonly number[] {
+  const { journal } = history;
+  return journal.slice(countWhile(journal, (index) => history.committedAt(index) <= moment), countWhile(journal, (index) => index < moment));
+}
 
 /** btrfs never writes in place, so no unsynced write after the cut survives. */
 function lossesByFolder({ journal, commits }: DiskHistory, moment: number): readonly Stop[] {
