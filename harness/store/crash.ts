@@ -20,7 +20,8 @@ const interruptionSchema = z.object({
   moment: count,
   endPage: count.optional(),
   cut: count.optional(),
-  isByFolder: z.boolean().optional(), keepsSizes: z.boolean().optional(),
+  isByFolder: z.boolean().optional(),
+  keepsSizes: z.boolean().optional(),
   lost: z.array(lostWritesSchema).readonly().optional(),
 });
 

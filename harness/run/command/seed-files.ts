@@ -79,7 +79,7 @@ export class SeedFiles {
     const script = name && this.#shown(realPathOf(resolve(cwd, name)));
     recordFiles(folder, run.store, { root: project?.shownAs, ownFolders: this.#ownFolders, script });
     // A crash leaves other files than the end of its run, and a replay derives them again.
-if (readCrash(folder) === undefined) keepWrittenFiles(folder, run.store, project?.shownAs);
+    if (readCrash(folder) === undefined) keepWrittenFiles(folder, run.store, project?.shownAs);
   }
 
   /** Declares the run in `folder` to be the result of its seed. */

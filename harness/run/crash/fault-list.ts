@@ -112,10 +112,14 @@ export function faultsAfterFailedSync(trials: Trials, fault: Fault, run: LoggedR
   const { history, firstError } = run;
   const stops = lossStops(history, firstError + 1);
   const atEnd = { moment: history.end, lost: [{ from: 0, node: history.operations[firstError]!.node }] };
-  const source = asFaults({ ...stops, tiers: [[atEnd, { ...atEnd, keepsSizes: true }], ...stops.tiers] }, 'power-loss', (stop) => ({
-    ...fault,
-    stop,
-  }));
+  const source = asFaults(
+    { ...stops, tiers: [[atEnd, { ...atEnd, keepsSizes: true }], ...stops.tiers] },
+    'power-loss',
+    (stop) => ({
+      ...fault,
+      stop,
+    }),
+  );
   return new FaultList([source], ({ stop }) => trials.keyOf([run.stoppedAt(stop)]), [fault], MAX_FOLLOW_UPS);
 }
 

@@ -27,8 +27,8 @@ export interface PageVersion {
   /** The size that the file has at least if this version is on the disk. */
   readonly end: number;
   durableAt: number;
-/** If its sync has failed: the moment at which a later one succeeded without it. */
-droppedAt?: number;
+  /** If its sync has failed: the moment at which a later one succeeded without it. */
+  droppedAt?: number;
 }
 
 export interface FileChange {
@@ -36,8 +36,8 @@ export interface FileChange {
   readonly sizeBefore: number;
   readonly sizeAfter: number;
   readonly versions: readonly PageVersion[];
-/** The moment from which these versions and all earlier ones of the file are durable. */
-allDurableAt: number;
+  /** The moment from which these versions and all earlier ones of the file are durable. */
+  allDurableAt: number;
 }
 
 interface FileHistory {
@@ -52,8 +52,8 @@ interface CachedFile {
   readonly pages: Map<number, Page>;
   readonly unsynced: Map<number, PageVersion[]>;
   readonly dirty: Set<number>;
-/** The versions whose sync has failed since the last successful one. */
-readonly failed: PageVersion[];
+  /** The versions whose sync has failed since the last successful one. */
+  readonly failed: PageVersion[];
 }
 
 export class DiskHistory {
@@ -67,7 +67,7 @@ export class DiskHistory {
   readonly fileChanges = new Map<number, FileChange>();
   /** The operations that a cut can undo: all changes except overwrites. */
   readonly journal: readonly number[];
-readonly nameChanges: readonly number[];
+  readonly nameChanges: readonly number[];
   readonly #data: Buffer;
   readonly #output: Buffer;
   readonly #printedBytes = [0];
@@ -83,7 +83,8 @@ readonly nameChanges: readonly number[];
       size: initial.size,
       pages: new Map(initial.pages),
       unsynced: new Map(),
-      dirty: new Set(), failed: [],
+      dirty: new Set(),
+      failed: [],
     }));
     for (const [index, operation] of log.operations.entries()) {
       this.#printedBytes.push(
@@ -103,10 +104,13 @@ readonly nameChanges: readonly number[];
       isChange(one) && !this.isOverwrite(index) ? index : [],
     );
     this.nameChanges = this.journal.filter((index) => 'at' in log.operations[index]!);
-this.#goneAt = this.#findRemovals();
-for (const { changes } of this.files)
-for (const [place, change] of changes.entries())
-change.allDurableAt = change.versions.reduce((latest, { durableAt }) => Math.max(latest, durableAt), changes[place - 1]?.allDurableAt ?? 0);
+    this.#goneAt = this.#findRemovals();
+    for (const { changes } of this.files)
+      for (const [place, change] of changes.entries())
+        change.allDurableAt = change.versions.reduce(
+          (latest, { durableAt }) => Math.max(latest, durableAt),
+          changes[place - 1]?.allDurableAt ?? 0,
+        );
   }
 
   /** The moment after the last operation. */
@@ -212,12 +216,12 @@ function syncPages(
   moment: number,
 ): void {
   if (error === undefined) for (const version of failed.splice(0)) version.droppedAt = moment;
-for (const number of dirty) {
+  for (const number of dirty) {
     if (range !== undefined && !overlapsPage(number, range)) continue;
     const versions = unsynced.get(number)!;
     const covered = versions.findLastIndex(({ operation }) => operation < covers) + 1;
     if (covered === versions.length) dirty.delete(number);
     if (error === undefined) for (const version of versions.splice(0, covered)) version.durableAt = moment;
-else for (const version of versions.slice(0, covered)) failed.push(version);
+    else for (const version of versions.slice(0, covered)) failed.push(version);
   }
 }

@@ -123,8 +123,8 @@ export interface Stop {
   /** Set if those that btrfs has synced are kept all the same. */
   readonly isByFolder?: boolean | undefined;
   /** Set if a sync after a failed one saves the size without the data, which leaves zeros. Otherwise the file is short. */
-readonly keepsSizes?: boolean | undefined;
-readonly lost?: readonly LostWrites[] | undefined;
+  readonly keepsSizes?: boolean | undefined;
+  readonly lost?: readonly LostWrites[] | undefined;
 }
 
 export const isChange = (operation: Operation): operation is Change & Call =>

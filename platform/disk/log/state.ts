@@ -137,12 +137,21 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   const logged = history.log.nodes[node]!;
   if (!caches.has(logged)) {
     const { size, modified } = logged;
-    caches.set(logged, { checkpoints: [{ pages: new Map(initial.pages), size, journaledSize: size, attributes: logged, modified }] });
+    caches.set(logged, {
+      checkpoints: [
+        { pages: new Map(initial.pages), size, journaledSize: size, attributes: logged, modified },
+      ],
+    });
   }
   const cache = caches.get(logged)!;
   const count = countWhile(changes, ({ index }) => index < moment);
-  let intact = countWhile(changes, ({ index, allDurableAt }) => index < Math.min(cut, moment - 1) && (lost.length === 0 || allDurableAt <= moment));
-  const isIntact = ({ index, versions }: FileChange): boolean => !isUndone(history, stop, index) && !versions.some(isLost);
+  let intact = countWhile(
+    changes,
+    ({ index, allDurableAt }) =>
+      index < Math.min(cut, moment - 1) && (lost.length === 0 || allDurableAt <= moment),
+  );
+  const isIntact = ({ index, versions }: FileChange): boolean =>
+    !isUndone(history, stop, index) && !versions.some(isLost);
   while (intact < count && isIntact(changes[intact]!)) intact++;
   if (intact === count && cache.last?.count === count) return cache.last.file;
 
@@ -151,16 +160,29 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   const nearest = Math.floor(intact / interval);
   const applyFrom = (checkpoint: number, end: number): FileOnDisk =>
     applyChanges(history, checkpoints[checkpoint]!, changes.slice(checkpoint * interval, end), stop, isLost);
-  while (checkpoints.length <= nearest) checkpoints.push(applyFrom(checkpoints.length - 1, checkpoints.length * interval));
+  while (checkpoints.length <= nearest)
+    checkpoints.push(applyFrom(checkpoints.length - 1, checkpoints.length * interval));
   const { pages, size, attributes, modified } = applyFrom(nearest, count);
   const { mode, user, group } = attributes;
   const { kind, target } = logged;
-  const file = { node, kind, target, contents: createContents(size, pages), attributes: { mode, user, group, modified } };
+  const file = {
+    node,
+    kind,
+    target,
+    contents: createContents(size, pages),
+    attributes: { mode, user, group, modified },
+  };
   if (intact === count) cache.last = { count, file };
   return file;
 }
 
-function applyChanges(history: DiskHistory, start: FileOnDisk, changes: readonly FileChange[], stop: Stop, isLost: (version: PageVersion) => boolean): FileOnDisk {
+function applyChanges(
+  history: DiskHistory,
+  start: FileOnDisk,
+  changes: readonly FileChange[],
+  stop: Stop,
+  isLost: (version: PageVersion) => boolean,
+): FileOnDisk {
   const pages = new Map(start.pages);
   let { size, journaledSize, attributes, modified } = start;
   for (const { index, sizeBefore, sizeAfter, versions } of changes) {
@@ -182,7 +204,8 @@ function applyChanges(history: DiskHistory, start: FileOnDisk, changes: readonly
     for (const version of versions) {
       if (!isLost(version)) pages.set(version.number, version.page);
       else if (stop.keepsSizes !== true || (version.droppedAt ?? Infinity) > stop.moment) continue;
-      if (version.number * PAGE_BYTES < journaledSize) size = Math.max(size, Math.min(version.end, journaledSize));
+      if (version.number * PAGE_BYTES < journaledSize)
+        size = Math.max(size, Math.min(version.end, journaledSize));
     }
   }
   return { pages, size, journaledSize, attributes, modified };

@@ -173,7 +173,9 @@ test("a node's disk leaves only states that the log yields", () => {
   const modes = fc.constantFrom<Losses>('unsynced', 'torn', 'pages', 'names', 'any');
   const property = fc.property(stepsArbitrary, modes, fc.nat(), (steps, loses, seed) => {
     const history = historyOf('a=o', scriptOf(steps));
-    const states = allStops(history, history.end).map((stop) => stateText(history, { ...stop, keepsSizes: true }));
+    const states = allStops(history, history.end).map((stop) =>
+      stateText(history, { ...stop, keepsSizes: true }),
+    );
     expect(states, scriptOf(steps)).toContain(stateOfNodeDisk(steps, loses, seed));
   });
   fc.assert(property, { numRuns: caseCount(1000) });

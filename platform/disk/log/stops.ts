@@ -122,7 +122,10 @@ function momentsOf(history: DiskHistory, first: number): readonly number[] {
 
 function cutsAt(history: DiskHistory, moment: number): readonly number[] {
   const { journal } = history;
-  return journal.slice(countWhile(journal, (index) => history.committedAt(index) <= moment), countWhile(journal, (index) => index < moment));
+  return journal.slice(
+    countWhile(journal, (index) => history.committedAt(index) <= moment),
+    countWhile(journal, (index) => index < moment),
+  );
 }
 
 /** btrfs never writes in place, so no unsynced write after the cut survives. */
