@@ -14,6 +14,8 @@ const MIN_TESTS = 4;
 const SUITE_RUNS = 12;
 /** After this many runs, the test must have passed once, and its cheapest run must have cost at most that share of the suite. */
 const PROBATION = { runs: 4, share: 0.6 } as const;
+/** What a run costs outside its tracer, in ms. */
+const HARNESS_MS = 50;
 /** A run may need this many ms more than the suite did, as for a new tracer. */
 const LIMIT_MARGIN_MS = 3000;
 
@@ -78,8 +80,8 @@ export async function isolateFailure(
     const seed = (failure.seed + runs) >>> 0;
     const outcome = await subject.run({ test: subject.tests[0]!, seed, selection: { only }, limit }, signal);
     if (outcome.kind !== 'judged' || outcome.isSkipped) break;
-    const cpuMs = Math.max(1, outcome.effort?.cpuMs ?? 0);
-    spentMs += cpuMs;
+    const cpuMs = outcome.effort?.cpuMs ?? 0;
+    spentMs += cpuMs + HARNESS_MS;
     cheapestMs = Math.min(cheapestMs, cpuMs);
     if (
       outcome.verdict === 'invalid' &&

@@ -5,7 +5,7 @@ import { elideMiddle, formatRunTime, formatWithCommas, plural } from '../../../p
 import { describeChanges } from '../../judge/explain/checks/status-interval.ts';
 import type { BrokenInterval, ProofInterval, RareCode } from '../../store/why.ts';
 
-const MAX_FUNCTIONS = 10;
+const MAX_FUNCTIONS = { rare: 10, common: 20 } as const;
 
 export function describeInterval({ node, from, until, changes }: BrokenInterval): string {
   const what = changes.length === 0 ? 'reported no change' : `changed ${describeChanges(changes)}`;
@@ -71,6 +71,7 @@ export function proofLines(proof: ProofInterval): readonly string[] {
 }
 
 function codeLines(heading: string, code: readonly RareCode[]): readonly string[] {
+  const shown = MAX_FUNCTIONS[code[0]?.isCommon ? 'common' : 'rare'];
   const row = (one: RareCode): string => {
     const rarity = one.isCommon
       ? ''
@@ -80,9 +81,7 @@ function codeLines(heading: string, code: readonly RareCode[]): readonly string[
   };
   return [
     ...(code.length === 0 ? [] : [printableLine(heading)]),
-    ...code.slice(0, MAX_FUNCTIONS).map(row),
-    ...(code.length > MAX_FUNCTIONS
-      ? [`  and ${formatWithCommas(code.length - MAX_FUNCTIONS)} more in why.json`]
-      : []),
+    ...code.slice(0, shown).map(row),
+    ...(code.length > shown ? [`  and ${formatWithCommas(code.length - shown)} more in why.json`] : []),
   ];
 }
