@@ -16,7 +16,8 @@ export type Location = Partial<SourcePosition>;
 /** Programs that read DWARF, also from separate debug files. One comes with every C, C++ and Rust linker. */
 const LINE_READERS = ['addr2line', 'llvm-addr2line'];
 /** Sources of the standard libraries of C, C++ and Rust. */
-export const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
+export const LIBRARY_SOURCE =
+  /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|^\/usr\/src\/rustc-|\/rustlib\/src\//;
 /** Functions of a C library that is linked statically and has debug information, with paths of any form. */
 const C_LIBRARY_FUNCTION = /^(?:__|_IO_|_int_|pthread_|sem_)/;
 /** The name of the unit that GCC creates for link-time optimization. */
