@@ -229,6 +229,7 @@ describe('the consensus invariants', () => {
       'At 0.750 s, n2 printed role leader, term 2 (op 3).',
       'So n1 and n2 both led term 2.',
       expect.stringContaining('`system.replicaGroups`'),
+      expect.stringContaining('`system.invariants: { one-leader-a-term: false }`'),
     ]);
   });
 

@@ -1,11 +1,11 @@
-/** What may be removed from a log, and what a leader's log must contain. */
+/** What may be removed from a log, and which terms its entries may have. */
 import type { Broken } from '../../../systems/contract.ts';
 import { maxOf, type ExactNumber } from '../status/exact-numbers.ts';
 import { describeSource, violationWithFields, type Observation } from '../status/observation.ts';
 import { SteadyRule, type Step } from './steady-rule.ts';
 
 /** Returns undefined for an empty log, whose position a snapshot may hold unreported. */
-function lastPosition({ status: { logEnd, snapshot } }: Observation): ExactNumber | undefined {
+export function lastPosition({ status: { logEnd, snapshot } }: Observation): ExactNumber | undefined {
   return logEnd === undefined || logEnd <= 0 ? undefined : maxOf(logEnd, snapshot);
 }
 
@@ -52,31 +52,56 @@ export class KeepsLeadersEntries extends SteadyRule {
   }
 }
 
-/** Raft's Leader Completeness Property. What a node has committed in one term, every later leader has. */
-export class LeaderHasCommittedEntries extends SteadyRule {
-  readonly about = 'a leader’s log reaches every index that was committed in an earlier term';
-  protected readonly subject = 'a `commit` or a leader’s `logEnd`';
-  /** By term: the status with the highest commit index. */
-  readonly #commits = new Map<ExactNumber, Observation>();
-  readonly #nodes = new Set<string>();
+/** A leader creates every entry that it appends, and gives it the current term. */
+export class LeaderAppendsOwnTerm extends SteadyRule {
+  readonly about = 'a leader appends only entries of its own term';
+  protected readonly subject = 'a leader with its `logEnd` and `lastTerm`';
+  /** Each leader's first steady status of its term. */
+  readonly #firstStatuses = new Map<string, Observation>();
 
   protected appliesTo(observation: Observation): boolean {
-    const { commit, logEnd } = observation.status;
-    return commit !== undefined || (logEnd !== undefined && this.leads(observation));
+    const { lastTerm = 0 } = observation.status;
+    return this.leads(observation) && lastTerm > 0 && lastPosition(observation) !== undefined;
   }
 
-  protected check({ now }: Step): Broken | undefined {
-    const { term = 0, commit = 0 } = now.status;
-    this.#nodes.add(now.node);
-    if (commit > (this.#commits.get(term)?.status.commit ?? 0)) this.#commits.set(term, now);
-    const end = this.leads(now) ? lastPosition(now) : undefined;
-    // A single node may report a commit before it has synced the entry.
-    if (end === undefined || this.#nodes.size === 1) return undefined;
-    for (const [earlierTerm, committer] of this.#commits) {
-      if (earlierTerm >= term || committer.status.commit! <= end) continue;
-      const what = `${committer.node} committed index ${committer.status.commit} in term ${earlierTerm}, but ${now.node} led term ${term} with a log that ends at ${end}`;
-      return violationWithFields(what, ['commit', 'logEnd', 'snapshot'], committer, now);
-    }
-    return undefined;
+  protected check({ now, before, earlier }: Step): Broken | undefined {
+    if (before === undefined) this.#firstStatuses.set(describeSource(now), now);
+    const first = this.#firstStatuses.get(describeSource(now))!;
+    const { term = 0, lastTerm = 0 } = now.status;
+    const hasGrown = (earlier?.status.logEnd ?? 0) > lastPosition(first)!;
+    if (!hasGrown || lastTerm >= term) return undefined;
+    const what = `the log of ${now.node} grew while it led term ${term}, but ends with an entry of term ${lastTerm}`;
+    return violationWithFields(what, ['logEnd', 'lastTerm'], first, now);
   }
+}
+
+/**
+ * Terms never decrease along a log. A log that ends before the commit index is exempt, because a snapshot has replaced it.
+ * A `lastTerm` of 0 is not: a node that forgets the term of a compacted entry votes for candidates that lack the entry.
+ */
+export class LastTermReachesCommit extends SteadyRule {
+  readonly about = 'a node’s last entry is its committed entry, or a later one of no older term';
+  protected readonly subject = 'a `commitTerm` with a `lastTerm`';
+
+  protected appliesTo({ status: { commitTerm = 0, lastTerm } }: Observation): boolean {
+    return commitTerm > 0 && lastTerm !== undefined;
+  }
+
+  protected check(step: Step): Broken | undefined {
+    const { now, earlier } = step;
+    if (earlier === undefined) return undefined;
+    const { commit = 0, commitTerm = 0, logEnd = Infinity } = earlier.status;
+    const { lastTerm = 0, logEnd: laterEnd = Infinity } = now.status;
+    if (logEnd < commit || laterEnd < commit) return undefined;
+    const isSameEntry = logEnd === commit && showsLastEntry(step);
+    if (isSameEntry ? lastTerm === commitTerm : lastTerm >= commitTerm) return undefined;
+    const what = `${now.node} committed an entry of term ${commitTerm}, but its last entry${isSameEntry ? ', at the same index,' : ''} is of term ${lastTerm}`;
+    return violationWithFields(what, ['commit', 'commitTerm', 'logEnd', 'lastTerm'], earlier, now);
+  }
+}
+
+/** Returns whether `logEnd` and `lastTerm` describe one entry. In a response they do only if the previous one agrees. */
+export function showsLastEntry({ now, earlier }: Step): boolean {
+  const { logEnd = 0, lastTerm = 0 } = now.status;
+  return logEnd > 0 && lastTerm > 0 && earlier?.status.logEnd === logEnd && earlier.status.lastTerm === lastTerm;
 }

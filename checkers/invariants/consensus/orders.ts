@@ -1,5 +1,5 @@
 /**
- * The order of a node's own positions and terms: snapshot ≤ applied ≤ commit ≤ end of the log, and last term ≤ term.
+ * The order of a node's own positions and terms: snapshot ≤ applied ≤ commit ≤ end of the log, and term of an entry ≤ term.
  *
  * Each bound stays above every value that the bounded field has had. A response is therefore compared with the values of
  * earlier responses, which is sound even if the server reads its fields at different instants.
@@ -121,6 +121,14 @@ export const SNAPSHOT_WITHIN_COMMIT: Order = {
 export const LAST_TERM_WITHIN_TERM: Order = {
   about: 'a node’s log has no entry of a term later than the node’s own',
   field: 'lastTerm',
+  bounds: ['term'],
+  boundNoun: 'term',
+  mayBeLate: () => false,
+};
+
+export const COMMIT_TERM_WITHIN_TERM: Order = {
+  about: 'a node commits no entry of a term later than the node’s own',
+  field: 'commitTerm',
   bounds: ['term'],
   boundNoun: 'term',
   mayBeLate: () => false,

@@ -65,6 +65,25 @@ export class MatchWithinLog extends PeerRule {
   }
 }
 
+export class NextWithinLog extends SteadyRule {
+  readonly about = 'a leader’s next index for a peer is at most one past the end of the leader’s log';
+  protected readonly subject = 'a leader with its `nextIndex` and `logEnd`';
+
+  protected appliesTo(observation: Observation): boolean {
+    const { nextIndex, logEnd = 0 } = observation.status;
+    return this.leads(observation) && observation.isReconfigured !== true && nextIndex !== undefined && logEnd > 0;
+  }
+
+  protected check({ now, earlier }: Step): Broken | undefined {
+    const end = maxOf(now.status.logEnd, now.status.snapshot)!;
+    const limit = typeof end === 'bigint' ? end + 1n : end + 1;
+    const beyond = Object.entries(earlier?.status.nextIndex ?? {}).find(([, next]) => next > limit);
+    if (earlier === undefined || beyond === undefined) return undefined;
+    const what = `the next index of ${now.node} for peer ${beyond[0]} is ${beyond[1]}, but its log ends at ${end}`;
+    return violationWithFields(what, ['nextIndex', 'logEnd'], earlier, now);
+  }
+}
+
 /** A status does not say which peers vote, so this asks for what every quorum includes: one peer. */
 export class CommitIsReplicated extends PeerRule {
   readonly about = 'a leader commits only entries that a peer has acknowledged';

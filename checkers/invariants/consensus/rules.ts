@@ -8,11 +8,13 @@
 import type { ConventionalField } from '../status/fields.ts';
 import type { GroupRule } from '../status/observation.ts';
 import { CommittedEntries } from './committed-entries.ts';
+import { EntriesFollowCommits, EntriesFollowLeadersLog, LeaderHasCommittedEntries } from './completeness.ts';
 import { OneLeaderPerTerm, OneVotePerTerm } from './elections.ts';
-import { KeepsLeadersEntries, LeaderAppendsOnly, LeaderHasCommittedEntries } from './logs.ts';
+import { KeepsLeadersEntries, LastTermReachesCommit, LeaderAppendsOnly, LeaderAppendsOwnTerm } from './logs.ts';
 import { NeverDecreasesUntilRestart, TermNeverDecreases } from './monotonic.ts';
 import {
   APPLIED_WITHIN_COMMIT,
+  COMMIT_TERM_WITHIN_TERM,
   COMMIT_WITHIN_LOG,
   LAST_TERM_WITHIN_TERM,
   OrderRule,
@@ -24,6 +26,7 @@ import {
   MatchNeverDecreases,
   MatchWithinLog,
   NextAboveMatch,
+  NextWithinLog,
 } from './replication.ts';
 import { StatesMatch } from './states.ts';
 
@@ -33,7 +36,7 @@ interface ConsensusRule {
   readonly create: (leaderRole: string) => GroupRule;
 }
 
-/** Other protocols commit entries of older terms, so one rule needs a sign that the protocol is Raft. */
+/** Other protocols commit entries of other terms, so some rules need a sign that the protocol is Raft. */
 const RAFT_FIELDS = ['vote', 'lastTerm', 'matchIndex', 'nextIndex'] as const;
 
 /** The names that `raft-kv` also has mean the same there. */
@@ -73,15 +76,21 @@ export const CONSENSUS_RULES = {
     needs: ['lastTerm'],
     create: (role) => new OrderRule(LAST_TERM_WITHIN_TERM, role),
   },
+  'commit-term-within-term': { needs: ['commitTerm', RAFT_FIELDS], create: (role) => new OrderRule(COMMIT_TERM_WITHIN_TERM, role) },
+  'last-term-reaches-commit': { needs: ['commitTerm', 'lastTerm'], create: (role) => new LastTermReachesCommit(role) },
+  'leader-appends-own-term': { needs: ['logEnd', 'lastTerm'], create: (role) => new LeaderAppendsOwnTerm(role) },
   'leader-appends-only': { needs: ['logEnd'], create: (role) => new LeaderAppendsOnly(role) },
   'keeps-leaders-entries': { needs: ['logEnd', 'lastTerm'], create: (role) => new KeepsLeadersEntries(role) },
   'leader-has-committed-entries': {
     needs: ['commit', 'logEnd'],
     create: (role) => new LeaderHasCommittedEntries(role),
   },
+  'entries-follow-commits': { needs: ['commit', 'logEnd', 'lastTerm'], create: (role) => new EntriesFollowCommits(role) },
+  'entries-follow-leaders-log': { needs: ['logEnd', 'lastTerm'], create: (role) => new EntriesFollowLeadersLog(role) },
   'match-never-decreases': { needs: ['matchIndex'], create: (role) => new MatchNeverDecreases(role) },
   'next-above-match': { needs: ['matchIndex', 'nextIndex'], create: (role) => new NextAboveMatch(role) },
   'match-within-log': { needs: ['matchIndex', 'logEnd'], create: (role) => new MatchWithinLog(role) },
+  'next-within-log': { needs: ['nextIndex', 'logEnd'], create: (role) => new NextWithinLog(role) },
   'commit-is-replicated': { needs: ['commit', 'matchIndex'], create: (role) => new CommitIsReplicated(role) },
   'commits-own-term': { needs: ['commitTerm', RAFT_FIELDS], create: (role) => new CommitsOwnTerm(role) },
   'states-match': { needs: ['applied', 'stateHash'], create: () => new StatesMatch() },

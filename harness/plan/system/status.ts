@@ -13,7 +13,7 @@ import {
   type ConventionalField,
 } from '../../../checkers/invariants/status/fields.ts';
 import { jsonText } from '../../../history/numbers.ts';
-import { isList, valueAt } from '../../../history/json.ts';
+import { isList, isObject, valueAt } from '../../../history/json.ts';
 import type { Json, NodeId } from '../../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv, ReportedStatus } from '../../../systems/program.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
@@ -108,7 +108,7 @@ export function statusFromJson(
       path === undefined
         ? undefined
         : isOfPeers
-          ? valueAt(json, expandTemplate(path, { node }))
+          ? peerValuesAt(json, expandTemplate(path, { node }))
           : singleValueAt(json, path, node);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
@@ -141,6 +141,21 @@ function singleValueAt(json: Json, path: string, node: NodeId): Json | undefined
   const value = valueAt(json, expandTemplate(path, { node }));
   if (!path.includes('*') || !isList(value)) return value;
   return new Set(value.map(jsonText)).size === 1 ? value[0] : undefined;
+}
+
+/** If the last wildcard of the path ranges over one mapping, returns the matches under their keys, which name the peers. */
+function peerValuesAt(json: Json, path: string): Json | undefined {
+  const matches = valueAt(json, path);
+  if (!path.includes('*') || !isList(matches)) return matches;
+  const dot = path.lastIndexOf('.', path.lastIndexOf('*'));
+  const parentPath = path.slice(0, Math.max(0, dot));
+  const parent = parentPath === '' ? json : singleValueAt(json, parentPath, '');
+  if (!isObject(parent)) return matches;
+  const entries = Object.entries(parent).flatMap(([peer, member]) => {
+    const found = valueAt({ [peer]: member }, path.slice(dot + 1));
+    return isList(found) && found.length === 1 ? [[peer, found[0]!] as const] : [];
+  });
+  return entries.length === matches.length ? Object.fromEntries(entries) : matches;
 }
 
 function pickValuesByPath(json: Json, paths: readonly string[]): Json {
@@ -176,7 +191,7 @@ function nodeNamedBy(address: string, { nodeAt }: StatusContext): NodeId | undef
 }
 
 /**
- * Reads a mapping or a list, without the node's own entry. The matches of a wildcard may come in any order, so they are
+ * Reads a mapping or a list, without the node's own entry. The matches of a wildcard in a list may come in any order, so they are
  * sorted: the highest, the second highest and so on obey the same rules as the peers themselves.
  */
 function numbersByPeer(
@@ -190,7 +205,7 @@ function numbersByPeer(
     const number = parseNumber(member as Json);
     return number === undefined || (!Array.isArray(members) && isOwn(peer)) ? [] : [[peer, number] as const];
   });
-  if (!isUnordered) return Object.fromEntries(entries);
+  if (!isUnordered || !Array.isArray(members)) return Object.fromEntries(entries);
   const sorted = entries.map(([, number]) => number).sort((a, b) => Number(a < b) - Number(a > b));
   return Object.fromEntries(sorted.map((number, rank) => [`#${rank + 1}`, number]));
 }

@@ -10,7 +10,7 @@ import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_FIELDS_TEXT_LENGTH = 300;
 const REPLICA_GROUPS_HINT =
-  'If these fields are not those of one consensus group, set `system.replicaGroups` or `system.invariants`.';
+  'If these fields are not those of one consensus group, set `system.replicaGroups`.';
 
 export function invariantsExplainer(check: CheckResult): ViolationExplainer {
   return {
@@ -33,6 +33,9 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
           `${capitalize(`so ${first.what}`)}.`,
           ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node
             ? [REPLICA_GROUPS_HINT]
+            : []),
+          ...(Object.hasOwn(CONSENSUS_RULES, first.name)
+            ? [`If the protocol allows this by design, turn the rule off with \`system.invariants: { ${first.name}: false }\`.`]
             : []),
         ],
         citedOperations: [],
