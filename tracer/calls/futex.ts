@@ -145,13 +145,14 @@ function* lockFutex(thread: Thread, world: World, futex: Futex, deadline: number
 
 function* waitOnFutex(
   thread: Thread,
-  { futexes }: World,
+  { futexes, holds, clock }: World,
   futex: Futex,
   bits: number,
   deadline: number,
 ): Task {
   const expected = thread.intArg(2);
   if (readFutexWord(thread, futex) !== expected) return -errno.EAGAIN;
+  if (deadline > clock.now && holds?.wakeups?.endsFutexWait(thread) === true) return 0;
   const waiter: Waiter = { thread, futex, expected, bits };
   futexes.add(waiter);
   try {

@@ -18,6 +18,8 @@ const STREAM_NAMES = [
   'holds',
   /** Which file calls and TCP data are late. */
   'events',
+  /** Which waits end spuriously. */
+  'wakeups',
 ] as const;
 
 export type RandomStreams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;

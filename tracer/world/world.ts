@@ -157,6 +157,7 @@ export class World {
     this.holds = new Holds(this, options, isForNodes);
     this.breakpoints.add(this.holds);
     if (this.holds.loopPreemption !== undefined) this.breakpoints.add(this.holds.loopPreemption);
+    if (this.holds.wakeups !== undefined) this.breakpoints.add(this.holds.wakeups);
     return this.holds;
   }
 

@@ -66,6 +66,8 @@ async function search(
   const failing = await trials.run({ listsSteps: true });
   const { held, stepTimes, outcome, threadCount } = failing;
   if (outcome !== 'failed' || threadCount < 2) return {};
+  // If only spurious wakeups remain, their own description is the cause.
+  if (held.length > 0 && held.every(({ hold }) => hold.at === 'wakeup')) return {};
   const isLateOnly = held.length > 0 && held.every(isLateEvent);
   const calls = wanted.races ? (await trials.run({ listsCalls: true })).operations : [];
   // The points and timers of an interpreter are not the program's, but its file calls are.

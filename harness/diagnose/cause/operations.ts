@@ -14,7 +14,7 @@ const MAX_FRAMES = 8;
 export const actorKey = ({ pid, thread, goroutine }: Actor): string =>
   goroutine === undefined ? `${pid} ${thread}` : `${pid} g${goroutine}`;
 
-export const isLateEvent = ({ path }: HeldThread): boolean => path === '';
+export const isLateEvent = ({ path, hold }: HeldThread): boolean => path === '' && hold.at !== 'wakeup';
 
 export const isBy =
   (actor: Actor) =>

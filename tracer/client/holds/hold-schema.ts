@@ -9,9 +9,9 @@ export const holdSchema = z.strictObject({
   node: z.string().optional().describe('The node whose thread is held.'),
   binary: z.string().describe('A hash of the executable or library, or the name of a late event.'),
   at: z
-    .union([z.int().nonnegative(), z.enum(['start', 'exit', 'file', 'send', 'split'])])
+    .union([z.int().nonnegative(), z.enum(['start', 'exit', 'file', 'send', 'split', 'wakeup'])])
     .describe(
-      'The address of the instruction in that file, the `start` of a thread, the `exit` of the process, or a kind of late event.',
+      'The address of the instruction in that file, the `start` of a thread, the `exit` of the process, a spurious `wakeup`, or a kind of late event.',
     ),
   from: z.number().nonnegative().describe('The virtual time from which passes are counted, in ms.'),
   pass: z.int().min(1).max(MAX_PASS).describe('The pass at which the thread is held.'),

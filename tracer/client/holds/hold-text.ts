@@ -14,6 +14,8 @@ export function holdText(heldThread: HeldThread): string {
   if (isLateEvent(hold.at))
     return `${lateEventText(hold)} was ${formatHoldDuration(lasted)} late${origin === undefined ? '' : originText(origin)}`;
   const threadText = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
+  if (hold.at === 'wakeup')
+    return `${threadText} woke up spuriously ${formatHoldLocation(heldThread)}; such a wait may end without a notification`;
   return `${threadText} was held for ${formatHoldDuration(lasted)} ${formatHoldLocation(heldThread)}${describeConcurrentThreads(heldThread)}`;
 }
 
@@ -67,6 +69,10 @@ function originText({ function: name, file, line, isInherited }: Origin): string
 export function formatHoldLocation({ hold, path, location = {} }: HeldThread): string {
   const { at } = hold;
   if (isLateEvent(at)) return `before ${lateEventText(hold)}`;
+  if (at === 'wakeup') {
+    const place = location.function === undefined ? '' : ` in ${formatFrame({ ...location, address: 'no line' })}`;
+    return `from a wait on ${hold.binary}${place}`;
+  }
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;

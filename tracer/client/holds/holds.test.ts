@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { lockstepAvailability } from '../../../harness/hosts/programs/lockstep/support.ts';
 import { enableTracerReuse } from '../../index.ts';
 import { trace } from '../testing/trace.ts';
+import { holdText } from './hold-text.ts';
 import { readHolds } from './hold.ts';
 import { buildFixtures, isInstalled } from './testing/compile.ts';
 
@@ -44,6 +45,22 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
         }
       }),
   );
+
+  test('a spurious wakeup fails a wait under `if` but not one in a loop, repeats, and is named by its line', () =>
+    withWarmTracer(async () => {
+      const cwd = await buildFixtures(...['if', 'while'].map((check) => `cc -g -pthread -DCHECK=${check} -o ${check} wakeup.c`));
+      for (let seed = 1; ; seed++) {
+        expect(seed, 'a seed fails').toBeLessThan(200);
+        expect((await trace(['./while'], { cwd, seed, holds: {} })).end).toEqual(CLEAN_EXIT);
+        const run = await trace(['./if'], { cwd, seed, holds: {} });
+        if (run.end.kind === 'exited' && run.end.code === 0) continue;
+        const list = readHolds(run.folder)!.held.map(({ hold }) => hold);
+        const again = await trace(['./if'], { cwd, seed, holds: { list, locates: true } });
+        expect(again.hash).toBe(run.hash);
+        expect(readHolds(again.folder)!.held.map(holdText).join()).toContain('woke up spuriously from a wait on a condition variable in main (wakeup.c:22)');
+        return;
+      }
+    }));
 
   test("holds in the C library of a static program are named by the program's lines, from a separate debug file", () =>
     withWarmTracer(async () => {

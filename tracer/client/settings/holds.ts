@@ -12,8 +12,8 @@ export interface Hold {
   readonly node?: string | undefined;
   /** The id of the executable or library (`Binary.id`), or the name of a late event, such as `openat state.tmp`. */
   readonly binary: string;
-  /** The address of the instruction in that file; or the start of a new thread, the exit of the process, or a late event. */
-  readonly at: number | 'start' | 'exit' | LateEvent;
+  /** The address of the instruction in that file; or the start of a new thread, the exit of the process, a spurious wakeup or a late event. */
+  readonly at: number | 'start' | 'exit' | 'wakeup' | LateEvent;
   /** The virtual time from which passes are counted, in ms. */
   readonly from: number;
   /** The number of the pass at which the thread is held, starting at 1. */

@@ -2,13 +2,15 @@
 import { closeSync, openSync } from 'node:fs';
 import type { StackCopy } from '../../binaries/callers.ts';
 import { resolveSourceLocations, type Location } from '../../binaries/locate.ts';
-import type { HeldThread } from '../../client/holds/hold.ts';
+import type { HeldThread, Hold } from '../../client/holds/hold.ts';
 import { frameRegisters } from '../../kernel/registers.ts';
 import { MILLISECOND } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import { JavaLibrary } from '../../java/classes/library.ts';
 import type { OriginLookup, Origins } from '../origins/origins.ts';
 import { hasPreload } from '../origins/preloads.ts';
+import { StackWalker, type StackFrame } from '../stack-walker.ts';
+import { isRuntimeLibrary } from './scope.ts';
 import type { HeldThreadRecord } from './held-threads.ts';
 
 /** Enough for the frames of the standard library, in bytes. */
@@ -21,6 +23,8 @@ export class HoldLog {
   readonly #files: Map<string, number> | undefined;
   readonly #origins: Origins | undefined;
   readonly #interpreterEvents = new Map<HeldThreadRecord, OriginLookup | undefined>();
+  readonly #walker = new StackWalker();
+  readonly #wakeupStacks = new Map<HeldThreadRecord, readonly StackFrame[]>();
 
   constructor(locates: boolean, origins: Origins | undefined) {
     this.#origins = origins;
@@ -46,6 +50,12 @@ export class HoldLog {
     }
   }
 
+  addWakeup(hold: Hold, thread: Thread, now: number): void {
+    const record = { pid: thread.process.id, thread: thread.number, hold, file: undefined, start: now, end: now, meanwhile: [] };
+    this.#heldRecords.push(record);
+    if (this.#files !== undefined) this.#wakeupStacks.set(record, this.#walker.walk(thread, thread.position === 'before') ?? []);
+  }
+
   /** Call once, after all programs have ended, because it may start a process. */
   close(now: number): HeldThread[] {
     const locations = new Map<HeldThreadRecord, Location | undefined>();
@@ -59,6 +69,8 @@ export class HoldLog {
       inFile.forEach((record, index) => locations.set(record, found[index]));
       closeSync(fd);
     }
+    for (const [record, stack] of this.#wakeupStacks) locations.set(record, innermostOwnLocation(stack));
+    this.#walker.close();
     return this.#heldRecords.map((record) => {
       const { file, start, end, ...rest } = record;
       const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
@@ -71,4 +83,15 @@ export class HoldLog {
       return { ...rest, path: file?.path ?? '', location, isInInterpreter, origin, time, lasted };
     });
   }
+}
+
+function innermostOwnLocation(stack: readonly StackFrame[]): Location | undefined {
+  for (const file of new Set(stack.map((frame) => frame.file))) {
+    if (isRuntimeLibrary(file.path)) continue;
+    const addresses = stack.filter((frame) => frame.file === file).map(({ address }) => address);
+    const own = [...file.framesAt(addresses, false).values()].flat().find(({ isOwn }) => isOwn);
+    if (own?.function === undefined) continue;
+    return { function: own.function, ...(own.file !== undefined && { file: own.file, line: own.line ?? 0 }) };
+  }
+  return undefined;
 }

@@ -38,7 +38,8 @@ import { RandomHoldsWithJava } from './java-holds.ts';
 import { LateCalls, type HoldControl } from './late-calls.ts';
 import { LateEvents } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
-import { isCompiler, originalPath, Scope, servesRuntime } from './scope.ts';
+import { SpuriousWakeups, type WakeupControl } from './spurious-wakeups.ts';
+import { isCompiler, isRuntimeLibrary, originalPath, Scope, servesRuntime } from './scope.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
@@ -103,6 +104,8 @@ export class Holds implements Probe, Observer {
   /** A second probe, which must see each hit after this one. */
   readonly loopPreemption: LoopPreemption | undefined;
   readonly lateCalls: LateCalls | undefined;
+  /** A further probe. */
+  readonly wakeups: SpuriousWakeups | undefined;
   readonly origins: Origins | undefined;
   #stalledLoop: EndlessLoop | undefined;
   #hasBreakpoints = false;
@@ -141,6 +144,9 @@ export class Holds implements Probe, Observer {
     if (list !== undefined) this.lateCalls = this.#createLateCalls(LateEvents.listed(list));
     else if (policy !== undefined && !scope.isLimited)
       this.lateCalls = this.#createLateCalls(LateEvents.drawn(world.streams.events, policy, isForNodes));
+    if (list !== undefined) this.wakeups = SpuriousWakeups.listed(list, this.#wakeupControl());
+    else if (policy !== undefined && !scope.isLimited && !isForNodes)
+      this.wakeups = SpuriousWakeups.drawn(world.streams.wakeups, this.#wakeupControl());
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -295,6 +301,20 @@ export class Holds implements Probe, Observer {
       start: (thread, hold, holdData) => this.#start(thread, hold, undefined, holdData),
     };
     return new LateCalls(this.#world, events, control, this.#tracesNodes);
+  }
+
+  #wakeupControl(): WakeupControl {
+    return {
+      includes: (thread) => {
+        const space = this.#world.breakpoints.getAddressSpace(thread.process);
+        return this.#isConcurrent(thread, space) && !isRuntimeLibrary(space.executable) && !isGoProcess(thread, space);
+      },
+      onArmed: () => (this.#hasBreakpoints = true),
+      start: (thread, hold) => {
+        if (!this.#isDryRun) this.#log.addWakeup(hold, thread, this.#world.clock.now);
+        return !this.#isDryRun;
+      },
+    };
   }
 
   #mayHold({ wait, process }: Thread): boolean {
