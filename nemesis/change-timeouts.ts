@@ -46,8 +46,8 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     crash: (node) =>
       withTimeout<unknown>(`crashing ${node}`, host.crash(node)) as ReturnType<NemesisHost['crash']>,
     ...(host.powerLoss && {
-      powerLoss: (node, loses, seed) =>
-        withTimeout(`cutting the power of ${node}`, host.powerLoss!(node, loses, seed)),
+      powerLoss: (node, loses, seed, isSilent) =>
+        withTimeout(`cutting the power of ${node}`, host.powerLoss!(node, loses, seed, isSilent)),
     }),
     ...(host.shutdown && {
       shutdown: (node) => withTimeout(`shutting down ${node}`, host.shutdown!(node)),

@@ -137,8 +137,8 @@ export interface NemesisHost {
   resume(node: NodeId): Promise<void>;
   /** Kills a node and resolves when it is gone. Unsynced writes are lost, unless the host returns what was lost. */
   crash(node: NodeId): Promise<void> | Promise<DataLoss>;
-  /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. */
-  powerLoss?(node: NodeId, loses: Losses, seed: number): Promise<DataLoss>;
+  /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. A silent loss closes no connection to another node. */
+  powerLoss?(node: NodeId, loses: Losses, seed: number, isSilent?: boolean): Promise<DataLoss>;
   /** Shuts a node down gracefully, or kills it on timeout. Resolves when the node has exited. No writes are lost. */
   shutdown?(node: NodeId): Promise<ShutdownResult>;
   /** Selects the release in the folder `to` for the node's next start. Returns the old and new versions. */

@@ -15,6 +15,8 @@ export interface PowerLossEntry {
   readonly fault: 'power-loss';
   readonly target: Target;
   readonly loses: Losses;
+  /** Whether the node's connections to other nodes stay half-open. */
+  readonly silent?: boolean;
   readonly timing: Timing;
 }
 
@@ -29,6 +31,7 @@ const effectSchema = z
     loses: z.enum(DATA_LOSS_KINDS),
     /** The random seed that chooses which unsynced pages and file names survive. */
     seed: z.int(),
+    silent: z.boolean().optional(),
   })
   .readonly();
 
@@ -38,25 +41,26 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effectSchema>> = {
   parameters: [
     { name: 'target', about: 'which nodes' },
     { name: 'loses', about: 'what may be undone: unsynced, torn, names, pages, any or folders' },
+    { name: 'silent', about: 'whether connections to other nodes stay half-open' },
   ],
   defaults: { target: 'one', loses: 'unsynced', every: 10_000, for: 2000 },
   needs: ['powerLoss', 'restart', 'state'],
   effect: effectSchema,
-  recordedParameters: ({ target, loses }) => ({ target: targetText(target), loses }),
+  recordedParameters: ({ target, loses, silent }) => ({ target: targetText(target), loses, ...(silent && { silent }) }),
 
-  async resolveEffect({ target, loses }, options) {
+  async resolveEffect({ target, loses, silent }, options) {
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const seed = options.random.int(MAX_SEED);
-    return { effect: { fault: 'power-loss', about: hit.nodes.join(' '), nodes: hit.nodes, loses, seed } };
+    return { effect: { fault: 'power-loss', about: hit.nodes.join(' '), nodes: hit.nodes, loses, seed, ...(silent && { silent }) } };
   },
 
-  async start({ nodes, loses, seed }, options) {
+  async start({ nodes, loses, seed, silent }, options) {
     const { host } = options;
     const lost: Record<NodeId, DataLoss> = {};
     const cutPower = async (node: NodeId): Promise<void> => {
       if (host.powerLoss === undefined) throw new Error('this host cannot simulate a power loss');
-      lost[node] = await host.powerLoss(node, loses, seed + host.nodes.indexOf(node));
+      lost[node] = await host.powerLoss(node, loses, seed + host.nodes.indexOf(node), silent);
     };
     const active = await holdNodesDown(nodes, cutPower, lost, options);
     try {

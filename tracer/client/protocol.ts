@@ -205,6 +205,8 @@ export interface TracerControl {
   diskCounters(node: string): DiskCounters;
   settle(node: string, scope: SettleScope): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
+  /** A silent node answers no other node, and its connections to them stay open when its processes end. */
+  setSilent(node: string, isSilent: boolean): void;
   /** Gives the node a new uptime, boot id and set of IPC keys. */
   restartMachine(node: string): void;
   powerOn(node: string): void;

@@ -8,6 +8,7 @@ import { MILLISECOND } from '../world/clock.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { runUntraced } from './setup-command.ts';
 import type { MemoryFolders } from '../world/files/memory-folders.ts';
+import { streamSocketsOf } from '../world/network/half-open.ts';
 import { onSignalSent } from '../world/signals.ts';
 import type { World } from '../world/world.ts';
 
@@ -97,6 +98,11 @@ function createControlMethods(
     },
     keepInMemory: (folder) => memoryFolders.add(folder, mounts),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
+    setSilent(node, isSilent) {
+      if (!isSilent) return network.endSilence(node);
+      const processes = [...threads.processes.values()].filter(({ group }) => network.router.layout.machineOf(group) !== CLIENTS);
+      network.silence(node, processes.flatMap(streamSocketsOf));
+    },
     restartMachine(node) {
       const group = threads.group(node);
       group.restartedAt = clock.now;

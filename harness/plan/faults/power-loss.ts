@@ -4,7 +4,7 @@ import { faults } from '../../../nemesis/faults/index.ts';
 import { MAX_SEED } from '../../../nemesis/faults/power-loss.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { crashEvidence } from './crash.ts';
-import { pick } from './draw.ts';
+import { chance, pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
 import {
@@ -27,10 +27,13 @@ const lossesSchema = z
     'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `any` combines `pages` and `names`. `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
+const silentSchema = z.boolean().optional().describe('Leaves the connections to other nodes half-open, as a real power loss does. By default they are closed at once.');
+
 const planEntrySchema = strictObjectSchema({
   fault: faultField('power-loss'),
   target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   loses: lossesSchema,
+  silent: silentSchema,
   ...timingFields('power-loss', {}),
 });
 
@@ -38,6 +41,7 @@ const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('power-loss', false),
   nodes: scheduledNodesSchema,
   loses: lossesSchema,
+  silent: silentSchema,
   seed: z
     .int({ error: SEED_ERROR_TEXT })
     .min(0, { error: SEED_ERROR_TEXT })
@@ -52,15 +56,15 @@ export const powerLoss: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
+  toEntry: ({ fault, target, loses, silent }, timing) => ({ fault, target, loses, ...(silent && { silent }), timing }),
   toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: () => [],
 
   scheduleSchema: scheduleEntrySchema,
-  toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
-  toScheduleFields: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
+  toEffect: ({ fault, nodes, loses, seed, silent }) => ({ fault, about: nodes.join(' '), nodes, loses, seed, ...(silent && { silent }) }),
+  toScheduleFields: ({ fault, nodes, loses, seed, silent }) => ({ fault, nodes: [...nodes], loses, seed, ...(silent && { silent }) }),
 
-  describe: ({ target, loses }) => `cut the power of ${describeTarget(target)} (loses: ${loses})`,
+  describe: ({ target, loses, silent }) => `cut the power of ${describeTarget(target)} (loses: ${loses}${silent ? ', silent' : ''})`,
   evidence: crashEvidence,
 
   exploration: {
@@ -70,6 +74,7 @@ export const powerLoss: FaultDefinition<
     draw: (drawing) => ({
       target: drawTarget(drawing),
       loses: pick(['unsynced', 'unsynced', 'torn', 'names'], drawing.random),
+      ...(drawing.dimensions.nodes > 1 && chance(50, drawing.random) && { silent: true }),
     }),
   },
   manualFaults: () => [],

@@ -98,6 +98,11 @@ export class Bindings {
     return result;
   }
 
+  /** Frees the TCP ports of a machine that restarts, although the tracer may keep its old connections open. */
+  freeStreamPorts(machine: string): void {
+    for (const key of this.#byPort.keys()) if (key.startsWith(`${machine} true `)) this.#byPort.delete(key);
+  }
+
   /** Returns whether another socket keeps this one from listening. */
   isTaken(binding: Binding): boolean {
     return this.#listOf(binding.machine, true, binding.port).some(

@@ -15,6 +15,7 @@ import { MILLISECOND, type Clock } from '../clock.ts';
 import { DelayedDatagrams } from './delayed-datagrams.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { errno, sys } from '../../kernel/libc.ts';
+import { connectionKey, keepHalfOpen } from './half-open.ts';
 import { LateSends } from './late-sends.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
@@ -52,6 +53,8 @@ export class Network {
   readonly #outboxes = new Map<string, Outbox>();
   /** Connection attempts that wait for a link to heal. */
   #pendingConnects: ConnectAttempt[] = [];
+  /** The machines that have lost power and answer no other node. */
+  readonly #silentMachines = new Set<string>();
 
   constructor(clock: Clock, timers: Timers, random: Random) {
     this.#clock = clock;
@@ -72,6 +75,30 @@ export class Network {
     this.#onLinksChanged();
   }
 
+  /** Call before the processes of `machine` are killed. `sockets` are the TCP sockets of all nodes. */
+  silence(machine: string, sockets: readonly Descriptor[]): void {
+    if (this.#silentMachines.has(machine)) return;
+    this.#silentMachines.add(machine);
+    const linkOf = (socket: Descriptor): LinkState | undefined => this.links.linkOfConnection(socket);
+    const isDeadEnd = (socket: Descriptor): boolean => linkOf(socket)?.from === machine && linkOf(socket)?.to !== CLIENTS;
+    const byConnection = (ends: readonly Descriptor[]) => new Map(ends.map((end) => [connectionKey(end), end]));
+    const outboxes = [...this.#outboxes.values()].filter(({ socket }) => isDeadEnd(socket));
+    const peers = byConnection(sockets.filter((socket) => linkOf(socket)?.to === machine));
+    const deadEnds = byConnection([...sockets.filter(isDeadEnd), ...outboxes.map(({ socket }) => socket)]);
+    for (const [key, socket] of deadEnds) {
+      const link = linkOf(socket)!;
+      const reachesMachine = (): boolean => this.cutModeEitherWay(link) !== 'stall';
+      keepHalfOpen(socket, { socket: peers.get(key), reachesMachine }, this.#clock, this.#timers);
+    }
+    for (const outbox of outboxes) outbox.discard();
+  }
+
+  endSilence(machine: string): void {
+    if (!this.#silentMachines.delete(machine)) return;
+    this.router.bindings.freeStreamPorts(machine);
+    this.#onLinksChanged();
+  }
+
   shape(links: readonly Link[], shape: Shape | null): void {
     for (const link of links) this.links.get(link).shape = shape;
   }
@@ -85,6 +112,7 @@ export class Network {
 
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
   cutModeEitherWay(link: LinkState): CutMode | undefined {
+    if (this.#isSilent(link)) return 'stall';
     return link.cutMode ?? this.links.get({ from: link.to, to: link.from }).cutMode;
   }
 
@@ -163,7 +191,7 @@ export class Network {
       const link = this.links.linkOf(path, this.router.machineAt(path) === undefined ? machine : undefined);
       if (link === undefined) return deliver(socket);
       const arrive = (sender: Descriptor): number => {
-        const sent = link.cutMode === undefined ? deliver(sender) : 0;
+        const sent = link.cutMode === undefined && !this.#isSilent(link) ? deliver(sender) : 0;
         link.deliveredBytes += Math.max(0, sent);
         return sent;
       };
@@ -204,6 +232,10 @@ export class Network {
   /** Whether closing or shutting down any socket could have to wait. */
   get mayDelayClose(): boolean {
     return this.#outboxes.size > 0 || this.links.hasFaults || !this.lateSends.isEmpty;
+  }
+
+  #isSilent({ from, to }: Link): boolean {
+    return (this.#silentMachines.has(from) || this.#silentMachines.has(to)) && from !== CLIENTS && to !== CLIENTS;
   }
 
   #linkOfStream(socket: Descriptor): LinkState | undefined {

@@ -69,6 +69,15 @@ export class Outbox {
       }
       delivered++;
     }
+    this.discard();
+  }
+
+  get socket(): Descriptor {
+    return this.#socket;
+  }
+
+  /** Drops the data that has not arrived, and closes the outbox. */
+  discard(): void {
     this.#items.length = 0;
     this.#cancelTimer?.();
     this.#socket.close();

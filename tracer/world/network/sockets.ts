@@ -18,6 +18,7 @@ export const SOCKET_OPTION = {
   broadcast: [SOL_SOCKET, 6],
   sendBuffer: [SOL_SOCKET, 7],
   receiveBuffer: [SOL_SOCKET, 8],
+  keepAlive: [SOL_SOCKET, 9],
   reusePort: [SOL_SOCKET, 15],
   receiveTimeout: [SOL_SOCKET, 20],
   sendTimeout: [SOL_SOCKET, 21],
@@ -27,6 +28,10 @@ export const SOCKET_OPTION = {
   multicastLoop: [IPPROTO_IP, 34],
   multicastLoopIpv6: [IPPROTO_IPV6, 19],
   noDelay: [IPPROTO_TCP, 1],
+  keepIdle: [IPPROTO_TCP, 4],
+  keepInterval: [IPPROTO_TCP, 5],
+  keepCount: [IPPROTO_TCP, 6],
+  userTimeout: [IPPROTO_TCP, 18],
   ipv6Only: [IPPROTO_IPV6, 26],
 } as const;
 export const MSG_DONTWAIT = 0x40;

@@ -83,7 +83,9 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
     emptySharedMemory();
     return {
       wrapper: () => [],
+      silence: async () => request('setSilent', node, true),
       async restart() {
+        request('setSilent', node, false);
         emptySharedMemory();
         request('restartMachine', node);
       },

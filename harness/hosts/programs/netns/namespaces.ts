@@ -1,7 +1,7 @@
 /** The backend of host `netns`: nftables cuts links, a helper process delays packets, and FUSE provides the disks. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
 import { locateExecutables } from '../../../../platform/os/executables.ts';
-import type { Backend } from '../nodes/backend.ts';
+import type { Backend, NodeBoot } from '../nodes/backend.ts';
 import { Disk, type DiskOptions } from '../fuse/disk.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { addressOf } from '../../../../platform/sandbox/addresses.ts';
@@ -35,6 +35,18 @@ export class Namespaces extends NodeNamespaces implements Backend {
 
   disk(folder: string, options: DiskOptions): Promise<Disk> {
     return Disk.mount(folder, options);
+  }
+
+  override async boot(node: string): Promise<NodeBoot> {
+    const boot = await super.boot(node);
+    return {
+      ...boot,
+      silence: () => this.#network.setSilent(node, true),
+      restart: async () => {
+        await boot.restart();
+        await this.#network.setSilent(node, false);
+      },
+    };
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {

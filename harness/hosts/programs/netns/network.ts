@@ -1,6 +1,6 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../../nemesis/host.ts';
-import { addressOf, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
+import { addressOf, CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
 import { runCommand } from '../../../../platform/sandbox/run-command.ts';
 import { hubCommands, hubRules } from './hub.ts';
 import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
@@ -20,12 +20,27 @@ const ADDRESS_PAIR_TYPE = 'type ipv4_addr . ipv4_addr';
  */
 const ACCEPT_RESET_RULES = `tcp flags & rst == rst ip saddr . ip daddr @${NFT_SET_NAMES.reset} accept
     tcp flags & rst == rst ip daddr . ip saddr @${NFT_SET_NAMES.reset} accept`;
+/**
+ * A silent node exchanges no packet with another node. Each segment that it sends is answered with a reset, so that its kernel
+ * forgets the connection, and does not repeat the FIN after the restart.
+ */
+const SILENCE_RULES = `set silent { type ipv4_addr; }
+  chain silence {
+    type filter hook forward priority -1;
+    ip saddr { ${CLIENTS_ADDRESS}, ${STATUS_SOURCE_ADDRESS} } accept
+    ip daddr { ${CLIENTS_ADDRESS}, ${STATUS_SOURCE_ADDRESS} } accept
+    ip saddr @silent meta l4proto tcp reject with tcp reset
+    ip saddr @silent drop
+    ip daddr @silent drop
+  }`;
 const NFT_RULES = `table ${NFT_TABLE} {
   set offered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
   set delivered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
   set ${NFT_SET_NAMES.stall} { ${ADDRESS_PAIR_TYPE}; }
   set ${NFT_SET_NAMES.reset} { ${ADDRESS_PAIR_TYPE}; }
+  ${SILENCE_RULES}
   chain link {
+    tcp flags & rst == rst ip daddr @silent accept
     ip daddr 127.0.0.0/8 return
     ${ACCEPT_RESET_RULES}
     update @offered { ip saddr . ip daddr }
@@ -62,6 +77,7 @@ interface NftListOutput {
 export class Network {
   readonly #nodes: AddressedNodes;
   readonly #cuts = new Map<string, NftSetName>();
+  readonly #silentNodes = new Set<string>();
   /** The nodes that the hub connects. */
   #hubNodes: AddressedNodes['nodes'] = [];
 
@@ -96,6 +112,13 @@ export class Network {
     const cut = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
     await this.#applyCommands([...this.#removalCommands(cut), ...hubCommands('delete', cut, this.#hubNodes)]);
     for (const link of cut) this.#cuts.delete(this.#addressPair(link));
+  }
+
+  async setSilent(node: string, isSilent: boolean): Promise<void> {
+    if (this.#silentNodes.has(node) === isSilent) return;
+    const verb = isSilent ? 'add' : 'delete';
+    await this.#applyCommands([`${verb} element ${NFT_TABLE} silent { ${addressOf(node, this.#nodes)} }`]);
+    this.#silentNodes[verb](node);
   }
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {

@@ -53,7 +53,7 @@ export class NodeNamespaces extends SandboxedNodes {
     };
   }
 
-  boot(node: NodeId): Promise<NodeBoot> {
+  boot(node: NodeId): Promise<Omit<NodeBoot, 'silence'>> {
     return bootNode(node, join(this.folder, '.boot', node), isSafeToHide(SHARED_MEMORY, this.neededPaths));
   }
 }

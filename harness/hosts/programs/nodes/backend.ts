@@ -38,6 +38,8 @@ export interface NodeFunctionWatcher {
 export interface NodeBoot {
   /** Returns the arguments to put before each of the node's commands. `root` is the root folder of its container. */
   wrapper(root: string | undefined): readonly string[];
+  /** Call before a power loss. Until `restart`, no other node hears from the machine. */
+  silence(): Promise<void>;
   /** Call after a power loss, while the node is down. */
   restart(): Promise<void>;
 }

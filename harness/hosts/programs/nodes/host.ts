@@ -215,9 +215,9 @@ class ProgramHost implements Host {
     return { loses: 'nothing', bytes: 0, files: [], names: [] };
   }
 
-  async powerLoss(id: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
+  async powerLoss(id: NodeId, loses: Losses, seed: number, isSilent = false): Promise<DataLoss> {
     const node = this.#node(id);
-    const loss = await node.powerLoss(loses, seed);
+    const loss = await node.powerLoss(loses, seed, isSilent);
     this.#containers.afterPowerLoss(node);
     return loss;
   }

@@ -289,8 +289,9 @@ export class ProgramNode {
     });
   }
 
-  powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
+  powerLoss(loses: Losses, seed: number, isSilent: boolean): Promise<DataLoss> {
     return this.#lifecycle.enqueueChange(async () => {
+      if (isSilent) await this.#options.boot?.silence();
       // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
       // off.
       const [, loss] = await Promise.all([this.#lifecycle.kill(), this.clockAndDisk.powerOff(loses, seed)]);
