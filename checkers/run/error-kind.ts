@@ -23,3 +23,8 @@ export function errorKind(error: string | undefined): 'no answer' | 'temporary' 
   if (error === undefined || NO_ANSWER.some((pattern) => pattern.test(error))) return 'no answer';
   return TEMPORARY_ERRORS.some((pattern) => pattern.test(error)) ? 'temporary' : 'definite';
 }
+
+/** Returns whether an error says that the data, or the table or stream that held it, does not exist. */
+export function reportsAbsence(error: string | undefined): boolean {
+  return errorKind(error) === 'definite' && /^status (404|410)\b|not.?found|no.?such|does(n.t| not) exist/i.test(error ?? '');
+}

@@ -6,7 +6,7 @@
  * verdict is `unknown`, as it is if no write succeeds. In virtual time, no fault remains and no machine can be slow, so
  * the system is stuck and the verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
  *
- * A cluster that has recovered may still have left a node behind (`catch-up.ts`).
+ * A cluster that has recovered may still have left a node behind (`catch-up.ts`), or have made no progress for a while (`calm.ts`).
  *
  * A system may refuse writes after its disk has failed, as RocksDB and Redis do. That is only a warning.
  *
@@ -18,6 +18,7 @@
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
+import { judgeCalmPeriod, type CalmReport } from './calm.ts';
 import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
@@ -62,6 +63,7 @@ export class RecoveryChecker implements Checker {
   /** The last success of each function, and the errors of that function on the same node since. */
   readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
   #finalWrite: Op | undefined;
+  #calm: CalmReport | undefined;
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
@@ -76,6 +78,7 @@ export class RecoveryChecker implements Checker {
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
+    if (op.process === 'runner' && op.f === 'calm') this.#calm = op.value as CalmReport;
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
@@ -165,6 +168,7 @@ export class RecoveryChecker implements Checker {
     if (writeFailure === undefined)
       return {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
+        ...(this.#calm && judgeCalmPeriod(this.#calm)),
         ...(this.#catchUp && judgeCatchUp(this.#catchUp)),
       };
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;

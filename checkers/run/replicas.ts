@@ -5,12 +5,13 @@
  *
  * `details`: `ReplicaReport`, or null if the history has no such entry.
  */
-import { isList } from '../../history/json.ts';
+import { isList, listAt } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { formatCount } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { reportsAbsence } from './error-kind.ts';
 
 export type ReplicaDifference = {
   readonly key: string;
@@ -37,8 +38,10 @@ export type ReplicaReport = {
 
 export class ReplicasChecker implements Checker {
   #report: ReplicaReport | undefined;
+  readonly #rejoinedNodes = new Set<Json>();
 
   push({ process, f, value }: Op): void {
+    if (f === 'rejoin.start') for (const node of listAt(value, 'targets')) this.#rejoinedNodes.add(node);
     if (process === 'runner' && f === 'replicas') this.#report = value as ReplicaReport;
   }
 
@@ -55,6 +58,9 @@ export class ReplicasChecker implements Checker {
       ([node, error]) => `the copy of ${node} could not be read: ${error}`,
     );
     const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
+    const empty = this.#describeEmptyMember(details);
+    if (empty !== undefined && first?.isLasting !== true)
+      return { checker, details, verdict: 'invalid', summary: empty, anomalies: [{ kind: 'rejoined node without data', summary: empty }] };
     if (first === undefined) {
       const summary = describeAgreement(details);
       return details.isInDoubt === true
@@ -69,6 +75,15 @@ export class ReplicasChecker implements Checker {
           verdict: 'unknown',
           summary: `${summary}; they were still changing, so raise \`settle\``,
         };
+  }
+
+  /** If every node that stayed has every key, the data is not divided among the nodes, so a new member must get it too. */
+  #describeEmptyMember({ nodes, unread, isInDoubt }: ReplicaReport): string | undefined {
+    const errors = Object.entries(unread);
+    const isMissing = errors.every(([node, error]) => this.#rejoinedNodes.has(node) && reportsAbsence(error));
+    if (isInDoubt !== true || errors[0] === undefined || !isMissing || nodes.length === 0) return undefined;
+    const [node, error] = errors[0];
+    return `rejoined node without data: ${nodes.join(' and ')} have every key, but ${node} still answers “${error}”`;
   }
 }
 

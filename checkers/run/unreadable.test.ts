@@ -237,3 +237,13 @@ test.each([
     expect(recovery.finish().verdict).toBe(verdict);
   },
 );
+
+test.each([
+  ['status 404', 'invalid'],
+  ['relation "kv" does not exist', 'invalid'],
+  ['leader not found', 'valid'],
+  ['status 500', 'valid'],
+])('a store that completes nothing and answers each read with “%s” is %s', (error, verdict) => {
+  const before = [completedOperation(PUT), completedOperation(GET)];
+  expect(resultOf(...before, FINAL_READS_MARK, repeatedFailures(GET, error)).verdict).toBe(verdict);
+});

@@ -5,7 +5,8 @@
  * - Its final read never succeeded, and the last attempts were all answered, some with an error that does not mean
  *   "not now" or "not here".
  * - The node that gave that error completed another read or the final write, and reads of this kind have succeeded in
- *   the run. So the system is up, and the client's request is right.
+ *   the run. So the system is up, and the client's request is right. A store that has lost everything completes nothing, so
+ *   it is also enough if every attempt was told that the data does not exist.
  *
  * An error is the correct answer for damaged data, and a node that is down may hold the only copy. So nothing is
  * reported after a fault that lets a node halt or that was not undone, or if a node has ended; `recovery` then still
@@ -17,7 +18,7 @@ import { isList, getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { errorKind } from './error-kind.ts';
+import { errorKind, reportsAbsence } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 
 /** The number of last attempts that decide, and the least number. */
@@ -150,8 +151,9 @@ export class UnreadableKeysChecker implements Checker {
     if (key === undefined || failures.length < MIN_ATTEMPTS || !this.#workingFunctions.has(f))
       return undefined;
     if (failures.some(({ error }) => errorKind(error) === 'no answer')) return undefined;
+    const isAbsent = this.#answeringNodes.size === 0 && failures.every(({ error }) => reportsAbsence(error));
     const last = failures.findLast(
-      ({ error, node }) => errorKind(error) === 'definite' && this.#isAnswering(node),
+      ({ error, node }) => errorKind(error) === 'definite' && (isAbsent || this.#isAnswering(node)),
     );
     if (last === undefined) return undefined;
     const written = this.#lastWriteByKey.get(key)!.completionIndex;

@@ -82,6 +82,8 @@ export interface Plan {
   readonly inherit?: readonly string[] | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
+  /** The period without faults in which a program's progress is checked. */
+  readonly calm?: 'idle' | 'loaded' | 'none' | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
   /** What change streams promise; for the check `watch`. */

@@ -79,6 +79,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     checks: [...plan.checks],
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
+    ...(plan.calm !== undefined && { calm: plan.calm }),
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),

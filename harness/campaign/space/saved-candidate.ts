@@ -22,6 +22,7 @@ const CHANGEABLE_FIELDS = [
   'branches',
   'traceFiles',
   'traceStatus',
+  'calm',
   'maxSteps',
   'fromCopy',
   'unsyncedStartup',

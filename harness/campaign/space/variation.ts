@@ -41,6 +41,7 @@ type VariationPart = keyof Variation;
 export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
+const CALM_PERIODS = ['idle', 'idle', 'loaded'] as const;
 /** Functions that give an empty key a value. */
 const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 'send'];
 
@@ -94,6 +95,7 @@ export function planForVariation(
 ): Plan {
   const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
+  const hasCalmPeriod = isDense && faults?.program?.hasRoles === true && nodes > 1 && canHoldThreads(base.host);
   const asked = base.workload.rate * base.time;
   const share = ((isDense ? DENSE_FAULTS_SUCCESS_FRACTION : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
@@ -115,6 +117,7 @@ export function planForVariation(
     nemesis: [...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)), ...extra],
     ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
+    ...(hasCalmPeriod && { calm: base.calm ?? pick(CALM_PERIODS, randomStream(seed, 'explore', 'calm')) }),
     time,
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },

@@ -27,7 +27,7 @@ import type { Plan } from '../../plan/index.ts';
 import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
-import { runFinalOperations, untilAborted } from './load/final-phase.ts';
+import { runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
 import type { WriteSource } from './load/final-write.ts';
 import { withSettlingFinalReads } from './load/final-read-waits.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
@@ -107,12 +107,16 @@ export async function runExperiment(
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences(() => timeline.markSettled());
+  let firstSuccessMs: number | undefined;
   const { load, writes, succeededFunctions } = makeLoad(
     plan,
     stage,
     seconds,
     replies,
-    () => onEvent({ kind: 'first-op', ms: ms() }),
+    () => {
+firstSuccessMs = ms();
+onEvent({ kind: 'first-op', ms: firstSuccessMs });
+},
     options.onFailure,
   );
   const needed = nodesNeededByClients(plan, stage.system);
@@ -181,9 +185,12 @@ export async function runExperiment(
       const traffic = host.traffic?.();
       if (traffic !== undefined)
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
+      const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
+      // A run that has ended early has few steps left, or nothing more to show.
+      const calm = earlyEndController.signal.aborted ? 'none' : plan.calm;
+      if (calm === 'idle') await runCalmPeriod(plan, phase, firstSuccessMs);
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
-      const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
       let hasStatuses = false;
       const {
         write,
@@ -204,6 +211,7 @@ export async function runExperiment(
       if (stuckEntry !== undefined) host.dumpNodes?.();
       if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuckEntry !== undefined) history.record(stuckEntry);
+      else if (calm === 'loaded' && write !== undefined) await runCalmPeriod(plan, phase, firstSuccessMs);
     }
     return happened;
   } finally {

@@ -11,7 +11,7 @@ import { hasExemptRole, type Member } from './members.ts';
 import { Patience } from './patience.ts';
 
 type Status = Observation['status'];
-type Statuses = ReadonlyMap<NodeId, Status | undefined>;
+export type Statuses = ReadonlyMap<NodeId, Status | undefined>;
 
 interface CatchUpOptions {
   readonly members: readonly Member[];
@@ -92,7 +92,7 @@ function isReportedByFollowers(
   return [...statuses].some(([node, status]) => node !== leader && (status?.[field] ?? 0) > 0);
 }
 
-function exactStatuses(statuses: ReadonlyMap<NodeId, ProgramStatus | undefined>): Statuses {
+export function exactStatuses(statuses: ReadonlyMap<NodeId, ProgramStatus | undefined>): Statuses {
   const sample = { time: 0, index: 0, state: 'up', incarnation: 0 };
   return new Map(
     [...statuses].map(([node, status]) => [node, observationOf({ ...sample, node, status })?.status]),
@@ -100,7 +100,7 @@ function exactStatuses(statuses: ReadonlyMap<NodeId, ProgramStatus | undefined>)
 }
 
 /** Returns undefined if the member's group has no leader, or several in the latest term. */
-function leaderOf(
+export function leaderOf(
   member: Member,
   members: readonly Member[],
   statuses: Statuses,

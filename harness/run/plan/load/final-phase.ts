@@ -8,6 +8,7 @@ import type { Host } from '../../../hosts/host.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { watchCalmPeriod } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
 import { remainingMembers, type Member } from '../convergence/members.ts';
 import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
@@ -94,6 +95,32 @@ export async function runFinalOperations(
         ? undefined
         : await untilAborted(convergence.finish(), signal, timeline),
   };
+}
+
+/**
+ * Runs the plan's calm period, and records a lack of progress. An idle one precedes the final reads. A loaded one comes last,
+ * because its writes are not in the history. `pace` is the time until the first operation succeeded, in ms.
+ */
+export async function runCalmPeriod(plan: Plan, phase: FinalPhase, pace: number | undefined): Promise<void> {
+  const { system, host, faults, writes, load, history, timeline, signal } = phase;
+  if (pace === undefined || !isProgram(system) || !mustRecover(phase)) return;
+  const members = remainingMembers(plan, host, faults);
+  if (members.length < 2) return;
+  // A peer may rely on TCP's keepalive, and its backoff may have grown for as long as a fault lasted.
+  const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
+  const watching = watchCalmPeriod({
+    members,
+    leaderRole: system.leaderRole,
+    poll: async () => new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
+    write: plan.calm === 'loaded' ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal }) : undefined,
+    pace,
+    minPatience: Math.max(2 * plan.time, hasHalfOpen ? retryLimit(plan) : (plan.settle ?? SETTLE_MS)),
+    timeline,
+    signal,
+  });
+  const report = await untilAborted(watching, signal, timeline);
+  if (report === undefined || !mustRecover(phase)) return;
+  history.record({ process: 'runner', type: 'info', f: 'calm', value: { ...report, isRealTime: !hosts[plan.host].isVirtual } });
 }
 
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
