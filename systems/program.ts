@@ -87,6 +87,8 @@ export interface ProgramNode {
   readonly restarted: boolean;
   /** Whether a `rejoin` fault has wiped the node, so that it must join a cluster that exists. */
   readonly wasWiped?: boolean;
+  /** Returns 1 plus the number of times that a node was wiped to join again. */
+  readonly lifeOf?: (node: NodeId) => number;
 }
 
 /**

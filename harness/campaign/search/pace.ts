@@ -29,23 +29,28 @@ export interface PaceReport extends ReactionTimes {
 export class Pace {
   readonly #elections: number[] = [];
   readonly #recoveries: number[] = [];
+  /** How long a restart interrupts the service if no other node can take over. */
+  readonly #outages: number[] = [];
 
   add({ observed, findings }: JudgedSeed): void {
-    const { election, recovery } = observed?.reactions ?? {};
+    const { election, recovery, restart } = observed?.reactions ?? {};
     if (election !== undefined && this.#elections.length < MAX_SAMPLES) this.#elections.push(election);
     // A system that is stuck is not slow.
     const isStuck = findings.some(({ checker }) => checker === 'recovery' || checker === 'nodes');
     if (recovery !== undefined && !isStuck && this.#recoveries.length < MAX_SAMPLES)
       this.#recoveries.push(recovery);
+    if (restart !== undefined && !isStuck && this.#outages.length < MAX_SAMPLES) this.#outages.push(restart + (recovery ?? 0));
   }
 
   /** Returns undefined until something has been measured, and for a space without dense faults. */
   reportFor({ base, faults, isTimeFree }: SearchSpace): PaceReport | undefined {
     const election = median(this.#elections);
+    const outage = base.system.nodes === 1 ? median(this.#outages) : undefined;
     // Recoveries differ much with the fault, so one says little.
-    const recovery = this.#recoveries.length > 1 ? median(this.#recoveries) : undefined;
+    const recovery = outage ?? (this.#recoveries.length > 1 ? median(this.#recoveries) : undefined);
     if (faults?.program?.dense === undefined || (election ?? recovery) === undefined) return undefined;
-    const reaction = Math.max(election ?? USUAL_ELECTION_MS, (recovery ?? 0) / 2);
+    // A cluster serves while one node recovers. A single node needs as long again to serve.
+    const reaction = Math.max(election ?? USUAL_ELECTION_MS, (recovery ?? 0) / 2, 2 * (outage ?? 0));
     const scale = clamp(powerOfTwo(reaction / USUAL_ELECTION_MS), FAULT_SCALES.min, FAULT_SCALES.max);
     if (isTimeFree !== true) return { election, recovery, scale };
     const cycle = (election ?? USUAL_ELECTION_MS) + (recovery ?? election!);

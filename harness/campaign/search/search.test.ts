@@ -460,3 +460,14 @@ describe('the pace', () => {
     expect(search.results.find(({ name }) => name === 'failover')?.seeds).toBe(2);
   });
 });
+
+test.each([
+  [1, { scale: 8, times: [13_300, 40_000] }],
+  [3, undefined],
+])('a restart of 5 s spreads the faults of %i node(s) as %j', (nodes, fit) => {
+  const space = buildTestSpace();
+  const { pace } = new Search(space, new Set());
+  pace.add(outcomeWith({ observed: { reactions: { restart: 5000 } } }));
+  const report = pace.reportFor({ ...space, base: { ...space.base, system: { ...space.base.system, nodes } } });
+  expect(report && { scale: report.scale, times: report.times }).toEqual(fit);
+});

@@ -86,6 +86,7 @@ function varsOf(node: ProgramNode, id: NodeId, folder: string): TemplateVars {
   return {
     node: id,
     number: String(node.nodes.indexOf(id) + 1),
+    life: String(node.lifeOf?.(id) ?? 1),
     kind,
     index: String(peers.indexOf(id) + 1),
     host: node.at(id, 0).replace(/:0$/, ''),

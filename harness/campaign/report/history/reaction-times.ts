@@ -13,6 +13,8 @@ export interface ReactionTimes {
   readonly election?: number | undefined;
   /** From the end of all faults until writes succeed. */
   readonly recovery?: number | undefined;
+  /** From the restart of a node until it is ready. */
+  readonly restart?: number | undefined;
 }
 
 /** How long statuses may take to show a new leader. */
@@ -42,7 +44,15 @@ export function measureReactions(
       disruptions.flatMap((one) => electionAfter(one, disruptions, takeovers, writes, actions) ?? []),
     ),
     recovery: longest(disruptions.flatMap(({ until }) => recoveryAfter(until, disruptions, writes) ?? [])),
+    restart: longest(restartTimes(history)),
   };
+}
+
+/** Only the first restart counts, because a later one may have waited for another. */
+function restartTimes(history: readonly Op[]): readonly number[] {
+  const start = history.find(({ f, type }) => type === 'invoke' && /^(crash|power-loss|shutdown)\.stop$/.test(f));
+  const end = start && history.find(({ process, index }) => process === start.process && index > start.index);
+  return start !== undefined && end?.type === 'ok' ? [(end.time - start.time) / 1e6] : [];
 }
 
 function electionAfter(

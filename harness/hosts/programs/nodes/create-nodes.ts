@@ -31,6 +31,8 @@ export async function createNodes(
   { kinds }: Topology,
   { onCreated, onLine, onEnd }: NodeListeners,
 ): Promise<UpgradeReleases> {
+  const nodesById = new Map<string, ProgramNode>();
+  const lifeOf = (id: string): number => nodesById.get(id)?.life ?? 1;
   const { system, nodes, directory, executable, options, disks, copy } = hostOptions;
   const { program } = system;
   const { releases, upgrades } = await setUpBackend(backend, hostOptions);
@@ -54,7 +56,7 @@ export async function createNodes(
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
       program: nodeProgram,
-      description: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
+      description: { id, nodes, kind, kinds, ...backend.addresses(id), data, options, lifeOf },
       release: first,
       sandbox,
       user,
@@ -71,6 +73,7 @@ export async function createNodes(
       onEnd,
       redact: hostOptions.redact,
     });
+    nodesById.set(id, node);
     // The executable's name may contain a placeholder, so the name is known only once the node exists.
     const name = executable === undefined ? undefined : nodeProgram.command?.(node.description).argv[0];
     if (name !== undefined && program.needs.length === 0)

@@ -25,6 +25,7 @@ export function beginMemberChange({
   redact,
 }: MemberChangeOptions): MemberChange {
   let turn = 0;
+  const nextLife = node.life + 1;
   /** Only the leader may accept a change, so each attempt asks the next node. A paused one would act on it too late. */
   const nextReceiver = (candidates: readonly ProgramNode[]): string => {
     const running = candidates.filter(({ state }) => state === 'up');
@@ -45,6 +46,7 @@ export function beginMemberChange({
   return {
     remove: attempt(async () => steps('remove', nextReceiver([...peers, node]))),
     wipe: attempt(async () => {
+      node.life = nextLife;
       await node.wipe();
       node.expectedExit = undefined;
     }),

@@ -72,6 +72,8 @@ export class ProgramNode {
   membership: 'member' | 'changing' | 'abandoned' = 'member';
   /** How the node last exited while it was allowed to. */
   expectedExit: string | undefined;
+  /** Grows by one each time that the node returns as a new member. */
+  life = 1;
   readonly clockAndDisk: ClockAndDisk;
   readonly #processFaultStates: ProcessFaultStates = new Map();
   readonly #options: ProgramNodeOptions;
