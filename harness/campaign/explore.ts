@@ -18,6 +18,7 @@ import { TraitCounts } from './report/traits/trait-counts.ts';
 import { createTraitExtractor } from './report/traits/traits-of.ts';
 import { VariationCoverage } from './report/variation-coverage.ts';
 import type { PaceReport } from './search/pace.ts';
+import { withoutConsequences } from './search/consequences.ts';
 import { Search, type MutatorResult } from './search/search.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { placeInCampaign, seedAt, WHOLE_CAMPAIGN, type Shard } from './shards/shard.ts';
@@ -150,7 +151,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
   const results = await runCampaign<Candidate, JudgedSeed>({
     ...options,
     knownSignatures,
-    subject: { run: ({ plan }, signal) => runner.run(plan, signal) },
+    subject: { run: async (candidate, signal) => withoutConsequences(candidate, await runner.run(candidate.plan, signal)) },
     strategy: {
       caseAt: candidateAt,
       required: reruns.length,

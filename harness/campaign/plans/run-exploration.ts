@@ -68,6 +68,9 @@ export async function runExploration(
     async search(search) {
       const context = { ...exploration, ...storage, ...search, settings, listener };
       const explored = await exploreSeeds(context);
+      const { invalid, seeds } = explored.tally;
+      if (settings.keepGoing !== true && plan.expect === 'valid' && invalid > 0 && seeds < exploration.seeds)
+        listener.onNote('stopped at the first finding; --keep-going searches for others');
       const report = await reportOf(explored, search.elapsedMs(), context);
       // A simulation has already run twice, and the programs of a queue's workers may not exist here.
       const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;

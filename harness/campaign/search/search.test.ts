@@ -12,6 +12,7 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../space/swarm.ts';
+import { withoutConsequences } from './consequences.ts';
 import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
@@ -470,4 +471,24 @@ test.each([
   pace.add(outcomeWith({ observed: { reactions: { restart: 5000 } } }));
   const report = pace.reportFor({ ...space, base: { ...space.base, system: { ...space.base.system, nodes } } });
   expect(report && { scale: report.scale, times: report.times }).toEqual(fit);
+});
+
+test('after a finding, seeds go on, and what follows a divergence of the replicas is left out', () => {
+  const findings = [
+    ['linearizable', 'stale read'],
+    ['invariants', 'next-above-match'],
+    ['invariants', 'one-leader-a-term'],
+    ['invariants', 'states-match'],
+    ['nodes', 'panic'],
+  ].map(([checker = '', kind = '']) => ({ checker, kind, summary: '' }));
+  const harmless = outcomeWith({ verdict: 'invalid', findings: findings.slice(0, 2) });
+  const diverged = { ...harmless, findings };
+  const search = new Search(buildTestSpace(), new Set());
+  const first = search.candidateFor(1);
+  search.learn(first, harmless);
+  const second = search.candidateFor(2);
+  expect([first.plan.onViolation, second.plan.onViolation]).toEqual(['stop', 'continue']);
+  expect(withoutConsequences(first, diverged)).toBe(diverged);
+  expect(withoutConsequences(second, harmless)).toBe(harmless);
+  expect(withoutConsequences(second, diverged)).toMatchObject({ findings: [findings[1], findings[2], findings[4]] });
 });

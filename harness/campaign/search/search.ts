@@ -14,6 +14,7 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
+import { pastFindings } from './consequences.ts';
 import { Corpus, type FeatureShares } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
@@ -93,7 +94,7 @@ export class Search implements Strategy {
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const candidate = this.#stepLimits.apply(chosen.candidate);
+    const candidate = this.#stepLimits.apply(this.#goesPastFindings ? pastFindings(chosen.candidate) : chosen.candidate);
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
@@ -113,7 +114,7 @@ export class Search implements Strategy {
     for (const signature of unseen) this.#signatures.add(signature);
     this.#wasteTracker.add(
       candidate,
-      (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined,
+      status !== 'valid' || outcome.omitted !== undefined,
     );
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome);
@@ -142,6 +143,11 @@ export class Search implements Strategy {
     if (isEarlier) this.earlierParents.rerun++;
     if (isEarlier && isKept) this.earlierParents.kept++;
     for (const one of this.#mutators) one.learn?.(outcome, parent);
+  }
+
+  /** With known findings, the plan already continues unless the user has said otherwise. A simulated seed is cheap to lose. */
+  get #goesPastFindings(): boolean {
+    return this.#space.isProgram && this.#signatures.size > 0 && this.#knownSignatures.size === 0;
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */

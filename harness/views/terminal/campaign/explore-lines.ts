@@ -3,6 +3,7 @@ import chalk from 'chalk';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { hasVerdict, milderCaseOf, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
+import { relatedFinding } from '../../../campaign/report/related-findings.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
 import { findHost, isSimulator } from '../../../hosts/registry.ts';
 import { formatCodeCoverage } from '../code-lines.ts';
@@ -54,7 +55,7 @@ export function explorationLines(
     ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) =>
-      verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1),
+[...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)), ...relationLines(group, groups)]
     ),
     ...(failures.length > MAX_GROUPS
       ? [
@@ -195,6 +196,13 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
       ? [chalk.dim(`    … and ${plural(omittedCount, 'more seed')}, in report.json`)]
       : []),
   ];
+}
+
+function relationLines(group: FailureGroup, groups: readonly FailureGroup[]): readonly string[] {
+  const relation = relatedFinding(group, groups);
+  if (relation === undefined) return [];
+  const evidence = relation.reason === 'same seeds' ? 'it never occurred without that' : 'neither occurred without a power loss';
+  return [chalk.dim(`    may share a cause with ${printableLine(quotedSignature(relation.other))}: ${evidence}`)];
 }
 
 function repeatHintLines({ file, host, steered }: CampaignReport): readonly string[] {

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { Failures } from './failures.ts';
+import { relatedFinding } from './related-findings.ts';
+
+/** Each word is a seed, each letter a finding, and `!` a power loss. */
+test.each([
+  ['a ab ab', 'same seeds'],
+  ['a ab b', undefined],
+  ['a! a! b! b!', 'power loss'],
+  ['a! a! b! b', undefined],
+  ['a! a! b!', undefined],
+])('the seeds %s relate b to a by: %s', (seeds, reason) => {
+  const failures = new Failures();
+  for (const [seed, word] of seeds.split(' ').entries()) {
+    const findings = [...word.replace('!', '')].map((kind) => ({ checker: 'set', kind, summary: '' }));
+    failures.add(findings, { seed }, word.endsWith('!') ? 'power-loss' : 'none');
+  }
+  const { groups } = failures;
+  expect(groups.map((group) => relatedFinding(group, groups)?.reason)).toEqual([undefined, reason]);
+});
