@@ -12,6 +12,7 @@ export interface CampaignOptions {
   readonly build: string;
   /** The plan and the options of `faultline explore`. */
   readonly args: readonly string[];
+  readonly withoutMutator?: string;
   /** In CPU seconds. */
   readonly budget: number;
   /** The folder for the runs, and for `output.log`, which has the CPU time of every line. */
@@ -28,14 +29,14 @@ export interface Campaign {
 
 /** Ends when all symptoms have appeared, or when the budget or the seeds are used up. */
 export async function runCampaign(
-  { build, args, budget, outputFolder }: CampaignOptions,
+  { build, args, budget, outputFolder, withoutMutator = '' }: CampaignOptions,
   symptoms: readonly RegExp[],
 ): Promise<Campaign> {
   mkdirSync(outputFolder, { recursive: true });
   const common = ['--jobs', '1', '--keep-going', '--no-shrink', '--for', '24h', '--out', outputFolder];
   const main = join(build, 'dist/harness/cli/main.js');
   const command = execa(process.execPath, [main, 'explore', ...args, ...common], {
-    env: { NO_COLOR: '1' },
+    env: { NO_COLOR: '1', FAULTLINE_WITHOUT_MUTATOR: withoutMutator },
     all: true,
     reject: false,
   });

@@ -14,6 +14,7 @@ export interface Options {
   readonly budget?: number;
   readonly baseline?: string;
   readonly ablation?: boolean;
+  readonly steering?: boolean;
   readonly control: boolean;
   readonly write?: boolean;
 }
@@ -47,6 +48,7 @@ export function parseOptions(): Options {
     )
     .option('--baseline <dir>', 'also measure plain plans with this built checkout of another commit')
     .option('--ablation', 'also measure plain plans without dense faults and without holds')
+    .option('--steering', 'also measure plain plans without steering, and without each mutator')
     .option('--no-control', 'skip the control')
     .option('--write', 'update bench/track-record/README.md')
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 254))

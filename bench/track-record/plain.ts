@@ -18,6 +18,7 @@ const ABLATION_COLUMNS = {
   'no dense faults': ['--set', 'explore.dense=false'],
   'no holds': ['--no-holds'],
 };
+const MUTATORS = ['vary', 'branch', 'at-mark', 'at-file-operation', 'at-unsynced-file', 'failover'];
 
 export async function measurePlainPlan(
   plainPlan: PlainPlan,
@@ -28,7 +29,7 @@ export async function measurePlainPlan(
   const run = async (
     column: string,
     count: number,
-    { release = plainPlan as Release, build = ROOT, args = [] as readonly string[] },
+    { release = plainPlan as Release, build = ROOT, args = [] as readonly string[], withoutMutator = '' },
   ): Promise<readonly Campaign[]> => {
     const bin = await installRelease(plainPlan.package, release, options.releases);
     const plan = resolvePlanForRelease(plainPlan, release, build === ROOT, options);
@@ -49,6 +50,7 @@ export async function measurePlainPlan(
             build,
             args: [plan, ...bin, '--seed', String(seed), ...args],
             budget,
+            withoutMutator,
             outputFolder: resultsFolder,
           },
           symptoms,
@@ -63,6 +65,13 @@ export async function measurePlainPlan(
     others.set('baseline', await run('baseline', options.campaigns, { build: resolve(options.baseline) }));
   for (const [column, args] of options.ablation ? Object.entries(ABLATION_COLUMNS) : [])
     others.set(column, await run(column, options.campaigns, { args }));
+  if (options.steering) others.set('no steering', await run('no steering', options.campaigns, { args: ['--no-steer'] }));
+  for (const name of options.steering ? MUTATORS : [])
+    others.set(`no ${name}`, await run(`no ${name}`, options.campaigns, { withoutMutator: name }));
+  for (const [column, campaigns] of [['defaults', withDefaults] as const, ...others]) {
+    const counts = campaigns.map(({ cpuSecondsBySymptom }) => cpuSecondsBySymptom.size);
+    console.log(`${plainPlan.plan}, ${column}: ${counts.join(', ')} of ${rows.length} bugs`);
+  }
   const [fixed] =
     control && options.control
       ? await run('control', 1, { release: control, args: ['--seeds', String(CONTROL_SEEDS)] })

@@ -10,8 +10,7 @@ import { variationMutator } from './vary.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
-  return [
-    new FreshMutator(space),
+  const optional = [
     variationMutator,
     branchMutator,
     new MarkTriggerMutator(),
@@ -19,4 +18,7 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     new UnsyncedFileMutator(),
     ...(space.isProgram ? [new FailoverMutator()] : []),
   ];
+  // The ablation in `bench/track-record/` measures what each one gains.
+  const omitted = process.env['FAULTLINE_WITHOUT_MUTATOR'];
+  return [new FreshMutator(space), ...optional.filter(({ name }) => name !== omitted)];
 }
