@@ -14,7 +14,7 @@ import type { RunDimensions } from '../../plan/faults/drawing.ts';
 import type { Burst } from '../../plan/plan.ts';
 import type { StartupFaults } from '../../plan/schema/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
-import { endBeforeCalmPeriod } from './dense/calm.ts';
+import { drawLastAbsence, endBeforeCalmPeriod } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
@@ -96,6 +96,9 @@ export function planForVariation(
   const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
   const hasCalmPeriod = isDense && faults?.program?.hasRoles === true && nodes > 1 && canHoldThreads(base.host);
+  const random = randomStream(seed, 'explore', 'calm');
+  const calm = hasCalmPeriod ? (base.calm ?? pick(CALM_PERIODS, random)) : undefined;
+  const absence = calm === 'idle' && faults ? drawLastAbsence(nemesis, faults, variation, random) : [];
   const asked = base.workload.rate * base.time;
   const share = ((isDense ? DENSE_FAULTS_SUCCESS_FRACTION : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
@@ -114,10 +117,10 @@ export function planForVariation(
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
-    nemesis: [...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)), ...extra],
+    nemesis: [...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)), ...absence, ...extra],
     ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
-    ...(hasCalmPeriod && { calm: base.calm ?? pick(CALM_PERIODS, randomStream(seed, 'explore', 'calm')) }),
+    ...(calm && { calm }),
     time,
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },
