@@ -65,7 +65,8 @@ export async function measurePlainPlan(
     others.set('baseline', await run('baseline', options.campaigns, { build: resolve(options.baseline) }));
   for (const [column, args] of options.ablation ? Object.entries(ABLATION_COLUMNS) : [])
     others.set(column, await run(column, options.campaigns, { args }));
-  if (options.steering) others.set('no steering', await run('no steering', options.campaigns, { args: ['--no-steer'] }));
+  if (options.steering)
+    others.set('no steering', await run('no steering', options.campaigns, { args: ['--no-steer'] }));
   for (const name of options.steering ? MUTATORS : [])
     others.set(`no ${name}`, await run(`no ${name}`, options.campaigns, { withoutMutator: name }));
   for (const [column, campaigns] of [['defaults', withDefaults] as const, ...others]) {

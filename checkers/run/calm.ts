@@ -12,9 +12,19 @@ export type CalmReport = {
 };
 
 /** Returns what the report changes in the result of a run that has otherwise recovered. */
-export function judgeCalmPeriod({ within, lagging, leaders, isRealTime }: CalmReport): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
+export function judgeCalmPeriod({
+  within,
+  lagging,
+  leaders,
+  isRealTime,
+}: CalmReport): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
   const kind = lagging.length > 0 ? 'node behind while idle' : 'leaders deposed repeatedly';
-  const evidence = [...lagging.map(describeLag), ...leaders.map(({ node, term }) => `${node} led term ${term}`)];
+  const evidence = [
+    ...lagging.map(describeLag),
+    ...leaders.map(({ node, term }) => `${node} led term ${term}`),
+  ];
   const summary = `${kind}, in ${within / 1000} s without faults: ${evidence.join('; ')}; if that is by design, set \`calm: none\``;
-  return isRealTime === true ? { verdict: 'unknown', summary } : { verdict: 'invalid', summary, anomalies: [{ kind, summary }] };
+  return isRealTime === true
+    ? { verdict: 'unknown', summary }
+    : { verdict: 'invalid', summary, anomalies: [{ kind, summary }] };
 }

@@ -26,5 +26,8 @@ export function errorKind(error: string | undefined): 'no answer' | 'temporary' 
 
 /** Returns whether an error says that the data, or the table or stream that held it, does not exist. */
 export function reportsAbsence(error: string | undefined): boolean {
-  return errorKind(error) === 'definite' && /^status (404|410)\b|not.?found|no.?such|does(n.t| not) exist/i.test(error ?? '');
+  return (
+    errorKind(error) === 'definite' &&
+    /^status (404|410)\b|not.?found|no.?such|does(n.t| not) exist/i.test(error ?? '')
+  );
 }

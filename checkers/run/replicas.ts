@@ -60,7 +60,13 @@ export class ReplicasChecker implements Checker {
     const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
     const empty = this.#describeEmptyMember(details);
     if (empty !== undefined && first?.isLasting !== true)
-      return { checker, details, verdict: 'invalid', summary: empty, anomalies: [{ kind: 'rejoined node without data', summary: empty }] };
+      return {
+        checker,
+        details,
+        verdict: 'invalid',
+        summary: empty,
+        anomalies: [{ kind: 'rejoined node without data', summary: empty }],
+      };
     if (first === undefined) {
       const summary = describeAgreement(details);
       return details.isInDoubt === true

@@ -151,7 +151,10 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
   const results = await runCampaign<Candidate, JudgedSeed>({
     ...options,
     knownSignatures,
-    subject: { run: async (candidate, signal) => withoutConsequences(candidate, await runner.run(candidate.plan, signal)) },
+    subject: {
+      run: async (candidate, signal) =>
+        withoutConsequences(candidate, await runner.run(candidate.plan, signal)),
+    },
     strategy: {
       caseAt: candidateAt,
       required: reruns.length,

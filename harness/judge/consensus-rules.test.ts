@@ -157,11 +157,14 @@ test.each([
   ['peers.*.match', (match: number) => ({ a: { match: 9 }, 'b.example': { match } }), 'b.example'],
   ['peers.g-*.all.*.match', (match: number) => ({ 'g-1': { all: { a: { match: 9 }, b: { match } } } }), 'b'],
   ['peers.*.match', (match: number) => [{ match }, { match: 9 }], '#2'],
-])('a finding names a peer of %s by its key, or by its rank in a list (%#)', async (matchIndex, peersWith, name) => {
-  const steps = [7, 6].map((match) => printedStep('n1', 'leader', 2, 1, { peers: peersWith(match) }));
-  const { summary } = await checkInvariants({ status: { ...PRINTED_STATUS, matchIndex } }, steps);
-  expect(summary).toContain(`for peer ${name} fell from 7 to 6`);
-});
+])(
+  'a finding names a peer of %s by its key, or by its rank in a list (%#)',
+  async (matchIndex, peersWith, name) => {
+    const steps = [7, 6].map((match) => printedStep('n1', 'leader', 2, 1, { peers: peersWith(match) }));
+    const { summary } = await checkInvariants({ status: { ...PRINTED_STATUS, matchIndex } }, steps);
+    expect(summary).toContain(`for peer ${name} fell from 7 to 6`);
+  },
+);
 
 test('a campaign names the rules that lack a field, unless the plan turns them off', () => {
   const { vote: _, stateHash: __, ...status } = POLLED.status as Record<string, string>;

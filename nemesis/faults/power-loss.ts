@@ -46,13 +46,26 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effectSchema>> = {
   defaults: { target: 'one', loses: 'unsynced', every: 10_000, for: 2000 },
   needs: ['powerLoss', 'restart', 'state'],
   effect: effectSchema,
-  recordedParameters: ({ target, loses, silent }) => ({ target: targetText(target), loses, ...(silent && { silent }) }),
+  recordedParameters: ({ target, loses, silent }) => ({
+    target: targetText(target),
+    loses,
+    ...(silent && { silent }),
+  }),
 
   async resolveEffect({ target, loses, silent }, options) {
     const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const seed = options.random.int(MAX_SEED);
-    return { effect: { fault: 'power-loss', about: hit.nodes.join(' '), nodes: hit.nodes, loses, seed, ...(silent && { silent }) } };
+    return {
+      effect: {
+        fault: 'power-loss',
+        about: hit.nodes.join(' '),
+        nodes: hit.nodes,
+        loses,
+        seed,
+        ...(silent && { silent }),
+      },
+    };
   },
 
   async start({ nodes, loses, seed, silent }, options) {

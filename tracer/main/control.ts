@@ -100,7 +100,9 @@ function createControlMethods(
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
     setSilent(node, isSilent) {
       if (!isSilent) return network.endSilence(node);
-      const processes = [...threads.processes.values()].filter(({ group }) => network.router.layout.machineOf(group) !== CLIENTS);
+      const processes = [...threads.processes.values()].filter(
+        ({ group }) => network.router.layout.machineOf(group) !== CLIENTS,
+      );
       network.silence(node, processes.flatMap(streamSocketsOf));
     },
     restartMachine(node) {

@@ -27,7 +27,8 @@ abstract class BoundRule extends SteadyRule {
     this.#nodes.add(step.now.node);
     const bound = this.boundIn(step);
     const position = this.positionIn(step);
-    if (bound && bound.index > (this.#bounds.get(bound.term)?.index ?? 0)) this.#bounds.set(bound.term, bound);
+    if (bound && bound.index > (this.#bounds.get(bound.term)?.index ?? 0))
+      this.#bounds.set(bound.term, bound);
     if (position && position.index < (this.#positions.get(position.term)?.index ?? Infinity))
       this.#positions.set(position.term, position);
     if (this.#nodes.size === 1) return undefined;
@@ -55,8 +56,10 @@ function lastEntryIn(step: Step): Statement | undefined {
   return showsLastEntry(step) ? { term: lastTerm, index: logEnd, source: step.now } : undefined;
 }
 
-const describeCommit = ({ source, index, term }: Statement): string => `${source.node} committed index ${index} in term ${term}`;
-const describeEntry = ({ source, index, term }: Statement): string => `${source.node} had an entry of term ${term} at index ${index}`;
+const describeCommit = ({ source, index, term }: Statement): string =>
+  `${source.node} committed index ${index} in term ${term}`;
+const describeEntry = ({ source, index, term }: Statement): string =>
+  `${source.node} had an entry of term ${term} at index ${index}`;
 
 /** Raft's Leader Completeness Property. What a node has committed in one term, every later leader has. */
 export class LeaderHasCommittedEntries extends BoundRule {

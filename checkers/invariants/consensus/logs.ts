@@ -103,5 +103,7 @@ export class LastTermReachesCommit extends SteadyRule {
 /** Returns whether `logEnd` and `lastTerm` describe one entry. In a response they do only if the previous one agrees. */
 export function showsLastEntry({ now, earlier }: Step): boolean {
   const { logEnd = 0, lastTerm = 0 } = now.status;
-  return logEnd > 0 && lastTerm > 0 && earlier?.status.logEnd === logEnd && earlier.status.lastTerm === lastTerm;
+  return (
+    logEnd > 0 && lastTerm > 0 && earlier?.status.logEnd === logEnd && earlier.status.lastTerm === lastTerm
+  );
 }

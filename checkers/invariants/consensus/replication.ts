@@ -71,7 +71,9 @@ export class NextWithinLog extends SteadyRule {
 
   protected appliesTo(observation: Observation): boolean {
     const { nextIndex, logEnd = 0 } = observation.status;
-    return this.leads(observation) && observation.isReconfigured !== true && nextIndex !== undefined && logEnd > 0;
+    return (
+      this.leads(observation) && observation.isReconfigured !== true && nextIndex !== undefined && logEnd > 0
+    );
   }
 
   protected check({ now, earlier }: Step): Broken | undefined {

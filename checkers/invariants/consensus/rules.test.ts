@@ -24,7 +24,13 @@ const withinTerm = (field: string): string[] => [
 ];
 
 const ROWS: Record<RuleName, readonly string[]> = {
-  'one-leader-a-term': ['a L 2 & b L {2|3}', 'a L 2 & b {L|F} 2', 'a L 2 & {b|a} L 2', 'a L {0|-1} & b L {0|-1}', 'a L {2|2.5} & b L {2|2.5}'],
+  'one-leader-a-term': [
+    'a L 2 & b L {2|3}',
+    'a L 2 & b {L|F} 2',
+    'a L 2 & {b|a} L 2',
+    'a L {0|-1} & b L {0|-1}',
+    'a L {2|2.5} & b L {2|2.5}',
+  ],
   'term-never-decreases': [
     'a F 3; a F {2|3}',
     'a F 3; a F 2 start={1|2}',
@@ -144,7 +150,11 @@ const ROWS: Record<RuleName, readonly string[]> = {
     'a L 2 matchIndex=5 nextIndex={9|1}; a L 2 matchIndex=5 nextIndex=1',
     'a L 2 matchIndex=0 nextIndex=9; a L 2 matchIndex={1|0} nextIndex=0',
   ],
-  'match-within-log': ['a L 2 logEnd=5 matchIndex=1,{6|5}', 'a L 2 logEnd={1|0} matchIndex=6', 'a L 2 logEnd=1 snapshot={5|6} matchIndex=6'],
+  'match-within-log': [
+    'a L 2 logEnd=5 matchIndex=1,{6|5}',
+    'a L 2 logEnd={1|0} matchIndex=6',
+    'a L 2 logEnd=1 snapshot={5|6} matchIndex=6',
+  ],
   'next-within-log': [
     'a L 2 logEnd=5 nextIndex=1,{7|6}',
     'a L 2 logEnd={1|0} nextIndex=7',
@@ -185,8 +195,14 @@ const SINGLE_RESPONSES: readonly (readonly [RuleName, string])[] = [
   ['match-within-log', 'a L 2; a L 2 matchIndex=6; a L 2 matchIndex=6 logEnd=5; a {L|F} 2'],
   ['match-within-log', 'a L 2; a L 2 matchIndex={6|5}; a L 2 matchIndex=6 logEnd=5; a L 2'],
   ['last-term-within-term', 'a F 2 lastTerm=1; a F 2 lastTerm=3; a F {2|3} lastTerm=3'],
-  ['entries-follow-commits', 'a F 2; a F 2 commit=5; a F 2 & b F 3; b F 3 logEnd=5 lastTerm={3|2}; b F 3 logEnd=5 lastTerm=3; b F 3'],
-  ['states-match', 'a F 2 applied=5 stateHash=x; a F 2 applied=5 stateHash=x & b F 2 applied=5 stateHash=y; b F 2 applied={5|6} stateHash=y'],
+  [
+    'entries-follow-commits',
+    'a F 2; a F 2 commit=5; a F 2 & b F 3; b F 3 logEnd=5 lastTerm={3|2}; b F 3 logEnd=5 lastTerm=3; b F 3',
+  ],
+  [
+    'states-match',
+    'a F 2 applied=5 stateHash=x; a F 2 applied=5 stateHash=x & b F 2 applied=5 stateHash=y; b F 2 applied={5|6} stateHash=y',
+  ],
 ];
 
 function parseValue(name: string, text: string): unknown {
@@ -196,7 +212,12 @@ function parseValue(name: string, text: string): unknown {
 
 function parseObservation(text: string, index: number, isPrinted: boolean): Observation {
   const [node = '', role = '', term, ...pairs] = text.trim().split(' ');
-  const { start = 1, ms = 0, reconfigured, ...fields } = Object.fromEntries(
+  const {
+    start = 1,
+    ms = 0,
+    reconfigured,
+    ...fields
+  } = Object.fromEntries(
     pairs.map((pair) => pair.split('=')).map(([name = '', value = '']) => [name, parseValue(name, value)]),
   );
   const status = { role, leader: null, term: Number(term), ...fields };
@@ -205,12 +226,17 @@ function parseObservation(text: string, index: number, isPrinted: boolean): Obse
 }
 
 function expectBoundary(name: RuleName, row: string, isPrinted: boolean, repetitions: number): void {
-  for (const [side, isBroken] of [['$1', true], ['$2', false]] as const) {
+  for (const [side, isBroken] of [
+    ['$1', true],
+    ['$2', false],
+  ] as const) {
     const parts = row.replaceAll(/\{(.*?)\|(.*?)\}/g, side).split('&');
     for (const history of [parts.join(';'), parts.toReversed().join(';')]) {
       const rule = CONSENSUS_RULES[name].create('L');
       const statuses = history.split(';').flatMap((text) => Array<string>(repetitions).fill(text));
-      const hasViolation = statuses.some((text, index) => rule.observe(parseObservation(text, index, isPrinted)));
+      const hasViolation = statuses.some((text, index) =>
+        rule.observe(parseObservation(text, index, isPrinted)),
+      );
       expect(hasViolation, `${isPrinted ? 'printed' : 'polled'}: ${history}`).toBe(isBroken);
     }
   }

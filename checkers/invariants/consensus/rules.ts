@@ -10,7 +10,12 @@ import type { GroupRule } from '../status/observation.ts';
 import { CommittedEntries } from './committed-entries.ts';
 import { EntriesFollowCommits, EntriesFollowLeadersLog, LeaderHasCommittedEntries } from './completeness.ts';
 import { OneLeaderPerTerm, OneVotePerTerm } from './elections.ts';
-import { KeepsLeadersEntries, LastTermReachesCommit, LeaderAppendsOnly, LeaderAppendsOwnTerm } from './logs.ts';
+import {
+  KeepsLeadersEntries,
+  LastTermReachesCommit,
+  LeaderAppendsOnly,
+  LeaderAppendsOwnTerm,
+} from './logs.ts';
 import { NeverDecreasesUntilRestart, TermNeverDecreases } from './monotonic.ts';
 import {
   APPLIED_WITHIN_COMMIT,
@@ -76,17 +81,32 @@ export const CONSENSUS_RULES = {
     needs: ['lastTerm'],
     create: (role) => new OrderRule(LAST_TERM_WITHIN_TERM, role),
   },
-  'commit-term-within-term': { needs: ['commitTerm', RAFT_FIELDS], create: (role) => new OrderRule(COMMIT_TERM_WITHIN_TERM, role) },
-  'last-term-reaches-commit': { needs: ['commitTerm', 'lastTerm'], create: (role) => new LastTermReachesCommit(role) },
-  'leader-appends-own-term': { needs: ['logEnd', 'lastTerm'], create: (role) => new LeaderAppendsOwnTerm(role) },
+  'commit-term-within-term': {
+    needs: ['commitTerm', RAFT_FIELDS],
+    create: (role) => new OrderRule(COMMIT_TERM_WITHIN_TERM, role),
+  },
+  'last-term-reaches-commit': {
+    needs: ['commitTerm', 'lastTerm'],
+    create: (role) => new LastTermReachesCommit(role),
+  },
+  'leader-appends-own-term': {
+    needs: ['logEnd', 'lastTerm'],
+    create: (role) => new LeaderAppendsOwnTerm(role),
+  },
   'leader-appends-only': { needs: ['logEnd'], create: (role) => new LeaderAppendsOnly(role) },
   'keeps-leaders-entries': { needs: ['logEnd', 'lastTerm'], create: (role) => new KeepsLeadersEntries(role) },
   'leader-has-committed-entries': {
     needs: ['commit', 'logEnd'],
     create: (role) => new LeaderHasCommittedEntries(role),
   },
-  'entries-follow-commits': { needs: ['commit', 'logEnd', 'lastTerm'], create: (role) => new EntriesFollowCommits(role) },
-  'entries-follow-leaders-log': { needs: ['logEnd', 'lastTerm'], create: (role) => new EntriesFollowLeadersLog(role) },
+  'entries-follow-commits': {
+    needs: ['commit', 'logEnd', 'lastTerm'],
+    create: (role) => new EntriesFollowCommits(role),
+  },
+  'entries-follow-leaders-log': {
+    needs: ['logEnd', 'lastTerm'],
+    create: (role) => new EntriesFollowLeadersLog(role),
+  },
   'match-never-decreases': { needs: ['matchIndex'], create: (role) => new MatchNeverDecreases(role) },
   'next-above-match': { needs: ['matchIndex', 'nextIndex'], create: (role) => new NextAboveMatch(role) },
   'match-within-log': { needs: ['matchIndex', 'logEnd'], create: (role) => new MatchWithinLog(role) },

@@ -23,5 +23,9 @@ export function relatedFinding(group: FailureGroup, groups: readonly FailureGrou
 }
 
 function needsPowerLoss({ count, failures }: FailureGroup): boolean {
-  return count > 1 && failures[0]?.restart === 'power-loss' && failures.every((one) => milderCaseOf(one) === undefined);
+  return (
+    count > 1 &&
+    failures[0]?.restart === 'power-loss' &&
+    failures.every((one) => milderCaseOf(one) === undefined)
+  );
 }

@@ -30,6 +30,8 @@ export function withoutConsequences({ plan, space }: Candidate, outcome: SeedOut
   const divergence = rules.findIndex(({ kind }) => DIVERGENCE_RULES.includes(kind));
   if (divergence < 0) return outcome;
   const causes: readonly Finding[] = rules.slice(0, divergence + 1);
-  const findings = outcome.findings.filter((one) => causes.includes(one) || REPORTS_OF_PROGRAM.includes(one.checker));
+  const findings = outcome.findings.filter(
+    (one) => causes.includes(one) || REPORTS_OF_PROGRAM.includes(one.checker),
+  );
   return { ...outcome, findings };
 }

@@ -39,7 +39,8 @@ export class Pace {
     const isStuck = findings.some(({ checker }) => checker === 'recovery' || checker === 'nodes');
     if (recovery !== undefined && !isStuck && this.#recoveries.length < MAX_SAMPLES)
       this.#recoveries.push(recovery);
-    if (restart !== undefined && !isStuck && this.#outages.length < MAX_SAMPLES) this.#outages.push(restart + (recovery ?? 0));
+    if (restart !== undefined && !isStuck && this.#outages.length < MAX_SAMPLES)
+      this.#outages.push(restart + (recovery ?? 0));
   }
 
   /** Returns undefined until something has been measured, and for a space without dense faults. */

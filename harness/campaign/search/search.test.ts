@@ -469,7 +469,10 @@ test.each([
   const space = buildTestSpace();
   const { pace } = new Search(space, new Set());
   pace.add(outcomeWith({ observed: { reactions: { restart: 5000 } } }));
-  const report = pace.reportFor({ ...space, base: { ...space.base, system: { ...space.base.system, nodes } } });
+  const report = pace.reportFor({
+    ...space,
+    base: { ...space.base, system: { ...space.base.system, nodes } },
+  });
   expect(report && { scale: report.scale, times: report.times }).toEqual(fit);
 });
 
@@ -490,5 +493,7 @@ test('after a finding, seeds go on, and what follows a divergence of the replica
   expect([first.plan.onViolation, second.plan.onViolation]).toEqual(['stop', 'continue']);
   expect(withoutConsequences(first, diverged)).toBe(diverged);
   expect(withoutConsequences(second, harmless)).toBe(harmless);
-  expect(withoutConsequences(second, diverged)).toMatchObject({ findings: [findings[1], findings[2], findings[4]] });
+  expect(withoutConsequences(second, diverged)).toMatchObject({
+    findings: [findings[1], findings[2], findings[4]],
+  });
 });

@@ -94,7 +94,9 @@ export class Search implements Strategy {
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const candidate = this.#stepLimits.apply(this.#goesPastFindings ? pastFindings(chosen.candidate) : chosen.candidate);
+    const candidate = this.#stepLimits.apply(
+      this.#goesPastFindings ? pastFindings(chosen.candidate) : chosen.candidate,
+    );
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
@@ -112,10 +114,7 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    this.#wasteTracker.add(
-      candidate,
-      status !== 'valid' || outcome.omitted !== undefined,
-    );
+    this.#wasteTracker.add(candidate, status !== 'valid' || outcome.omitted !== undefined);
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome);
 

@@ -95,7 +95,8 @@ export function planForVariation(
 ): Plan {
   const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
-  const hasCalmPeriod = isDense && faults?.program?.hasRoles === true && nodes > 1 && canHoldThreads(base.host);
+  const hasCalmPeriod =
+    isDense && faults?.program?.hasRoles === true && nodes > 1 && canHoldThreads(base.host);
   const random = randomStream(seed, 'explore', 'calm');
   const calm = hasCalmPeriod ? (base.calm ?? pick(CALM_PERIODS, random)) : undefined;
   const absence = calm === 'idle' && faults ? drawLastAbsence(nemesis, faults, variation, random) : [];
@@ -117,7 +118,11 @@ export function planForVariation(
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
-    nemesis: [...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)), ...absence, ...extra],
+    nemesis: [
+      ...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)),
+      ...absence,
+      ...extra,
+    ],
     ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
     ...(calm && { calm }),

@@ -27,7 +27,12 @@ const lossesSchema = z
     'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `any` combines `pages` and `names`. `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
-const silentSchema = z.boolean().optional().describe('Leaves the connections to other nodes half-open, as a real power loss does. By default they are closed at once.');
+const silentSchema = z
+  .boolean()
+  .optional()
+  .describe(
+    'Leaves the connections to other nodes half-open, as a real power loss does. By default they are closed at once.',
+  );
 
 const planEntrySchema = strictObjectSchema({
   fault: faultField('power-loss'),
@@ -56,15 +61,35 @@ export const powerLoss: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, target, loses, silent }, timing) => ({ fault, target, loses, ...(silent && { silent }), timing }),
+  toEntry: ({ fault, target, loses, silent }, timing) => ({
+    fault,
+    target,
+    loses,
+    ...(silent && { silent }),
+    timing,
+  }),
   toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: () => [],
 
   scheduleSchema: scheduleEntrySchema,
-  toEffect: ({ fault, nodes, loses, seed, silent }) => ({ fault, about: nodes.join(' '), nodes, loses, seed, ...(silent && { silent }) }),
-  toScheduleFields: ({ fault, nodes, loses, seed, silent }) => ({ fault, nodes: [...nodes], loses, seed, ...(silent && { silent }) }),
+  toEffect: ({ fault, nodes, loses, seed, silent }) => ({
+    fault,
+    about: nodes.join(' '),
+    nodes,
+    loses,
+    seed,
+    ...(silent && { silent }),
+  }),
+  toScheduleFields: ({ fault, nodes, loses, seed, silent }) => ({
+    fault,
+    nodes: [...nodes],
+    loses,
+    seed,
+    ...(silent && { silent }),
+  }),
 
-  describe: ({ target, loses, silent }) => `cut the power of ${describeTarget(target)} (loses: ${loses}${silent ? ', silent' : ''})`,
+  describe: ({ target, loses, silent }) =>
+    `cut the power of ${describeTarget(target)} (loses: ${loses}${silent ? ', silent' : ''})`,
   evidence: crashEvidence,
 
   exploration: {

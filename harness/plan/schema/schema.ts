@@ -221,7 +221,12 @@ export const planSchema = strictObjectSchema({
     .describe(
       'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',
     ),
-  calm: z.enum(['idle', 'loaded', 'none']).optional().describe('Adds a period without faults, with or without writes, in which the nodes of a program must catch up and keep their leader. Needs a `status` with `commit`. By default, `explore` chooses one for each seed on `lockstep`.'),
+  calm: z
+    .enum(['idle', 'loaded', 'none'])
+    .optional()
+    .describe(
+      'Adds a period without faults, with or without writes, in which the nodes of a program must catch up and keep their leader. Needs a `status` with `commit`. By default, `explore` chooses one for each seed on `lockstep`.',
+    ),
   traceStatus: z
     .boolean({ error: 'true or false' })
     .optional()

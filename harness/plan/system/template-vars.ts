@@ -8,7 +8,17 @@ const PLACEHOLDER_PATTERN = /\{\{(\w+)\}\}|\{(\w+)((?: *\|[^{}|]+)*)\}/g;
 export type TemplateVars = { readonly [word: string]: Json };
 
 /** Placeholders available in a node's description. */
-export const NODE_PLACEHOLDERS = ['node', 'number', 'kind', 'index', 'ip', 'host', 'data', 'folder', 'life'] as const;
+export const NODE_PLACEHOLDERS = [
+  'node',
+  'number',
+  'kind',
+  'index',
+  'ip',
+  'host',
+  'data',
+  'folder',
+  'life',
+] as const;
 /** Placeholders available in a client's request. */
 export const REQUEST_PLACEHOLDERS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 

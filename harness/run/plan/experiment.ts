@@ -114,9 +114,9 @@ export async function runExperiment(
     seconds,
     replies,
     () => {
-firstSuccessMs = ms();
-onEvent({ kind: 'first-op', ms: firstSuccessMs });
-},
+      firstSuccessMs = ms();
+      onEvent({ kind: 'first-op', ms: firstSuccessMs });
+    },
     options.onFailure,
   );
   const needed = nodesNeededByClients(plan, stage.system);

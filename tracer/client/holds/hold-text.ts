@@ -70,7 +70,8 @@ export function formatHoldLocation({ hold, path, location = {} }: HeldThread): s
   const { at } = hold;
   if (isLateEvent(at)) return `before ${lateEventText(hold)}`;
   if (at === 'wakeup') {
-    const place = location.function === undefined ? '' : ` in ${formatFrame({ ...location, address: 'no line' })}`;
+    const place =
+      location.function === undefined ? '' : ` in ${formatFrame({ ...location, address: 'no line' })}`;
     return `from a wait on ${hold.binary}${place}`;
   }
   if (typeof at !== 'number')

@@ -48,7 +48,9 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
 
   test('a spurious wakeup fails a wait under `if` but not one in a loop, repeats, and is named by its line', () =>
     withWarmTracer(async () => {
-      const cwd = await buildFixtures(...['if', 'while'].map((check) => `cc -g -pthread -DCHECK=${check} -o ${check} wakeup.c`));
+      const cwd = await buildFixtures(
+        ...['if', 'while'].map((check) => `cc -g -pthread -DCHECK=${check} -o ${check} wakeup.c`),
+      );
       for (let seed = 1; ; seed++) {
         expect(seed, 'a seed fails').toBeLessThan(200);
         expect((await trace(['./while'], { cwd, seed, holds: {} })).end).toEqual(CLEAN_EXIT);
@@ -57,7 +59,9 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
         const list = readHolds(run.folder)!.held.map(({ hold }) => hold);
         const again = await trace(['./if'], { cwd, seed, holds: { list, locates: true } });
         expect(again.hash).toBe(run.hash);
-        expect(readHolds(again.folder)!.held.map(holdText).join()).toContain('woke up spuriously from a wait on a condition variable in main (wakeup.c:22)');
+        expect(readHolds(again.folder)!.held.map(holdText).join()).toContain(
+          'woke up spuriously from a wait on a condition variable in main (wakeup.c:22)',
+        );
         return;
       }
     }));

@@ -51,9 +51,18 @@ export class HoldLog {
   }
 
   addWakeup(hold: Hold, thread: Thread, now: number): void {
-    const record = { pid: thread.process.id, thread: thread.number, hold, file: undefined, start: now, end: now, meanwhile: [] };
+    const record = {
+      pid: thread.process.id,
+      thread: thread.number,
+      hold,
+      file: undefined,
+      start: now,
+      end: now,
+      meanwhile: [],
+    };
     this.#heldRecords.push(record);
-    if (this.#files !== undefined) this.#wakeupStacks.set(record, this.#walker.walk(thread, thread.position === 'before') ?? []);
+    if (this.#files !== undefined)
+      this.#wakeupStacks.set(record, this.#walker.walk(thread, thread.position === 'before') ?? []);
   }
 
   /** Call once, after all programs have ended, because it may start a process. */

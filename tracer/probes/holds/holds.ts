@@ -307,7 +307,11 @@ export class Holds implements Probe, Observer {
     return {
       includes: (thread) => {
         const space = this.#world.breakpoints.getAddressSpace(thread.process);
-        return this.#isConcurrent(thread, space) && !isRuntimeLibrary(space.executable) && !isGoProcess(thread, space);
+        return (
+          this.#isConcurrent(thread, space) &&
+          !isRuntimeLibrary(space.executable) &&
+          !isGoProcess(thread, space)
+        );
       },
       onArmed: () => (this.#hasBreakpoints = true),
       start: (thread, hold) => {

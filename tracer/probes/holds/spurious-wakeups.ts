@@ -61,7 +61,9 @@ export class SpuriousWakeups implements Probe {
   static listed(holds: readonly Hold[], control: WakeupControl): SpuriousWakeups | undefined {
     const wakeups = holds.filter(({ at }) => at === 'wakeup');
     if (wakeups.length === 0) return undefined;
-    return new SpuriousWakeups(control, (object, pass) => wakeups.some((one) => one.binary === object && one.pass === pass));
+    return new SpuriousWakeups(control, (object, pass) =>
+      wakeups.some((one) => one.binary === object && one.pass === pass),
+    );
   }
 
   private constructor(control: WakeupControl, isDue: IsDue) {
@@ -95,7 +97,10 @@ export class SpuriousWakeups implements Probe {
     const pass = (this.#passes.get(object) ?? 0) + 1;
     if (pass > MAX_EXAMINED_WAITS || !this.#control.includes(thread)) return false;
     this.#passes.set(object, pass);
-    return this.#isDue(object, pass) && this.#control.start(thread, { binary: object, at: 'wakeup', from: 0, pass, for: NOMINAL_MS });
+    return (
+      this.#isDue(object, pass) &&
+      this.#control.start(thread, { binary: object, at: 'wakeup', from: 0, pass, for: NOMINAL_MS })
+    );
   }
 }
 

@@ -12,7 +12,17 @@ import type { Descriptor } from '../descriptors.ts';
 import type { Process } from '../thread.ts';
 import type { Timers } from '../timers.ts';
 import { decodeEndpoint } from './endpoints.ts';
-import { disconnect, hasSocketOption, isInternetSocket, localAddressOf, MSG_DONTWAIT, peerAddressOf, readIntegerOption, SOCKET_OPTION, socketTypeOf } from './sockets.ts';
+import {
+  disconnect,
+  hasSocketOption,
+  isInternetSocket,
+  localAddressOf,
+  MSG_DONTWAIT,
+  peerAddressOf,
+  readIntegerOption,
+  SOCKET_OPTION,
+  socketTypeOf,
+} from './sockets.ts';
 
 /** Divides a second, which is the unit of the keepalive options. */
 const CHECK_INTERVAL_MS = 20;
@@ -34,12 +44,19 @@ export function streamSocketsOf({ pid, descriptors }: Process): Descriptor[] {
   } catch {
     // The process is ending, or hides its descriptors.
   }
-  return [...numbers].sort((a, b) => a - b).map((number) => descriptors.get(number)).filter(isInternetSocket).filter((socket) => socketTypeOf(socket).isStream);
+  return [...numbers]
+    .sort((a, b) => a - b)
+    .map((number) => descriptors.get(number))
+    .filter(isInternetSocket)
+    .filter((socket) => socketTypeOf(socket).isStream);
 }
 
 /** Names a connection alike at both of its ends. */
 export function connectionKey(socket: Descriptor): string {
-  return [localAddressOf(socket), peerAddressOf(socket)].map((address) => address && decodeEndpoint(address).host).sort().join();
+  return [localAddressOf(socket), peerAddressOf(socket)]
+    .map((address) => address && decodeEndpoint(address).host)
+    .sort()
+    .join();
 }
 
 export function keepHalfOpen(socket: Descriptor, peer: Peer, clock: Clock, timers: Timers): void {
@@ -66,11 +83,14 @@ function endsAfterData({ socket, reachesMachine }: Peer, unansweredMs: number): 
 }
 
 function endsAfterProbe({ socket, reachesMachine }: Peer, silentMs: number): boolean {
-  if (socket === undefined || silentMs % 1000 !== 0 || !hasSocketOption(socket, SOCKET_OPTION.keepAlive)) return false;
+  if (socket === undefined || silentMs % 1000 !== 0 || !hasSocketOption(socket, SOCKET_OPTION.keepAlive))
+    return false;
   const sinceFirstProbe = silentMs / 1000 - readIntegerOption(socket, SOCKET_OPTION.keepIdle);
   const earlierProbes = sinceFirstProbe / readIntegerOption(socket, SOCKET_OPTION.keepInterval);
   if (earlierProbes < 0 || !Number.isInteger(earlierProbes)) return false;
   if (reachesMachine()) return true;
   const limit = readIntegerOption(socket, SOCKET_OPTION.userTimeout);
-  return limit > 0 ? earlierProbes > 0 && silentMs >= limit : earlierProbes >= readIntegerOption(socket, SOCKET_OPTION.keepCount);
+  return limit > 0
+    ? earlierProbes > 0 && silentMs >= limit
+    : earlierProbes >= readIntegerOption(socket, SOCKET_OPTION.keepCount);
 }

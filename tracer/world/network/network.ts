@@ -80,8 +80,10 @@ export class Network {
     if (this.#silentMachines.has(machine)) return;
     this.#silentMachines.add(machine);
     const linkOf = (socket: Descriptor): LinkState | undefined => this.links.linkOfConnection(socket);
-    const isDeadEnd = (socket: Descriptor): boolean => linkOf(socket)?.from === machine && linkOf(socket)?.to !== CLIENTS;
-    const byConnection = (ends: readonly Descriptor[]) => new Map(ends.map((end) => [connectionKey(end), end]));
+    const isDeadEnd = (socket: Descriptor): boolean =>
+      linkOf(socket)?.from === machine && linkOf(socket)?.to !== CLIENTS;
+    const byConnection = (ends: readonly Descriptor[]) =>
+      new Map(ends.map((end) => [connectionKey(end), end]));
     const outboxes = [...this.#outboxes.values()].filter(({ socket }) => isDeadEnd(socket));
     const peers = byConnection(sockets.filter((socket) => linkOf(socket)?.to === machine));
     const deadEnds = byConnection([...sockets.filter(isDeadEnd), ...outboxes.map(({ socket }) => socket)]);
@@ -235,7 +237,9 @@ export class Network {
   }
 
   #isSilent({ from, to }: Link): boolean {
-    return (this.#silentMachines.has(from) || this.#silentMachines.has(to)) && from !== CLIENTS && to !== CLIENTS;
+    return (
+      (this.#silentMachines.has(from) || this.#silentMachines.has(to)) && from !== CLIENTS && to !== CLIENTS
+    );
   }
 
   #linkOfStream(socket: Descriptor): LinkState | undefined {

@@ -50,7 +50,9 @@ export function measureReactions(
 
 /** Only the first restart counts, because a later one may have waited for another. */
 function restartTimes(history: readonly Op[]): readonly number[] {
-  const start = history.find(({ f, type }) => type === 'invoke' && /^(crash|power-loss|shutdown)\.stop$/.test(f));
+  const start = history.find(
+    ({ f, type }) => type === 'invoke' && /^(crash|power-loss|shutdown)\.stop$/.test(f),
+  );
   const end = start && history.find(({ process, index }) => process === start.process && index > start.index);
   return start !== undefined && end?.type === 'ok' ? [(end.time - start.time) / 1e6] : [];
 }

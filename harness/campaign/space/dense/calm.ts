@@ -23,8 +23,15 @@ export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisE
  * Makes one node miss the last writes, so that it has something to catch up on in an idle period. Uses only a type of fault
  * that the seed has already, and only in a cluster that can spare a node.
  */
-export function drawLastAbsence(entries: readonly NemesisEntry[], { modes }: FaultSpace, { nodes, time }: RunDimensions, random: Random): NemesisEntry[] {
-  const types = entries.map(({ fault }) => fault).filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
+export function drawLastAbsence(
+  entries: readonly NemesisEntry[],
+  { modes }: FaultSpace,
+  { nodes, time }: RunDimensions,
+  random: Random,
+): NemesisEntry[] {
+  const types = entries
+    .map(({ fault }) => fault)
+    .filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
   if (nodes < 3 || types.length === 0) return [];
   const fault = pick(types, random);
   const length = (time - faultEndTime(time)) / 4;

@@ -55,7 +55,9 @@ test('generated seeds range from one fault to more than one a second, and all en
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
-  expect(joinDistinctSorted(collectNemesisEntries(plans).map(({ timing }) => String(timing.until)))).toBe(
+  // Before an idle period, one node misses the last writes.
+  const loaded = plans.filter(({ calm }) => calm !== 'idle');
+  expect(joinDistinctSorted(collectNemesisEntries(loaded).map(({ timing }) => String(timing.until)))).toBe(
     '15000',
   );
 });
@@ -98,7 +100,7 @@ test('explore generates only disk slowdowns and small clock jumps, unless the pl
       collectNemesisEntries(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])),
     );
   expect(troublesOf(plans)).toBe('slow');
-  expect(troublesOf(drawPlans(['explore.faults=[disk]'], 20))).toBe('fail full slow');
+  expect(troublesOf(drawPlans(['explore.faults=[disk]'], 20))).toBe('broken fail full slow');
   const clocks = collectNemesisEntries(plans).filter((entry) => entry.fault === 'clock');
   expect(clocks.length).toBeGreaterThan(0);
   expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);

@@ -1,6 +1,11 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../../nemesis/host.ts';
-import { addressOf, CLIENTS_ADDRESS, STATUS_SOURCE_ADDRESS, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
+import {
+  addressOf,
+  CLIENTS_ADDRESS,
+  STATUS_SOURCE_ADDRESS,
+  type AddressedNodes,
+} from '../../../../platform/sandbox/addresses.ts';
 import { runCommand } from '../../../../platform/sandbox/run-command.ts';
 import { hubCommands, hubRules } from './hub.ts';
 import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';

@@ -16,7 +16,11 @@ const BIND_SCRIPT =
   'while [ "$1" != -- ]; do mount -n -c --bind "$1" "$2" || exit; shift 2; done; shift; exec "$@"';
 
 /** `folder` is a new folder in memory. `hidesSharedMemory` is false if the run needs files in the machine's `/dev/shm`. */
-export async function bootNode(node: NodeId, folder: string, hidesSharedMemory: boolean): Promise<Omit<NodeBoot, 'silence'>> {
+export async function bootNode(
+  node: NodeId,
+  folder: string,
+  hidesSharedMemory: boolean,
+): Promise<Omit<NodeBoot, 'silence'>> {
   const [bootId, memory, ipc] = [join(folder, 'boot_id'), join(folder, 'shm'), join(folder, 'ipc')];
   let boots = 0;
   const boot = async (): Promise<void> => {

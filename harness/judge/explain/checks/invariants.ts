@@ -35,7 +35,9 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
             ? [REPLICA_GROUPS_HINT]
             : []),
           ...(Object.hasOwn(CONSENSUS_RULES, first.name)
-            ? [`If the protocol allows this by design, turn the rule off with \`system.invariants: { ${first.name}: false }\`.`]
+            ? [
+                `If the protocol allows this by design, turn the rule off with \`system.invariants: { ${first.name}: false }\`.`,
+              ]
             : []),
         ],
         citedOperations: [],

@@ -7,7 +7,11 @@
  * - A leader stays in office. One or two elections may be late effects of the faults, so only a series counts. After each, the
  *   new leader is watched for longer.
  */
-import { maxOf, toExactJson, type ExactNumber } from '../../../../checkers/invariants/status/exact-numbers.ts';
+import {
+  maxOf,
+  toExactJson,
+  type ExactNumber,
+} from '../../../../checkers/invariants/status/exact-numbers.ts';
 import type { CalmReport } from '../../../../checkers/run/calm.ts';
 import type { LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
@@ -83,7 +87,11 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
   return undefined;
 }
 
-function idleLagOf(member: Member, statuses: Statuses, { members, leaderRole }: CalmOptions): LaggingNode | undefined {
+function idleLagOf(
+  member: Member,
+  statuses: Statuses,
+  { members, leaderRole }: CalmOptions,
+): LaggingNode | undefined {
   const status = statuses.get(member.node);
   const leader = leaderOf(member, members, statuses, leaderRole);
   if (status?.commit === undefined || leader?.status.commit === undefined) return undefined;
@@ -92,9 +100,21 @@ function idleLagOf(member: Member, statuses: Statuses, { members, leaderRole }: 
   const lacksEntries = (status.logEnd ?? 0) > 0 && maxOf(status.logEnd, status.snapshot)! < target;
   const isKnownToFollower = members.some(({ node, group }) => {
     const other = statuses.get(node);
-    return node !== leader.node && group === member.group && other?.group === status.group && (other?.commit ?? 0) >= target;
+    return (
+      node !== leader.node &&
+      group === member.group &&
+      other?.group === status.group &&
+      (other?.commit ?? 0) >= target
+    );
   });
   if (!lacksEntries && !isKnownToFollower) return undefined;
   const progress = { reached: toExactJson(status.commit), target: toExactJson(target) };
-  return { node: member.node, leader: leader.node, role: status.role, field: 'commit', ...progress, state: 'stalled' };
+  return {
+    node: member.node,
+    leader: leader.node,
+    role: status.role,
+    field: 'commit',
+    ...progress,
+    state: 'stalled',
+  };
 }

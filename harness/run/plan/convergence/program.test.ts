@@ -34,21 +34,37 @@ test.skipIf(!available)(
 );
 
 const LAST_CRASH = { fault: 'crash', target: 'n3', after: '1500ms', for: '1s', every: '10s' };
-const SILENT_LOSS = { fault: 'power-loss', target: 'n1', silent: true, after: '500ms', for: '200ms', every: '10s' };
+const SILENT_LOSS = {
+  fault: 'power-loss',
+  target: 'n1',
+  silent: true,
+  after: '500ms',
+  for: '200ms',
+  every: '10s',
+};
 
 test.skipIf(!available).each([
   ['lazy', [LAST_CRASH], /node behind while idle.*n3 has commit 0/],
   ['trusting', [SILENT_LOSS], /node left behind/],
   ['none', [SILENT_LOSS, LAST_CRASH], /^VALID/m],
-])('a run judges the progress of followers with the bug %s', { tags: ['deep'] }, async (bug, nemesis, result) => {
-  const faultline = smallStore({
-    system: {
-      nodes: 3,
-      command: `python3 -S ${fileURLToPath(new URL('../fixtures/subscribers.py', import.meta.url))} {node} ${bug}`,
-      status: { http: 'GET :8080/status', leads: 'leads', commit: 'commit' },
-      client: { to: 'n1', http: 8080, add: { do: 'POST /{value}', ok: 200 }, read: { do: 'GET /', ok: { 200: 'json' } } },
-    },
-    plan: { host: 'lockstep', seed: 1, time: '2s', calm: 'idle', nemesis },
-  });
-  expect((await faultline('run', 'plan.yaml')).all).toMatch(result);
-});
+])(
+  'a run judges the progress of followers with the bug %s',
+  { tags: ['deep'] },
+  async (bug, nemesis, result) => {
+    const faultline = smallStore({
+      system: {
+        nodes: 3,
+        command: `python3 -S ${fileURLToPath(new URL('../fixtures/subscribers.py', import.meta.url))} {node} ${bug}`,
+        status: { http: 'GET :8080/status', leads: 'leads', commit: 'commit' },
+        client: {
+          to: 'n1',
+          http: 8080,
+          add: { do: 'POST /{value}', ok: 200 },
+          read: { do: 'GET /', ok: { 200: 'json' } },
+        },
+      },
+      plan: { host: 'lockstep', seed: 1, time: '2s', calm: 'idle', nemesis },
+    });
+    expect((await faultline('run', 'plan.yaml')).all).toMatch(result);
+  },
+);

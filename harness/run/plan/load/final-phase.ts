@@ -111,8 +111,12 @@ export async function runCalmPeriod(plan: Plan, phase: FinalPhase, pace: number 
   const watching = watchCalmPeriod({
     members,
     leaderRole: system.leaderRole,
-    poll: async () => new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
-    write: plan.calm === 'loaded' ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal }) : undefined,
+    poll: async () =>
+      new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
+    write:
+      plan.calm === 'loaded'
+        ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal })
+        : undefined,
     pace,
     minPatience: Math.max(2 * plan.time, hasHalfOpen ? retryLimit(plan) : (plan.settle ?? SETTLE_MS)),
     timeline,
@@ -120,7 +124,12 @@ export async function runCalmPeriod(plan: Plan, phase: FinalPhase, pace: number 
   });
   const report = await untilAborted(watching, signal, timeline);
   if (report === undefined || !mustRecover(phase)) return;
-  history.record({ process: 'runner', type: 'info', f: 'calm', value: { ...report, isRealTime: !hosts[plan.host].isVirtual } });
+  history.record({
+    process: 'runner',
+    type: 'info',
+    f: 'calm',
+    value: { ...report, isRealTime: !hosts[plan.host].isVirtual },
+  });
 }
 
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */

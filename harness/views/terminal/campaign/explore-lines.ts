@@ -54,9 +54,10 @@ export function explorationLines(
     ...(verbose || failures.length === 0 ? [...paceLines(report), ...untestedLines(report)] : []),
     ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
-    ...groups.flatMap((group) =>
-[...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)), ...relationLines(group, groups)]
-    ),
+    ...groups.flatMap((group) => [
+      ...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)),
+      ...relationLines(group, groups),
+    ]),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
@@ -201,8 +202,13 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
 function relationLines(group: FailureGroup, groups: readonly FailureGroup[]): readonly string[] {
   const relation = relatedFinding(group, groups);
   if (relation === undefined) return [];
-  const evidence = relation.reason === 'same seeds' ? 'it never occurred without that' : 'neither occurred without a power loss';
-  return [chalk.dim(`    may share a cause with ${printableLine(quotedSignature(relation.other))}: ${evidence}`)];
+  const evidence =
+    relation.reason === 'same seeds'
+      ? 'it never occurred without that'
+      : 'neither occurred without a power loss';
+  return [
+    chalk.dim(`    may share a cause with ${printableLine(quotedSignature(relation.other))}: ${evidence}`),
+  ];
 }
 
 function repeatHintLines({ file, host, steered }: CampaignReport): readonly string[] {
