@@ -17,6 +17,8 @@ import { firstFailingCandidate } from './fewer.ts';
 const NEAR_MS = 1000;
 /** Time for one operation on a local cluster, in ms. */
 const STEP_MS = 10;
+/** Another run may reach the failure this many ms later, above all in real time. */
+const TAIL_MS = 500;
 /** A shorter plan is not worth a guess that only makes it shorter still. */
 const SHORT_PLAN_MS = 200;
 
@@ -87,11 +89,12 @@ export const noIdleStart: Pass = {
 function listedUntilFailure(from: FailingRun, checker: string): Plan {
   const plan = explicitPlan(from);
   const failureTime = toPlanTime(from, failureTimeOf(from.run, checker)) ?? plan.time;
-  const time = Math.min(plan.time, Math.ceil(Math.max(0, failureTime)) + STEP_MS);
-  const operations = plan.workload.operations?.filter(({ at }) => at < time);
+  const last = Math.ceil(Math.max(0, failureTime)) + STEP_MS;
+  const time = Math.min(plan.time, last + TAIL_MS);
+  const operations = plan.workload.operations?.filter(({ at }) => at < Math.min(last, time));
   // A run that stops at its violation heals its faults then, which in the next run may be a moment too early.
   const schedule = plan
-    .schedule!.filter(({ at }) => at < time)
+    .schedule!.filter(({ at }) => at < Math.min(last, time))
     .map((fault) => (fault.until >= failureTime ? { ...fault, until: time } : fault));
   return mapPlanTimes({ ...(operations ? replaceOperations(plan, operations) : plan), schedule }, (at) =>
     Math.min(at, time),
@@ -103,7 +106,7 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
   const { operations } = plan.workload;
   if (operations === undefined) return [];
   const proof = listedProof(from, checker, operations);
-  const start = proof[0]?.at ?? plan.time;
+  const start = proof[0]?.at ?? Math.max(0, plan.time - TAIL_MS);
   const end = proof.at(-1)?.at ?? plan.time;
   const near = faultsNear(plan.schedule!, start, end);
   const keys = new Set(proof.map(({ key }) => key));
