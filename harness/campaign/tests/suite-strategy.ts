@@ -171,9 +171,11 @@ export class SuiteStrategy implements TestStrategy {
       cpuMs: this.#wholeLimit,
       isFinal: true,
     });
-    this.#onNote(
-      `running the whole suite to its end, for at most ${Math.round(testCase.limit!.cpuMs / 1000)} s of CPU time; --skip leaves out a slow test`,
-    );
+    const extent =
+      this.#range.seeds === Infinity
+        ? 'as far as the time allows'
+        : `for at most ${Math.round(testCase.limit!.cpuMs / 1000)} s of CPU time`;
+    this.#onNote(`running the whole suite once, ${extent}; --skip leaves out a slow test`);
     return testCase;
   }
 

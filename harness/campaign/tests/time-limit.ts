@@ -12,6 +12,8 @@ import type { Judged, Outcome, Subject } from '../../run/subject.ts';
 
 /** How long after the limit an ordinary run and an overdue one may end, in ms. */
 const GRACE_MS = { ordinary: 2000, overdue: 10_000 } as const;
+/** Once a run has finished, an overdue one gets at most this share of the limit. */
+const MAX_GRACE_SHARE = 1 / 6;
 const OVERDUE_FACTOR = 3;
 /** `setTimeout` fires at once for a longer delay. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -19,11 +21,13 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 export class TimeLimit {
   /** Describes the first overdue run that was ended. */
   overdue: string | undefined;
+  readonly #duration: number;
   readonly #deadline: number;
   readonly #longestByTest = new Map<string, number>();
 
   /** `duration` is in ms, and may be infinite. */
   constructor(duration: number) {
+    this.#duration = duration;
     this.#deadline = performance.now() + duration;
   }
 
@@ -53,7 +57,7 @@ export class TimeLimit {
     let isOverdue = false;
     let timer = afterLimit(GRACE_MS.ordinary, () => {
       isOverdue = this.#isOverdue(testCase, elapsed());
-      if (isOverdue) timer = afterLimit(GRACE_MS.overdue, () => stop.abort());
+      if (isOverdue) timer = afterLimit(this.#overdueGrace, () => stop.abort());
       else stop.abort();
     });
     const outcome = await subject
@@ -64,6 +68,13 @@ export class TimeLimit {
     else if (isOverdue && !signal.aborted)
       this.overdue ??= `seed ${seed}${selectionText(selection) || ` of ${test}`} was still running after ${formatMilliseconds(elapsed())} when the time was up; allow more with --for`;
     return outcome;
+  }
+
+  get #overdueGrace(): number {
+    return Math.min(
+      GRACE_MS.overdue,
+      this.#longestByTest.size === 0 ? Infinity : this.#duration * MAX_GRACE_SHARE,
+    );
   }
 
   #isOverdue({ test, limit }: TestCase, elapsed: number): boolean {
