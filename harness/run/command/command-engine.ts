@@ -23,7 +23,7 @@ import { readTestResults } from '../runners/read-reports.ts';
 import { withTestReport } from '../runners/runners.ts';
 import { builtSuite, selectTests, suiteOf, type Selection, type Suite } from '../runners/suite/suite.ts';
 import { digestOfSources } from './sources.ts';
-import { stopsAtFailure } from '../runners/account.ts';
+import { stopsAtFailure, type RunAccount } from '../runners/account.ts';
 
 /** Of a test's name in that of a folder. */
 const MAX_NAME_LENGTH = 60;
@@ -115,6 +115,19 @@ export function commandEngine(
     passedSubtests: readTestResults(traced).reports.flatMap((report) => [...report.passedSubtests]),
   });
 
+  let isSuite: boolean | undefined;
+
+  /** Adds what only the command says about a run. Names matter only for whole runs. */
+  function accountOf({ status, account, findings }: CommandOutcome, selection: Selection | undefined): RunAccount | undefined {
+    // A runner may die before it has printed anything that identifies it.
+    if (account === undefined) {
+      const hasDied = findings.some(({ checker }) => checker === 'exit' || checker === 'stall');
+      return hasDied && (isSuite ??= prepared.suite() !== undefined) ? { isComplete: false } : undefined;
+    }
+    const hasStopped = status === 'failed' && stopsAtFailure(prepared.builtBy ?? prepared.argv);
+    return { isComplete: account.isComplete && !hasStopped, passed: selection === undefined ? account.passed : undefined };
+  }
+
   function runCase(testCase: TestCase, signal: AbortSignal): Promise<CommandRun> {
     const { test, seed, selection, limit, confirmed, measuresActivity } = testCase;
     const settings = withSelection(commonSettings, selection);
@@ -132,7 +145,6 @@ export function commandEngine(
       const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
       const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
       const outcome = judge(traced, settings);
-      const hasStopped = outcome.status === 'failed' && stopsAtFailure(prepared.builtBy ?? prepared.argv);
       const isCut = traced.end.kind === 'unsupported' && traced.end.isCut === true;
       const needsOthers =
         confirmed !== undefined &&
@@ -144,10 +156,7 @@ export function commandEngine(
         seed,
         ...(selection && { selection }),
         ...outcome,
-        account: outcome.account && {
-          isComplete: outcome.account.isComplete && !hasStopped,
-          passed: selection === undefined ? outcome.account.passed : undefined,
-        },
+        account: accountOf(outcome, selection),
         virtualMs,
         hash,
         inputs: inputDigestsOf(folder),

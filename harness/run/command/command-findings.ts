@@ -9,7 +9,7 @@ import type { TracerEnd } from '../../../tracer/index.ts';
 import { readLogLines, readWaitingThreads } from '../../judge/logs.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { crashFinding, failureFindings, templateOfCrash } from '../runners/findings/failure-findings.ts';
-import { readTestResults, type TestResults } from '../runners/read-reports.ts';
+import { outputLines, readTestResults, type TestResults } from '../runners/read-reports.ts';
 import { removedVariableNotes } from '../runners/variables.ts';
 import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
 import type { SeedFinding, SeedRun } from './engine.ts';
@@ -23,6 +23,7 @@ import {
   type RunAccount,
 } from '../runners/account.ts';
 import { withFunction, withOtherFunction } from '../runners/findings/crash-sites.ts';
+import { failuresBeforeStall } from '../runners/findings/exit-findings.ts';
 
 interface EndedCommand {
   readonly end: TracerEnd;
@@ -101,13 +102,13 @@ function judgeFailure(evidence: Evidence, only: string | undefined): CommandOutc
   // If a test ends its runner without a word, only its name tells it from another that does.
   const isAnonymous = ({ checker, kind }: SeedFinding): boolean =>
     checker === 'exit' &&
-    unfinished !== undefined &&
-    crashes.length === 0 &&
+    (unfinished !== undefined || !tests.hasRunner) && crashes.length === 0 &&
     (tests.isDirect || kind === kindWithoutFunction(kind));
   const named = failures.map((finding) =>
     isAnonymous(finding) ? withOtherFunction(finding, test) : finding,
   );
-  return { status: 'failed', reason, findings: [...named, ...(stall ? [stall] : []), ...assertions] };
+  const earlier = stall && tests.reports.length === 0 && crashes.length === 0 ? failuresBeforeStall(outputLines(run)) : [];
+  return { status: 'failed', reason, findings: [...named, ...(stall ? [stall] : []), ...earlier, ...assertions] };
 }
 
 function isTestMissing({ reports: [report] }: TestResults, code: number | undefined): boolean {

@@ -41,6 +41,13 @@ export function findingsOfExits(
   });
 }
 
+/** Returns the failed tests that an unknown runner has printed before it stalled. */
+export function failuresBeforeStall(lines: Iterable<Line>): readonly SeedFinding[] {
+  const output = new UnreadOutput();
+  for (const line of lines) output.push(line);
+  return output.causes(undefined).map(({ template, text }) => ({ checker: 'test', kind: template, summary: text }));
+}
+
 /** Returns the part of a program's output after the last report that was read, and before its crash. */
 function unreadRange(
   { from, to, cause }: UnexplainedExit,

@@ -32,6 +32,7 @@ export const CTEST: TestRunner = {
         if (status === undefined && failedAttempt !== undefined) {
           report.failProgram({ name, isTest: true, ending: 'failed', ...failedAttempt });
           spans.delete(id!);
+          report.notes.add(`${name} passed when CTest tried it again.`);
           retried++;
         } else if (status === undefined) {
           report.passed++;

@@ -30,7 +30,8 @@ export class GoTestLog {
   readonly passedSubtests = new Set<string>();
   readonly passedTests: string[] = [];
   hasStarted = false;
-  isVerbose = false;
+  /** The tests that have started and have no result. */
+  readonly running = new Set<string>();
   /** The word with which the harness has ended, unless a test has run since. */
   closingWord: string | undefined;
   /** Whether the last line belongs to the panic of a test. */
@@ -51,7 +52,7 @@ export class GoTestLog {
 
   push(text: string, number: number): void {
     this.isInPanic &&= STACK_LINE.test(text);
-    this.isVerbose ||= text.startsWith('=== RUN');
+    if (text.startsWith('=== RUN   ')) this.running.add(text.slice('=== RUN   '.length));
     let match: RegExpExecArray | null;
     if (this.isInPanic) {
       if ((match = /^\t(\S+\.go):(\d+)/.exec(text)) && !RUNTIME_FILE.test(match[1]!))
@@ -106,6 +107,7 @@ export class GoTestLog {
   }
 
   #addResult(result: string, test: string, number: number): void {
+    this.running.delete(test);
     // A test with subtests passes even if all of them are skipped, so only the subtests count.
     if (this.#lastPassed !== undefined && test.startsWith(`${this.#lastPassed}/`)) this.passed--;
     this.#lastPassed = result === 'PASS' ? test : undefined;

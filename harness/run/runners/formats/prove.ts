@@ -84,6 +84,7 @@ function readFileSummary(
     for (let number = Number(first); number <= Math.min(Number(last), Number(first) + failed); number++)
       fail(`${file} > test ${number}`, 'not ok');
   const parseError = /Parse errors: (.*)/.exec(text)?.[1];
+  report.hasEndedEarly ||= /Bad plan|No plan found/.test(text);
   const isExplained = [0, Math.min(failed, MAX_EXIT_CODE) << 8, Math.min(failed, 1) << 8].includes(
     Number(status),
   );

@@ -35,7 +35,8 @@ export const MINITEST: TestRunner = {
       } else if (test !== undefined && /Failure|Error/.test(text)) {
         const places = file === undefined ? placesMatching(FRAME, body) : [{ file, line: Number(line) }];
         const message = linesBefore(linesBefore(body.slice(1), FRAME), /^$/);
-        report.fail({ test, ...splitMessage(message), places, line: number });
+        // The name of a spec has its position, which changes when another is added.
+        report.fail({ test: test.replace(/#test_\d{4}_/, '#'), ...splitMessage(message), places, line: number });
       }
     }
   },
