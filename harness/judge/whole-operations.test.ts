@@ -128,8 +128,21 @@ describe('the outcome of a write', () => {
 });
 
 test.each<[string, string, RegExp, TextOptions?]>([
-  ['a failed read is ignored', csvHistory('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
-  ['a read whose result is a status', csvHistory('f,value,result', 'write,1,ok', 'read,,timeout'), /^valid/],
+  [
+    'a failed read is ignored',
+    csvHistory('f,value,status', 'write,1,ok', 'read,,error', 'read,1,ok'),
+    /^valid/,
+  ],
+  [
+    'only a failed read',
+    csvHistory('f,value,status', 'write,1,ok', 'read,,error'),
+    /^unknown.*no read succeeded/s,
+  ],
+  [
+    'a read whose result is a status',
+    csvHistory('f,value,result', 'write,1,ok', 'read,,timeout', 'read,,1'),
+    /^valid/,
+  ],
   [
     'a status word that was written',
     csvHistory('f,value,result', 'write,a,', 'write,pending,', 'write,b,', 'read,,pending'),
@@ -199,7 +212,7 @@ test.each<[string, string, RegExp, TextOptions?]>([
   [
     'Ok as the outcome',
     porcupineHistory([put('a'), { Ok: true }], [GET, { Ok: false }]),
-    /^valid/,
+    /no get succeeded.*1 ok, 1 fail/s,
     { map: 'ok=Ok' },
   ],
   [

@@ -43,9 +43,9 @@ export class SuiteAccount {
   }
 
   add({ seed, selection }: TestCase, outcome: JudgedTest): void {
- const { effort, verdict, isSkipped, findings } = outcome;
- // A test program may pass without printing anything that identifies its runner.
- const account = outcome.account ?? (verdict === 'valid' ? { isComplete: true } : undefined);
+    const { effort, verdict, isSkipped, findings } = outcome;
+    // A test program may pass without printing anything that identifies its runner.
+    const account = outcome.account ?? (verdict === 'valid' ? { isComplete: true } : undefined);
     const only = selection?.only;
     if (effort?.isCut === true || (verdict === 'unknown' && !isSkipped)) return;
     if (only !== undefined && effort?.unconfirmed !== undefined) this.#excused.set(only, seed);

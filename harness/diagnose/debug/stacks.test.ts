@@ -44,7 +44,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     [
       'deadlock',
       /was deadlocked[^]*thread 1, waiting in futex[^]*main \(failures[^]*thread 2[^]*lock_backwards/,
-      'stall: deadlock in futex (in lock_backwards,main)',
+      'stall: deadlock in futex (in lock_both)',
     ],
     ['overflow', /<signal handler called>\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],
     ['unhandled-overflow', /thread 1\n( {4}recurse \(failures.*\n){5}/, 'exit: killed by SIGSEGV'],

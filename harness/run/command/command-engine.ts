@@ -118,14 +118,20 @@ export function commandEngine(
   let isSuite: boolean | undefined;
 
   /** Adds what only the command says about a run. Names matter only for whole runs. */
-  function accountOf({ status, account, findings }: CommandOutcome, selection: Selection | undefined): RunAccount | undefined {
+  function accountOf(
+    { status, account, findings }: CommandOutcome,
+    selection: Selection | undefined,
+  ): RunAccount | undefined {
     // A runner may die before it has printed anything that identifies it.
     if (account === undefined) {
       const hasDied = findings.some(({ checker }) => checker === 'exit' || checker === 'stall');
       return hasDied && (isSuite ??= prepared.suite() !== undefined) ? { isComplete: false } : undefined;
     }
     const hasStopped = status === 'failed' && stopsAtFailure(prepared.builtBy ?? prepared.argv);
-    return { isComplete: account.isComplete && !hasStopped, passed: selection === undefined ? account.passed : undefined };
+    return {
+      isComplete: account.isComplete && !hasStopped,
+      passed: selection === undefined ? account.passed : undefined,
+    };
   }
 
   function runCase(testCase: TestCase, signal: AbortSignal): Promise<CommandRun> {

@@ -50,7 +50,12 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [semacquire]:\nsync.(*WaitGroup).Wait(0x1)\nmain.main()\n\ngoroutine 7 [sync.Mutex.Lock]:\ninternal/sync.(*Mutex).lockSlow(0x1)\nsync.(*Mutex).Lock(...)\nmain.flush()\n',
     ['exit: exit code 2: fatal error: all goroutines are asleep - deadlock! (in main.flush)'],
   ],
-  ['a stall after a failed test of an unknown runner', { kind: 'timeout' }, 'PASS a\nFAIL b\n', ['stall: timeout', 'test: FAIL b']],
+  [
+    'a stall after a failed test of an unknown runner',
+    { kind: 'timeout' },
+    'PASS a\nFAIL b\n',
+    ['stall: timeout', 'test: FAIL b'],
+  ],
   ['no output', 3, '', ['exit: exit code 3']],
   [
     'a signal after unrelated output',
@@ -377,7 +382,11 @@ test.each([
     'unknown',
     '[go test] a.test in .\n--- PASS: TestA (0.00s)\n=== RUN   TestB',
   ],
-  ['a Go test that replaces os.Stdout', 'passed', '[go test] a.test in .\n=== RUN   TestA\n--- PASS: TestA (0.00s)'],
+  [
+    'a Go test that replaces os.Stdout',
+    'passed',
+    '[go test] a.test in .\n=== RUN   TestA\n--- PASS: TestA (0.00s)',
+  ],
   ['totals with a failure that is not shown', 'unknown', '1 failed, 1 passed in 0.03s'],
   ['a test that prints the failure of a runner', 'passed', `${TAP_FAILURE}.\nRan 1 test in 0.1s\n\nOK`],
 ])('exit code 0 after %s is %s', (_, status, output) => {

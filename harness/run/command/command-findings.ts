@@ -102,13 +102,19 @@ function judgeFailure(evidence: Evidence, only: string | undefined): CommandOutc
   // If a test ends its runner without a word, only its name tells it from another that does.
   const isAnonymous = ({ checker, kind }: SeedFinding): boolean =>
     checker === 'exit' &&
-    (unfinished !== undefined || !tests.hasRunner) && crashes.length === 0 &&
+    (unfinished !== undefined || !tests.hasRunner) &&
+    crashes.length === 0 &&
     (tests.isDirect || kind === kindWithoutFunction(kind));
   const named = failures.map((finding) =>
     isAnonymous(finding) ? withOtherFunction(finding, test) : finding,
   );
-  const earlier = stall && tests.reports.length === 0 && crashes.length === 0 ? failuresBeforeStall(outputLines(run)) : [];
-  return { status: 'failed', reason, findings: [...named, ...(stall ? [stall] : []), ...earlier, ...assertions] };
+  const earlier =
+    stall && tests.reports.length === 0 && crashes.length === 0 ? failuresBeforeStall(outputLines(run)) : [];
+  return {
+    status: 'failed',
+    reason,
+    findings: [...named, ...(stall ? [stall] : []), ...earlier, ...assertions],
+  };
 }
 
 function isTestMissing({ reports: [report] }: TestResults, code: number | undefined): boolean {

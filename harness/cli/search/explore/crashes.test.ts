@@ -30,7 +30,12 @@ describe.skipIf(!available)('exploring a program that crashes', { tags: ['deep']
     ['thread', 'lockstep', 1, ["nodes: crash: uncaught KeyError: 'peer' in replicate (failing.py:#)"]],
     ['abort', 'netns', 1, ['nodes: crash: killed by SIGABRT']],
     ['read-only', 'lockstep', 1, ['recovery: writes stuck (in failing:<module>)']],
-    ['deadlock', 'lockstep', 1, ['recovery: stuck (in failing:<module>,failing:do_GET)']],
+    [
+      'deadlock',
+      'lockstep',
+      1,
+      ['recovery: stuck (in failing:<module>,failing:do_GET,failing:do_POST,failing:fail)'],
+    ],
     ['no-reads, read-only', 'lockstep', 1, ['recovery: stuck (in failing:<module>)']],
     ['no-reads', 'lockstep', 2, []],
     ['read-only', 'netns', 2, []],

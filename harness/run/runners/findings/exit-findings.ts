@@ -45,7 +45,9 @@ export function findingsOfExits(
 export function failuresBeforeStall(lines: Iterable<Line>): readonly SeedFinding[] {
   const output = new UnreadOutput();
   for (const line of lines) output.push(line);
-  return output.causes(undefined).map(({ template, text }) => ({ checker: 'test', kind: template, summary: text }));
+  return output
+    .causes(undefined)
+    .map(({ template, text }) => ({ checker: 'test', kind: template, summary: text }));
 }
 
 /** Returns the part of a program's output after the last report that was read, and before its crash. */

@@ -72,7 +72,8 @@ class GoPackage {
     if (result?.word === 'FAIL' || (log.closingWord === 'FAIL' && failures.length > 0))
       report.failureTotals.push(1);
     // The closing word is also lost if a test has replaced `os.Stdout`.
-    const mustClose = log.hasPanicked || result?.word === 'FAIL' || (log.running.size > 0 && result === undefined);
+    const mustClose =
+      log.hasPanicked || result?.word === 'FAIL' || (log.running.size > 0 && result === undefined);
     report.hasEndedEarly ||= mustClose && log.closingWord === undefined;
     if (program !== undefined && !log.hasStarted)
       report.notes.add(`${program.label} ended before it ran a test; see its TestMain.`);

@@ -36,7 +36,12 @@ export const MINITEST: TestRunner = {
         const places = file === undefined ? placesMatching(FRAME, body) : [{ file, line: Number(line) }];
         const message = linesBefore(linesBefore(body.slice(1), FRAME), /^$/);
         // The name of a spec has its position, which changes when another is added.
-        report.fail({ test: test.replace(/#test_\d{4}_/, '#'), ...splitMessage(message), places, line: number });
+        report.fail({
+          test: test.replace(/#test_\d{4}_/, '#'),
+          ...splitMessage(message),
+          places,
+          line: number,
+        });
       }
     }
   },
