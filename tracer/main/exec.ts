@@ -75,7 +75,8 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   hideFeaturesOnStack(memory, thread.register(REGISTER.sp));
   if (sharesCode(thread, world)) thread.runWithSignalsBlocked(() => shareCode(thread, world.clock));
   trapInExecutable(thread);
-  if (world.holds?.origins !== undefined && !thread.isDriver) addPreload(thread, world.folder);
+  if (world.holds?.origins !== undefined && !thread.isDriver)
+    addPreload(thread, world.folder, world.fileLog !== undefined);
 }
 
 /** Only the programs of nodes get enough breakpoints. A debugger needs the executable's own mapping. */

@@ -39,8 +39,9 @@ export function mergedStates(all: readonly SearchedStates[]): SearchedStates | u
 }
 
 /** Returns the sentences for the notes of a report. */
-export function stateNotes({ tried, leftOut }: SearchedStates): readonly string[] {
+export function stateNotes({ seeds, tried, leftOut }: SearchedStates): readonly string[] {
   const parts = [
+    [seeds, 'without a fault'],
     [tried.crash, 'after a crash'],
     [tried['power-loss'], 'after a power loss'],
     [tried.disk, 'after a disk error'],

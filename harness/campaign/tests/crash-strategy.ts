@@ -7,6 +7,7 @@
  * search stays with a seed until it has no state left. Every shard surveys every seed, and takes its share of the faults.
  */
 import { inTurns, spread } from '../../../platform/disk/log/order.ts';
+import { whyInconclusive } from '../../judge/findings/gate.ts';
 import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest } from '../../run/command/test-subject.ts';
 import type { ListedFault } from '../../run/crash/fault-list.ts';
@@ -22,6 +23,7 @@ interface CrashSearch extends SeedRange {
   readonly test: string;
   readonly hasTimeLimit: boolean;
   readonly reduces: boolean;
+  readonly maxUnknown: number;
   /** The surveys of the seeds with earlier findings. */
   readonly reruns: readonly TestCase[];
 }
@@ -49,6 +51,7 @@ export class CrashStrategy implements TestStrategy {
   #planned: number;
   #leftOut = 0;
   #operations = 0;
+  #unknown = 0;
   #problem: string | undefined;
 
   constructor(search: CrashSearch) {
@@ -72,13 +75,18 @@ export class CrashStrategy implements TestStrategy {
         .map(({ key }) => key)
         .filter((key) => !this.#seen.has(key)),
     );
-    const isUntested = this.#leftOut > 0 && Object.values(this.#tried).every((count) => count === 0);
+    // The campaign also counts surveys, which must not make up for faults that were not judged.
+    const seeds = Object.values(this.#tried).reduce((sum, count) => sum + count);
+    const shortfall =
+      seeds + this.#leftOut === 0
+        ? undefined
+        : whyInconclusive({ seeds, invalid: 0, unknown: this.#unknown }, this.#search.maxUnknown);
     return {
       seeds: this.#unlisted.size,
       operations: this.#operations,
       tried: this.#tried,
       leftOut: unlisted.reduce((sum, count) => sum + count, this.#leftOut + waiting.size),
-      problem: this.#problem ?? (isUntested ? 'the search ended before its first fault' : undefined),
+      problem: this.#problem ?? shortfall?.replace('seed', 'fault'),
     };
   }
 
@@ -104,6 +112,7 @@ export class CrashStrategy implements TestStrategy {
     if (hasMoreFindings === true)
       this.#nextWave.push({ ...testCase, crash: { ...testCase.crash, repetition: repetition + 1 } });
     if (repetition > 0) return;
+    if (outcome.verdict === 'unknown') this.#unknown++;
     this.#tried[fault.secondStop ? 'recovery' : fault.error ? 'disk' : fault.stop!.kind]++;
     this.#leftOut += (next?.remaining ?? 0) - 1;
     if (next !== undefined) this.#secondFaults.push(next.faults.map((listed) => ({ ...listed, seed })));

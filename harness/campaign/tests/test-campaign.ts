@@ -149,6 +149,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     ? new CrashStrategy({
         ...range,
         test: subject.tests[0]!,
+        maxUnknown,
         hasTimeLimit: duration < Infinity,
         reduces: settings.shrink !== false,
         reruns: carryOver.reruns,

@@ -17,6 +17,9 @@ const SHOWN_CALLS = { beforeMoment: 6, aroundError: 2, lost: 2 } as const;
 const SHOWN_FRAMES = 2;
 const INTERPRETER_FRAME = /^(?:lib)?(?:node|python)/;
 
+const isOwnFrame = ({ isOwn, address }: { readonly isOwn: boolean; readonly address: string }): boolean =>
+  isOwn && !INTERPRETER_FRAME.test(address);
+
 export interface ExamineRequest {
   /** The finding to preserve and explain. */
   readonly finding: Finding | undefined;
@@ -110,9 +113,7 @@ async function explain(
   const shown = shownOperations(run, stop, loss, cause);
   const stacks = new Map(await locate(trials, fault, stopped, shown).catch(ignoreUndecided));
   const framesOf = (index: number): readonly string[] => {
-    const own = (stacks.get(index) ?? []).filter(
-      ({ isOwn, address }) => isOwn && !INTERPRETER_FRAME.test(address),
-    );
+    const own = (stacks.get(index) ?? []).filter(isOwnFrame);
     const named = own.filter((frame) => frame.function !== undefined || frame.file !== undefined);
     const count = named[0]?.file === undefined ? 1 : SHOWN_FRAMES;
     return (named.length > 0 ? named : own)
@@ -191,8 +192,8 @@ async function locate(
     );
   };
   const native = await rerun(false);
-  const isInterpreted = native.some(([, frames]) =>
-    frames.some(({ address }) => INTERPRETER_FRAME.test(address)),
+  const isInterpreted = native.some(
+    ([, frames]) => frames.some(({ address }) => INTERPRETER_FRAME.test(address)) && !frames.some(isOwnFrame),
   );
   return isInterpreted ? [...native, ...(await rerun(true))] : native;
 }

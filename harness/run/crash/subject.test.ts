@@ -81,6 +81,13 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     expect(findings[0]!.explanation.calls[0]!.place).toMatch(/store\.c:\d+/);
   });
 
+  test('names the line of a synchronous call in Node.js', async () => {
+    const { search, folder } = createProject();
+    writeFileSync(join(folder, 'save.cjs'), "const fs = require('fs');\nfs.writeFileSync('data', 'new');");
+    const { findings } = await search('crash', `'${process.execPath}' save.cjs`);
+    expect(findings[0]?.explanation.calls).toMatchObject([{ place: expect.stringContaining('save.cjs:2') }]);
+  });
+
   test('passes a correct program, and changes no file', async () => {
     const { search, shell } = createStore();
     expect(await search(ALL, './store safe', '--check', `: >checked; ${CHECK}`)).toMatchObject({

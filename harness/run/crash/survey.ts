@@ -85,8 +85,17 @@ export class Survey {
 
   #examineRules({ editedInPlace, guardsOldData, outputs }: Rules): void {
     const { normal } = this.trials;
+    const movesOnly =
+      outputs.length + editedInPlace.length === 0 &&
+      [...normal.initial.keys()].some((path) => !normal.final.has(path));
+    if (movesOnly && !guardsOldData)
+      this.notes.add(
+        'The command only moves or removes files. Whether it may stop halfway, only --check can judge.',
+      );
     const isAnyJudged =
-      guardsOldData || (outputs.length > 0 && (this.#names.includes('disk') || editedInPlace.length === 0));
+      guardsOldData ||
+      movesOnly ||
+      (outputs.length > 0 && (this.#names.includes('disk') || editedInPlace.length === 0));
     if (!isAnyJudged)
       throw new Undecided(
         editedInPlace.length > 0

@@ -71,11 +71,16 @@ function createLocator(load: Load): Locate {
 }
 
 /** Returns a function that finds the origin of the code that calls it. */
-function followOrigins(load: Load, locate: Locate, script: string): () => Origin | undefined {
+function followOrigins(
+  load: Load,
+  locate: Locate,
+  script: string,
+  notesAll: boolean,
+): () => Origin | undefined {
   const hooks = load('async_hooks');
   const creators = new WeakMap<object, readonly NodeJS.CallSite[]>();
   const isOwn = (file: string): boolean =>
-    /^(?:file:|\/)/.test(file) && !file.includes('/node_modules/') && file !== script;
+    /^(?:file:|\/)/.test(file) && (notesAll || !file.includes('/node_modules/')) && file !== script;
   const inheritedSites = (): readonly NodeJS.CallSite[] => creators.get(hooks.executionAsyncResource()) ?? [];
   const firstOwn = (sites: readonly NodeJS.CallSite[]): Origin | undefined =>
     sites.map(locate).find((origin) => origin !== undefined && isOwn(origin.file));
@@ -114,7 +119,12 @@ function followOrigins(load: Load, locate: Locate, script: string): () => Origin
 }
 
 /** Wraps the native functions behind `fs`, `net` and `tls`, which every higher interface ends in. */
-function noteRequests(load: Load, currentOrigin: () => Origin | undefined, prefix: string): void {
+function noteRequests(
+  load: Load,
+  currentOrigin: () => Origin | undefined,
+  prefix: string,
+  notesAll: boolean,
+): void {
   const { existsSync: probe } = load('fs');
   const { isMainThread: isFirstThread } = load('worker_threads');
   const binding = (name: string): Methods =>
@@ -163,7 +173,7 @@ function noteRequests(load: Load, currentOrigin: () => Origin | undefined, prefi
   wrap(files, /^[a-z]/, (call, args) => {
     const request = args.find((arg) => arg instanceof CallbackRequest);
     if (request === undefined && !args.includes(files['kUsePromises']))
-      return isFirstThread ? call() : inThisThread(call);
+      return isFirstThread && !notesAll ? call() : inThisThread(call);
     const end = begin(String(args[0]));
     const result = call();
     if (request === undefined) void Promise.resolve(result).then(end, end);
@@ -180,8 +190,9 @@ function noteRequests(load: Load, currentOrigin: () => Origin | undefined, prefi
     wrap((stream as { prototype: Methods }).prototype, /^write(?:v|Buffer|\w+String)$/, inThisThread);
 }
 
-export const NODE_SCRIPT = `
+/** With `notesAll`, the synchronous calls of the main thread get origins too, and installed packages count as the program. */
+export const nodeScript = (notesAll: boolean): string => `
 const locate = (${String(createLocator)})(require);
-const currentOrigin = (${String(followOrigins)})(require, locate, __filename);
-(${String(noteRequests)})(require, currentOrigin, '${NOTE_PREFIX}');
+const currentOrigin = (${String(followOrigins)})(require, locate, __filename, ${notesAll});
+(${String(noteRequests)})(require, currentOrigin, '${NOTE_PREFIX}', ${notesAll});
 `;

@@ -6,7 +6,7 @@ import { executableOf } from '../../kernel/maps.ts';
 import { encodeLongs, readLong } from '../../kernel/memory.ts';
 import { REGISTER } from '../../kernel/tracee.ts';
 import type { Thread } from '../../world/thread.ts';
-import { NODE_SCRIPT } from './node-script.ts';
+import { nodeScript } from './node-script.ts';
 import { PYTHON_SCRIPT } from './python-script.ts';
 
 const FOLDER = 'origins';
@@ -18,7 +18,7 @@ const PRELOADS = [
   {
     program: /^node(?:js)?[-\d]*$/,
     file: 'preload.cjs',
-    script: NODE_SCRIPT,
+    script: nodeScript,
     variable: 'NODE_OPTIONS',
     value: `--require=${join(TRACER_FOLDER, FOLDER, 'preload.cjs')}`,
     separator: ' ',
@@ -26,7 +26,7 @@ const PRELOADS = [
   {
     program: /^python3[.\dt]*$/,
     file: 'sitecustomize.py',
-    script: PYTHON_SCRIPT,
+    script: () => PYTHON_SCRIPT,
     variable: 'PYTHONPATH',
     value: join(TRACER_FOLDER, FOLDER),
     separator: ':',
@@ -38,12 +38,12 @@ const preloadOf = (executable: string) => PRELOADS.find(({ program }) => program
 export const hasPreload = (executable: string): boolean => preloadOf(executable) !== undefined;
 
 /** Call before the first instruction of a program. Programs see `privateFolder` as `TRACER_FOLDER`. */
-export function addPreload(thread: Thread, privateFolder: string): void {
+export function addPreload(thread: Thread, privateFolder: string, logsFiles: boolean): void {
   const preload = preloadOf(executableOf(thread.tid));
   if (preload === undefined) return;
   const { file, script, variable, value, separator } = preload;
   mkdirSync(join(privateFolder, FOLDER), { recursive: true });
-  writeFileSync(join(privateFolder, FOLDER, file), script);
+  writeFileSync(join(privateFolder, FOLDER, file), script(logsFiles));
   changeVariable(thread, variable, (old) =>
     old.includes(value) ? old : [value, old].filter(Boolean).join(separator),
   );
