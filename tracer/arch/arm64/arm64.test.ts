@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CodeFile } from '../../binaries/code-file.ts';
-import { ElfFile } from '../../binaries/elf.ts';
+import { ElfFile, findRangeIndex } from '../../binaries/elf.ts';
 import { GoTable } from '../../binaries/go-table.ts';
 import { findSites, SITE_FLAGS } from '../../binaries/sites.ts';
 import { isInstalled } from '../../client/holds/testing/compile.ts';
@@ -228,7 +228,13 @@ describe.runIf(isInstalled(`${TOOL_PREFIX}gcc`))('arm64 binaries', { tags: ['dee
     test('the decoder agrees with objdump', () => expectSameDecoding(disassemble('-d', path)));
 
     test("frames from Go's table agree with the debug information", () => {
-      expect(compareUnwinding(path)).toBeGreaterThan(0.99);
+      // The runtime's assembly switches stacks in ways that neither describes.
+      const assembly = read(path, (file) => {
+        const table = GoTable.fromElf(file)!;
+        return table.functions.filter((func) => table.positionsAt(func, func.start)[0]?.file.endsWith('.s'));
+      });
+      const rows = unwindingRows(path).filter(({ address }) => findRangeIndex(assembly, address) < 0);
+      expect(compareUnwinding(path, rows)).toBeGreaterThan(0.99);
     });
 
     test("lines from Go's table agree with the debug information", () => {

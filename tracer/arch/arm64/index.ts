@@ -60,7 +60,7 @@ export const arm64: Architecture = {
   stacks: {
     dwarf: { sp, fp, returnAddress: link },
     pushedBytes: 0,
-    goReturnOffset: (size) => (size === 0 ? undefined : 0),
+    goReturnOffset: (size) => (size > 0 ? 0 : undefined),
     // Only Go has one, in which it saves the frame pointer.
     redZone: 8,
     interruptedRegisters,
