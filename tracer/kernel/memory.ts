@@ -2,6 +2,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { ChangedCode } from './changed-code.ts';
 import { CallError, throwIfError, errno, sys, memoryView } from './libc.ts';
+import { accessibleBytes } from './protection.ts';
 
 const PAGE_BYTES = 4096;
 const MAX_PATH = 4096;
@@ -25,6 +26,9 @@ const windowWords = new Int32Array(sharedWindow.buffer);
 const VECTORS_ADDRESS = WINDOW_ADDRESS + WINDOW_SIZE;
 const vectorWords = new Int32Array(memoryView(VECTORS_ADDRESS, 32));
 vectorWords.set([WINDOW_ADDRESS, WINDOW_ADDRESS / TWO_TO_THE_32]);
+
+/** The default profile of Docker 20.10 allows `ptrace`, but not `process_vm_readv`. An empty transfer tests only that. */
+const CAN_TRANSFER_DIRECTLY = sys.readMemory(process.pid, 0, 0, 0, 0, 0) === 0;
 
 /** Observers, translations and the handler each read the path of one call. */
 let lastPath: { readonly memory: Memory; readonly address: number; readonly bytes: Buffer } | undefined;
@@ -194,10 +198,17 @@ export class Memory {
   }
 
   #transferBytes(call: typeof sys.readMemory, address: number, length: number): number {
+    if (!CAN_TRANSFER_DIRECTLY) return this.#transferThroughFile(call === sys.writeMemory, address, length);
     vectorWords[2] = vectorWords[6] = length;
     vectorWords[4] = address;
     vectorWords[5] = Math.floor(address / TWO_TO_THE_32);
     return call(this.tid, VECTORS_ADDRESS, 1, VECTORS_ADDRESS + 16, 1, 0);
+  }
+
+  /** Slower, because the file ignores the protection of pages, which must be looked up. */
+  #transferThroughFile(isWrite: boolean, address: number, length: number): number {
+    const allowed = Math.min(length, accessibleBytes(this.tid, address, isWrite ? 'write' : 'read'));
+    return (isWrite ? sys.pwrite : sys.pread)(this.#memoryFile, sharedWindow, allowed, address);
   }
 
   /** The result is valid until the next transfer. */

@@ -1,4 +1,4 @@
-// Runs a command with the limits of a platform: restrict linux|docker|dev-container|ubuntu root|user COMMAND...
+// Runs a command with the limits of a platform: restrict linux|docker|docker-20|dev-container|ubuntu root|user COMMAND...
 // It must start with all capabilities, in namespaces of its own (see `platforms.ts`).
 #define _GNU_SOURCE
 #include <err.h>
@@ -36,6 +36,8 @@ static const struct rule DOCKER[] = {
   { SYS_userfaultfd, EPERM }, { SYS_bpf, EPERM }, { SYS_keyctl, EPERM }, { SYS_personality, EPERM, NO_RANDOMIZE },
 };
 
+static const struct rule DOCKER_20[] = { { SYS_process_vm_readv, EPERM }, { SYS_process_vm_writev, EPERM } };
+
 // AppArmor lets a user create a user namespace, and denies every capability in it.
 static const struct rule UBUNTU[] = {
   { SYS_mount, EACCES }, { SYS_fsopen, EPERM }, { SYS_open_tree, EPERM }, { SYS_setns, EPERM },
@@ -60,7 +62,7 @@ static void enforce(const struct rule *rules, int count) {
 int main(int count, char **arguments) {
   if (count < 4) errx(125, "usage: restrict PLATFORM USER COMMAND...");
   const char *platform = arguments[1];
-  int is_docker = strcmp(platform, "docker") == 0, is_ubuntu = strcmp(platform, "ubuntu") == 0;
+  int is_docker = strncmp(platform, "docker", 6) == 0, is_ubuntu = strcmp(platform, "ubuntu") == 0;
 
   struct ifreq loopback = { .ifr_name = "lo", .ifr_flags = IFF_UP };
   CHECK(ioctl(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), SIOCSIFFLAGS, &loopback));
@@ -73,6 +75,7 @@ int main(int count, char **arguments) {
       if (!(kept >> capability & 1)) prctl(PR_CAPBSET_DROP, capability);
   }
   if (is_docker) enforce(DOCKER, COUNT(DOCKER));
+  if (strcmp(platform, "docker-20") == 0) enforce(DOCKER_20, COUNT(DOCKER_20));
   if (is_ubuntu) enforce(UBUNTU, COUNT(UBUNTU));
   CHECK(prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0));
   if (strcmp(arguments[2], "user") == 0 && getuid() == 0) {
