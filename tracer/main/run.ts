@@ -24,6 +24,7 @@ import { createControl } from './control.ts';
 import { ActivityCounter } from '../probes/activity.ts';
 import { Coverage } from '../probes/coverage/coverage.ts';
 import { IntervalCoverage } from '../probes/coverage/interval-coverage.ts';
+import { Places } from '../probes/order/places.ts';
 import { cpuLimitCheck } from './cpu-limit.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
@@ -107,7 +108,9 @@ export class Run {
     this.#world.view = options.view && createView(options.view, options, start, this.#world);
     useFileNames(this.#world.view && fileNamesOf(this.#world.view));
     this.#world.fileLog =
-      fileLog && this.#world.view && new FileLog(this.#world, this.#world.view, fileLog, folder);
+      fileLog &&
+      this.#world.view &&
+      new FileLog(this.#world, this.#world.view, new Places(this.#world), fileLog, folder);
     if (restart !== undefined) this.#world.clock.now = restart.time * MILLISECOND;
     this.#inputs = new InputLog(startedAt, this.#world.view);
     // A command is usually a test, for which more schedules are worth more steps.

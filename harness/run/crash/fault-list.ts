@@ -14,7 +14,7 @@ import type { Fault, FaultName, Interruption } from '../../store/crash.ts';
 import type { LoggedRun, StoppedRun } from './logged-run.ts';
 import type { Trials } from './trials.ts';
 
-export const STATES_PER_BATCH = 1000;
+const STATES_PER_BATCH = 1000;
 /** The most second faults that are listed for one first fault. */
 const MAX_FOLLOW_UPS = 60;
 /** A list gives up on filling a batch after this many candidates for each place, because most are duplicates. */
@@ -23,7 +23,7 @@ const TURNS_PER_BATCH = 8;
 /** If no more states remain after the tiers, the first batch takes them too. */
 const FEW_REMAINING = 256;
 /** JSON has no infinity. */
-export const COUNTLESS = 1e9;
+const COUNTLESS = 1e9;
 
 export interface ListedFault {
   readonly fault: Fault;

@@ -136,7 +136,7 @@ export class Trials {
   }
 }
 
-export function faultNameOf({ error, stop, secondStop }: Fault): FaultName {
+function faultNameOf({ error, stop, secondStop }: Fault): FaultName {
   return error === undefined ? ((secondStop ?? stop)?.kind ?? 'crash') : 'disk';
 }
 

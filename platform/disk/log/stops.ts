@@ -137,7 +137,7 @@ function lossesByFolder({ journal, commits }: DiskHistory, moment: number): read
 
 const pageKey = ({ node, number }: PageVersion): string => `${node} ${number}`;
 
-export const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({
+const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({
   from: operation,
   node,
   firstPage: number,

@@ -8,17 +8,17 @@ import { crc32 } from 'node:zlib';
 import type { Call, Effect, NodeId, Operation } from '../../../../platform/disk/log/operations.ts';
 import type { Range } from '../../../../platform/disk/pages.ts';
 import { addedPages, fittingBytes } from '../../../../platform/disk/space.ts';
+import type { CodePlace } from '../../../client/order/protocol.ts';
 import { OUTPUT_FILE } from '../../../client/protocol.ts';
 import { fileLogPaths, type FileLogOptions, type FileLogRecord } from '../../../client/settings/crashes.ts';
 import { syscallName } from '../../../client/syscall-names.ts';
 import { errno } from '../../../kernel/libc.ts';
-import type { OriginLookup } from '../../../probes/origins/origins.ts';
+import type { OriginLookup, Origins } from '../../../probes/origins/origins.ts';
 import type { FileView } from '../../../view/file-view.ts';
-import { MILLISECOND } from '../../clock.ts';
+import { MILLISECOND, type Clock } from '../../clock.ts';
 import type { Descriptor } from '../../descriptors.ts';
 import type { Thread } from '../../thread.ts';
-import type { World } from '../../world.ts';
-import { Places } from '../../../probes/order/places.ts';
+import type { Threads } from '../../threads.ts';
 import { LoggedNodes } from './logged-nodes.ts';
 import { Stores } from './stores.ts';
 
@@ -30,6 +30,20 @@ export const ERROR_OUTPUT_FLAG = constants.O_NOFOLLOW;
 /** A call that has begun. */
 export type Attempt = Omit<Call, 'path'> & { readonly thread: Thread | undefined; readonly path?: string };
 
+/** The parts of the `World` that a log needs. */
+interface Machine {
+  readonly clock: Clock;
+  readonly threads: Threads;
+  readonly log: { readonly steps: number };
+  readonly holds: { readonly origins: Origins | undefined } | undefined;
+}
+
+/** Takes stacks, and names their frames after the run. */
+interface StackTaker {
+  take(owner: object, thread: Thread, isInCall: boolean): void;
+  close(): ReadonlyMap<object, CodePlace>;
+}
+
 class LimitError extends Error {}
 
 export class FileLog {
@@ -38,13 +52,13 @@ export class FileLog {
   readonly stores: Stores;
   /** By inode number, for `msync`. */
   readonly mappedNodes = new Map<bigint, NodeId>();
-  readonly #world: World;
+  readonly #world: Machine;
   readonly #options: FileLogOptions;
   readonly #recordFile: string;
   readonly #data: number;
   readonly #outputInode: string;
   readonly #operations: Operation[] = [];
-  readonly #places: Places;
+  readonly #places: StackTaker;
   readonly #origins = new Map<number, OriginLookup | undefined>();
   #dataBytes = 0;
   #attempts = 0;
@@ -52,7 +66,13 @@ export class FileLog {
   #errorOutput = 0;
   #problem: string | undefined;
 
-  constructor(world: World, view: FileView, options: FileLogOptions, runFolder: string) {
+  constructor(
+    world: Machine,
+    view: FileView,
+    places: StackTaker,
+    options: FileLogOptions,
+    runFolder: string,
+  ) {
     const paths = fileLogPaths(options, runFolder);
     const { dev, ino } = statSync(join(runFolder, OUTPUT_FILE));
     this.view = view;
@@ -63,7 +83,7 @@ export class FileLog {
     this.#recordFile = paths.record;
     this.#data = openSync(paths.data, 'w', 0o600);
     this.#outputInode = `${dev}:${ino}`;
-    this.#places = new Places(world);
+    this.#places = places;
   }
 
   get length(): number {
