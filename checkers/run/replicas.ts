@@ -89,7 +89,7 @@ export class ReplicasChecker implements Checker {
     const isMissing = errors.every(([node, error]) => this.#rejoinedNodes.has(node) && reportsAbsence(error));
     if (isInDoubt !== true || errors[0] === undefined || !isMissing || nodes.length === 0) return undefined;
     const [node, error] = errors[0];
-    return `rejoined node without data: ${nodes.join(' and ')} have every key, but ${node} still answers “${error}”`;
+    return `rejoined node without data: every key was read from ${nodes.join(' and ')}, but ${node} still answers “${error}”`;
   }
 }
 

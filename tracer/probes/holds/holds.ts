@@ -27,6 +27,7 @@ import type { LateData } from '../../world/network/outbox.ts';
 import type { Network } from '../../world/network/network.ts';
 import { isGoProcess } from '../order/go-runtime.ts';
 import { Origins } from '../origins/origins.ts';
+import { hasPreload } from '../origins/preloads.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
@@ -309,7 +310,7 @@ export class Holds implements Probe, Observer {
         const space = this.#world.breakpoints.getAddressSpace(thread.process);
         return (
           this.#isConcurrent(thread, space) &&
-          !isRuntimeLibrary(space.executable) &&
+          !isRuntimeLibrary(space.executable) && !hasPreload(space.executable) &&
           !isGoProcess(thread, space)
         );
       },

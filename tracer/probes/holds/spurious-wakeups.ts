@@ -5,7 +5,7 @@
  * - A wait for a POSIX condition variable returns 0 with its mutex held. The C library hides a spurious return of its futex, so a
  *   breakpoint at the function's entry skips the call.
  *
- * Go, Java and Node.js are left out, because their runtimes make most of their waits. A wakeup is recorded as a hold, so that
+ * Go, Java, Node.js and Python are left out, because their runtimes make most of their waits. A wakeup is recorded as a hold, so that
  * it can be repeated and shrunk like one.
  */
 import type { Random } from '../../../nemesis/random.ts';
