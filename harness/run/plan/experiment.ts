@@ -172,7 +172,10 @@ export async function runExperiment(
       ...createRunHandle(stage, load, () => manualFaults, earlyEndController.signal, onEvent),
       end: endEarly,
     });
-    const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, stopSignal)]);
+    const timeUp = timeline.sleepUntil(start + plan.time, stopSignal);
+    // A write during the last restart would repair the node before the idle period.
+    const loadEnd = plan.calm === 'idle' ? timeUp.then(() => void load.pause()) : timeUp;
+    const [happened] = await Promise.all([breaking, loadEnd]);
     if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
       await restartAgain(host, happened, history);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
