@@ -62,7 +62,10 @@ function createControlMethods(
       descriptors.clearBudgets(({ kind }) => kind === 'socket');
   };
   return {
-    endRun: () => (world.isOver = isDriverKept),
+    endRun() {
+      network.stopWatchingHalfOpen();
+      return (world.isOver = isDriverKept);
+    },
     dumpNodes: () => world.dumps?.dumpStalledNodes(),
     steps: () => world.log.steps,
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),

@@ -44,3 +44,30 @@ test.skipIf(!available).each([
     if (silent) expect(outputOf('n1')).not.toContain('Address already in use');
   },
 );
+
+test.skipIf(!available)(
+  'a campaign goes on after a seed in which both ends of a connection lost power',
+  { tags: ['deep'] },
+  async () => {
+    const faultline = smallStore({
+      system: {
+        nodes: 2,
+        command: `python3 -S ${join(import.meta.dirname, 'fixtures/subscribers.py')} {node} none`,
+        client: {
+          to: 'n1',
+          http: 8080,
+          add: { do: 'POST /{value}', ok: 200 },
+          read: { do: 'GET /', ok: { 200: 'json' } },
+        },
+      },
+      plan: {
+        host: 'lockstep',
+        time: '2s',
+        schedule: [{ fault: 'power-loss', nodes: ['n1', 'n2'], at: '1s', for: '100ms', silent: true }],
+        explore: { keys: [1] },
+      },
+    });
+    const { all } = await faultline('explore', 'plan.yaml', '--seed', '1', '--seeds', '2', '--jobs', '1');
+    expect(all).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
+  },
+);

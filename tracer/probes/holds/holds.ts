@@ -310,7 +310,8 @@ export class Holds implements Probe, Observer {
         const space = this.#world.breakpoints.getAddressSpace(thread.process);
         return (
           this.#isConcurrent(thread, space) &&
-          !isRuntimeLibrary(space.executable) && !hasPreload(space.executable) &&
+          !isRuntimeLibrary(space.executable) &&
+          !hasPreload(space.executable) &&
           !isGoProcess(thread, space)
         );
       },

@@ -59,12 +59,14 @@ export function connectionKey(socket: Descriptor): string {
     .join();
 }
 
-export function keepHalfOpen(socket: Descriptor, peer: Peer, clock: Clock, timers: Timers): void {
+/** Returns a function that stops watching the connection. */
+export function keepHalfOpen(socket: Descriptor, peer: Peer, clock: Clock, timers: Timers): () => void {
   const deadEnd = socket.duplicate();
   // What has arrived so far was acknowledged, so the peer does not send it again.
   while (sys.recvfrom(deadEnd.fd, discarded, discarded.length, MSG_DONTWAIT, null, null) > 0);
   let silentMs = 0;
   let unansweredMs = 0;
+  let cancelTimer: (() => void) | undefined;
   const check = (): void => {
     if (deadEnd.isReady()) unansweredMs += CHECK_INTERVAL_MS;
     if (unansweredMs > 0 ? endsAfterData(peer, unansweredMs) : endsAfterProbe(peer, silentMs)) {
@@ -72,9 +74,10 @@ export function keepHalfOpen(socket: Descriptor, peer: Peer, clock: Clock, timer
       return deadEnd.close();
     }
     silentMs += CHECK_INTERVAL_MS;
-    timers.set(clock.deadlineAfter(CHECK_INTERVAL_MS * MILLISECOND), check);
+    cancelTimer = timers.set(clock.deadlineAfter(CHECK_INTERVAL_MS * MILLISECOND), check);
   };
   check();
+  return () => cancelTimer?.();
 }
 
 function endsAfterData({ socket, reachesMachine }: Peer, unansweredMs: number): boolean {

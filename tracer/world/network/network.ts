@@ -55,6 +55,7 @@ export class Network {
   #pendingConnects: ConnectAttempt[] = [];
   /** The machines that have lost power and answer no other node. */
   readonly #silentMachines = new Set<string>();
+  readonly #halfOpenWatches: (() => void)[] = [];
 
   constructor(clock: Clock, timers: Timers, random: Random) {
     this.#clock = clock;
@@ -90,9 +91,16 @@ export class Network {
     for (const [key, socket] of deadEnds) {
       const link = linkOf(socket)!;
       const reachesMachine = (): boolean => this.cutModeEitherWay(link) !== 'stall';
-      keepHalfOpen(socket, { socket: peers.get(key), reachesMachine }, this.#clock, this.#timers);
+      this.#halfOpenWatches.push(
+        keepHalfOpen(socket, { socket: peers.get(key), reachesMachine }, this.#clock, this.#timers),
+      );
     }
     for (const outbox of outboxes) outbox.discard();
+  }
+
+  /** Call at the end of a run. A connection with two dead ends never ends, and its timer would keep the tracer busy. */
+  stopWatchingHalfOpen(): void {
+    for (const stop of this.#halfOpenWatches.splice(0)) stop();
   }
 
   endSilence(machine: string): void {
