@@ -8,3 +8,6 @@ delete process.env['GITHUB_STEP_SUMMARY'];
 // No test may reach the machine's container engine.
 process.env['DOCKER_HOST'] = process.env['CONTAINER_HOST'] = `unix://${import.meta.dirname}/no-engine.sock`;
 delete process.env['FAULTLINE_SANDBOX'];
+
+// No test may depend on the day on which it runs.
+process.env['FAULTLINE_DATE'] = '2030-01-01T00:00:00Z';

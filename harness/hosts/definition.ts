@@ -126,6 +126,7 @@ export interface SandboxRun {
   readonly isReusable?: boolean;
   /** The real time at which the ages of files are measured, in seconds since 1970. */
   readonly referenceTime?: number | undefined;
+  readonly startTime?: number | undefined;
   /** Where the programs of a replay see a project that has moved since the recording. */
   readonly alias?: { readonly path: string; readonly shownAs: string } | undefined;
   /** Set if threads of the nodes are to be held. */

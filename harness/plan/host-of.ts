@@ -59,7 +59,7 @@ function candidateHosts(system: SystemHostTraits, hosts: Catalogue['hosts']): re
 }
 
 function needsTracer(data: unknown): boolean {
-  return needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
+  return needsHoldingHost(data) || ['cpus', 'date'].some((field) => ownProperty(data, field) !== undefined);
 }
 
 /** Returns the plan's unvalidated `host` field, or the default host. */

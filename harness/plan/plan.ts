@@ -72,6 +72,8 @@ export interface Plan {
   readonly fromCopy?: boolean | undefined;
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
+  /** Where the clock of traced programs starts; see `parseStartDate`. */
+  readonly date?: string | undefined;
   /** The number of steps in lockstep after which the workload and the faults end early. */
   readonly maxSteps?: number | undefined;
   readonly holds?: PlanHolds | undefined;

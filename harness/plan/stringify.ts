@@ -83,6 +83,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
+    ...(plan.date !== undefined && { date: plan.date }),
     ...(plan.maxSteps !== undefined && { maxSteps: plan.maxSteps }),
     ...(plan.holds !== undefined && { holds: serializeHolds(plan.holds) }),
     ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),

@@ -1,7 +1,7 @@
 /** Relates the timestamps in node logs to the times of a history. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { EPOCH, SUMMARY_FILE } from '../../tracer/index.ts';
+import { EPOCH, readSummary, SUMMARY_FILE } from '../../tracer/index.ts';
 import { isVirtual } from '../hosts/registry.ts';
 import type { RunVerdict } from './verdict.ts';
 
@@ -10,6 +10,6 @@ export function logEpochOf(
   folder: string,
   { host, started }: Pick<RunVerdict, 'host' | 'started'>,
 ): number | undefined {
-  if (existsSync(join(folder, SUMMARY_FILE))) return EPOCH * 1000;
+  if (existsSync(join(folder, SUMMARY_FILE))) return (readSummary(folder)?.startTime ?? EPOCH) * 1000;
   return isVirtual(host) ? undefined : Date.parse(started);
 }

@@ -26,6 +26,8 @@ const surroundingsSchema = z.object({
     .optional(),
   /** The time at which the ages of files were measured under the tracer, in seconds since 1970. */
   referenceTime: z.int().optional(),
+  /** What the `date` of a plan meant when it ran, in seconds since 1970. */
+  startTime: z.int().optional(),
   /** Present for runs under the tracer. */
   environment: z
     .object({

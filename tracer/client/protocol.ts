@@ -25,7 +25,7 @@ import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
 import type { BreakpointTrialResult, ToolOptions } from './settings/tools.ts';
 
-/** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
+/** The default wall clock at the start of a run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
 /** The environment variable that assigns a process to a node. The tracer reads it when the process calls `exec`. */
 export const NODE_VARIABLE = 'FAULTLINE_NODE';
@@ -105,6 +105,8 @@ export interface TracerOptions {
   readonly visiblePaths: readonly string[];
   /** Without this, programs work on the machine's own files. */
   readonly view?: ViewOptions | undefined;
+  /** The wall clock at the start of the run, in seconds since 1970. Defaults to `EPOCH`. */
+  readonly startTime?: number | undefined;
   /** The real time at which the ages of files are measured, in seconds since 1970. Defaults to the start of the run. */
   readonly referenceTime?: number | undefined;
   /** The number of processors that programs see. Defaults to one that the seed picks. */
@@ -146,6 +148,8 @@ export interface TracerSummary {
   readonly breakpointTrial?: BreakpointTrialResult | undefined;
   /** Absent in the runs of earlier versions, which ran only on x86-64. */
   readonly architecture?: string;
+  /** Absent if the clock started at `EPOCH`. */
+  readonly startTime?: number | undefined;
   readonly virtualMs: number;
   /** CPU time of the tracer and all programs. */
   readonly cpuMs: number;

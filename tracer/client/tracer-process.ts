@@ -38,6 +38,8 @@ export interface TracerSetup {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   readonly alias?: FolderAlias | undefined;
+  /** A driver remembers when it started, so it serves only runs with the same date. */
+  readonly startTime?: number | undefined;
   /** What the tracer runs: commands, a new driver each time, or one driver for all runs. */
   readonly use: 'commands' | 'drivers' | 'one driver';
 }

@@ -8,6 +8,7 @@ import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts
 import {
   CALLS_FILE,
   CHANNEL_FD,
+  EPOCH,
   OUTPUT_FILE,
   STEPS_FILE,
   SUMMARY_FILE,
@@ -88,6 +89,7 @@ export class Run {
       branches: options.branches,
       cpus,
       startedAt,
+      startTime: options.startTime ?? EPOCH,
       referenceTime: options.referenceTime ?? Math.ceil(startedAt / 1000),
       spinLimit,
       queue,
@@ -166,6 +168,7 @@ export class Run {
       activity: activity?.result(world.processors.count),
       breakpointTrial: trial?.result(world.breakpoints.stepCount),
       architecture: arch.name,
+      startTime: this.#options.startTime,
       virtualMs: clock.now / MILLISECOND,
       cpuMs: cpuTime(this.#driver) - this.#startCpu,
       groups: [...threads.groups.keys()],

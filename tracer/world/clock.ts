@@ -2,7 +2,6 @@
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import { arch } from '../arch/index.ts';
 import type { Skew } from '../../nemesis/host.ts';
-import { EPOCH } from '../client/protocol.ts';
 import {
   CALL_CODE_ADDRESS,
   CALL_PAGE_OFFSET,
@@ -48,6 +47,8 @@ export interface ClockOwner {
 
 export class Clock {
   now = 0;
+  /** The wall clock at time 0, in seconds since 1970. */
+  readonly startTime: number;
   /** The file that processes map. */
   readonly file: string;
   readonly #sharedPage: Buffer;
@@ -58,7 +59,8 @@ export class Clock {
   #publishedBootTime = NaN;
   #readDurationScale = 1;
 
-  constructor(file: string) {
+  constructor(file: string, startTime: number) {
+    this.startTime = startTime;
     this.file = file;
     // The code goes through the file, because a store into the mapping would not flush the instruction cache.
     const contents = Buffer.concat([Buffer.alloc(CODE_OFFSET), arch.clock.code], SHARED_SIZE);
@@ -105,7 +107,7 @@ export class Clock {
     const skew = this.skewOf(owner);
     if (skew === this.#publishedSkew) return;
     this.#publishedSkew = skew;
-    const offset = BigInt(EPOCH) * BigInt(SECOND) + BigInt(skew);
+    const offset = BigInt(this.startTime) * BigInt(SECOND) + BigInt(skew);
     for (const id of WALL_CLOCKS) this.#sharedPage.writeBigInt64LE(offset, DATA_OFFSETS.offsets + id * 8);
   }
 
@@ -145,7 +147,7 @@ export class Clock {
   read(id: number, owner: ClockOwner): [seconds: number, ns: number] {
     const ns = this.now + this.#offsetOf(id, owner);
     const seconds = Math.floor(ns / SECOND);
-    return [clockOriginOf(id) + seconds, ns - seconds * SECOND];
+    return [this.#originOf(id) + seconds, ns - seconds * SECOND];
   }
 
   /** Returns the virtual time after `duration` ns. */
@@ -160,7 +162,7 @@ export class Clock {
 
   /** Like `deadlineAt`, but returns the ns from now, which may be negative. */
   durationUntil(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    return memory.readDuration(address, 1, clockOriginOf(id)) - this.#offsetOf(id, owner) - this.now;
+    return memory.readDuration(address, 1, this.#originOf(id)) - this.#offsetOf(id, owner) - this.now;
   }
 
   /** In seconds, with a fraction. */
@@ -189,6 +191,11 @@ export class Clock {
     this.#words[(offset >> 2) + 1] = Math.floor(value / 2 ** 32);
   }
 
+  #originOf(id: number): number {
+    if (WALL_CLOCKS.includes(id)) return this.startTime;
+    return UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME_SECONDS : 0;
+  }
+
   /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */
   #offsetOf(id: number, owner: ClockOwner): number {
     return WALL_CLOCKS.includes(id)
@@ -211,9 +218,5 @@ export function firstUptimeOf({ restartedAt }: ClockOwner): number {
 
 /** Returns whether `id` names a clock that shows the wall time or the uptime. */
 export function isSystemClock(id: number): boolean {
-  return clockOriginOf(id) !== 0;
-}
-
-function clockOriginOf(id: number): number {
-  return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME_SECONDS : 0;
+  return WALL_CLOCKS.includes(id) || UPTIME_CLOCKS.includes(id);
 }

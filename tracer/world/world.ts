@@ -49,6 +49,7 @@ export interface WorldOptions {
   readonly cpus: number | undefined;
   /** The real time at which the run began, in ms since 1970. */
   readonly startedAt: number;
+  readonly startTime: number;
   readonly referenceTime: number;
   readonly spinLimit: number;
   readonly isolation: Isolation;
@@ -114,7 +115,7 @@ export class World {
     this.log = log;
     this.folder = folder;
     this.externalInodes = externalInodes;
-    this.clock = new Clock(join(folder, 'clock'));
+    this.clock = new Clock(join(folder, 'clock'), options.startTime);
     this.branching = createBranching(branches, () => this.clock.now / MILLISECOND);
     this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);

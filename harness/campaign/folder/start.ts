@@ -42,6 +42,12 @@ export function findStart(request: StartRequest): StartOrProblem {
     : findEarlier(request.from, request);
 }
 
+/** Returns the `--date` of the newest unfinished campaign in `parent`, which must go on with the same clock. */
+export function dateOfUnfinished(parent: string): string | undefined {
+  const folder = findCampaigns(parent, 1).find(isUnfinished);
+  return folder && Journal.readHeader(folder)?.identity['--date']?.toString();
+}
+
 /** Chooses the newest unfinished campaign that matches. */
 function findUnfinished(request: StartRequest): StartOrProblem {
   const { parent } = request;

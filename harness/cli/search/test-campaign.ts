@@ -56,8 +56,10 @@ export function finishTestCampaign(
   const isEmptyShard = shard !== undefined && seeds < shard.index && report.tests?.total === 0;
   writeReports(options.reporter, isEmptyShard ? [] : campaignCases(report, folder), startedAt, output);
   if (shard !== undefined) {
+    // The shards of one campaign start at different times.
+    const { date: _, ...runOptions } = optionsOf(spec);
     const shared = {
-      ...optionsOf(spec),
+      ...runOptions,
       'fail-fast': failFast,
       'max-unknown': report.maxUnknown!,
       ...(Number.isFinite(seeds) && { seeds }),

@@ -37,6 +37,7 @@ import { HOST_NAMES } from '../../hosts/registry.ts';
 import { customFunctionsSchema } from './own-fields.ts';
 import { SELECTABLE_CHECKS, type SeedName } from '../plan.ts';
 import { simSchema } from './sim-fields.ts';
+import { DATE_FORMS, parseStartDate } from '../fields/start-date.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
@@ -253,6 +254,13 @@ export const planSchema = strictObjectSchema({
     .optional()
     .describe(
       'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
+    ),
+  date: z
+    .string({ error: DATE_FORMS })
+    .refine((text) => parseStartDate(text) !== undefined, { error: `expected ${DATE_FORMS}` })
+    .optional()
+    .describe(
+      'The date at which the clock of programs starts: `today`, or a date with an optional time, in UTC by default. Needs lockstep, and selects it if no host is given. The default is 2030-01-01T00:00:00Z.',
     ),
   maxSteps: boundedIntegerSchema(1, Number.MAX_SAFE_INTEGER)
     .optional()

@@ -10,7 +10,7 @@ import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.
 import { checkAttached } from './attached.ts';
 import { validateChecksField, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkContainers } from './containers.ts';
-import { checkCpus } from './cpus.ts';
+import { checkTracerFields } from './tracer-fields.ts';
 import { checkSettingsTakeEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkHasDisks } from './moments.ts';
@@ -100,7 +100,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
           },
         ]
       : []),
-    ...checkCpus(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
+    ...checkTracerFields(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
     ...(catalogue.isForReading ? [] : checkLockstepPlatform(data)),

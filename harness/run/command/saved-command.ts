@@ -41,6 +41,7 @@ const savedCommandSchema = z.object({
     timeout: z.number().positive(),
     limit: z.number().positive(),
     cpus: z.int().positive().exactOptional(),
+    date: z.iso.datetime().exactOptional(),
     holds: z.boolean().exactOptional(),
     holdsIn: z.array(z.string()).readonly().exactOptional(),
     holdsFrom: z.string().exactOptional(),

@@ -24,9 +24,12 @@ import { followOutput, lastLines } from './output-file.ts';
 import { SeedFiles } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 import type { FaultName } from '../../store/crash.ts';
+import { parseStartDate } from '../../plan/fields/start-date.ts';
 
 /** Only `replay --nearby` gives a seed branches. */
 export interface SeedSettings extends RunSettings, Selection, Pick<CommandOptions, 'branches'> {
+  /** Where the clock starts; see `fixStartDate`. Defaults to the tracer's `EPOCH`. */
+  readonly date?: string;
   /** Whether a crash in the output fails a command that exits with 0. */
   readonly failOnCrash?: boolean;
   /** Whether the seeds work on the real files. Runs with other holds, and those of a recording, never do. */
@@ -119,6 +122,7 @@ export function createTracedRuns(
     env,
     alias,
     referenceTime,
+    startTime: settings.date === undefined ? undefined : parseStartDate(settings.date),
     ...(cwd && { cwd }),
   };
   const saveTestContext = testContextWriter(cwd ?? process.cwd(), replaying.recording);

@@ -5,7 +5,6 @@
 import { constants } from 'node:fs';
 import { arch } from '../../arch/index.ts';
 import type { Timespec } from '../../client/files/protocol.ts';
-import { EPOCH } from '../../client/protocol.ts';
 import { encodeInts, encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
 import type { Clock } from '../clock.ts';
 import { FileAges } from './file-ages.ts';
@@ -72,7 +71,7 @@ export class FileStatus {
 
   /** Files that changed before the real time `startedAt`, in ms, have the age that they had at `referenceTime`, in s. */
   constructor(clock: Clock, startedAt: number, referenceTime: number) {
-    this.#ages = new FileAges(referenceTime, startedAt / 1000);
+    this.#ages = new FileAges(referenceTime, startedAt / 1000, clock.startTime);
     this.#realStartTime = startedAt - COARSE_CLOCK_LAG_MS;
     this.#clock = clock;
   }
@@ -132,7 +131,9 @@ export class FileStatus {
 
   /** Translates a real time that was stored in a file's contents before the run. */
   shownSecondsOf(seconds: number): number {
-    return seconds >= EPOCH - 1 ? seconds : this.#ages.toShown([seconds, 0])[0];
+    const { startTime, now } = this.#clock;
+    const isVirtual = seconds >= startTime - 1 && seconds <= startTime + now / SECOND;
+    return isVirtual ? seconds : this.#ages.toShown([seconds, 0])[0];
   }
 
   /** Like `normalize`, for the driver. Changes only times, and nothing that a program could notice later. */
@@ -140,7 +141,7 @@ export class FileStatus {
     const { accessed, modified, changed } = isExtended ? STATX : STAT;
     for (const field of [accessed, modified, changed, ...(isExtended ? [STATX.born] : [])]) {
       const time = this.#isRecent(stat, field) ? this.#clock.now : this.#ages.toShown(readTime(stat, field));
-      encodeTime(time).copy(stat, field, 0, 12);
+      this.#encodeTime(time).copy(stat, field, 0, 12);
     }
   }
 
@@ -161,9 +162,9 @@ export class FileStatus {
         stat.writeUInt32LE(0, field);
     const modified = this.#modificationTimeOf(stat, inode);
     const { accessed = modified, changed = modified, born } = this.#timesByInode.get(inode) ?? {};
-    encodeTime(modified).copy(stat, STAT.modified);
-    encodeTime(accessed).copy(stat, STAT.accessed);
-    encodeTime(changed).copy(stat, STAT.changed);
+    this.#encodeTime(modified).copy(stat, STAT.modified);
+    this.#encodeTime(accessed).copy(stat, STAT.accessed);
+    this.#encodeTime(changed).copy(stat, STAT.changed);
     return born;
   }
 
@@ -185,7 +186,12 @@ export class FileStatus {
     for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
     const born = this.normalize(stat);
     for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
-    (born === undefined ? stat.subarray(STAT.modified) : encodeTime(born)).copy(statx, STATX.born, 0, 12);
+    (born === undefined ? stat.subarray(STAT.modified) : this.#encodeTime(born)).copy(
+      statx,
+      STATX.born,
+      0,
+      12,
+    );
     const device = readLong(stat, STAT.device);
     statx.writeUInt32LE((device & MAJOR_NUMBER_MASK) >> 8, STATX.major);
     statx.writeUInt32LE((device & 0xff) + Math.floor(device / 0x100000) * 0x100, STATX.minor);
@@ -209,6 +215,13 @@ export class FileStatus {
     if (!this.#isRecent(stat, STAT.modified)) return this.#ages.toShown(real);
     // A file that has changed without the tracer noticing counts as changed when it is first examined.
     return typeof known === 'number' ? known : (this.#timesOf(inode).modified = this.#clock.now);
+  }
+
+  /** A number is a reading of the virtual clock. */
+  #encodeTime(time: number | Timespec | GivenTime): Buffer {
+    if (typeof time === 'number')
+      return encodeLongs(this.#clock.startTime + Math.floor(time / SECOND), time % SECOND);
+    return encodeLongs(...('shown' in time ? time.shown : time));
   }
 
   #timesOf(inode: string): FileTimes {
@@ -245,12 +258,6 @@ function applyIdentity(
 
 export function readTime(stat: Buffer, field: number): Timespec {
   return [readLong(stat, field), stat.readUInt32LE(field + 8)];
-}
-
-/** A number is a reading of the virtual clock. */
-function encodeTime(time: number | Timespec | GivenTime): Buffer {
-  if (typeof time === 'number') return encodeLongs(EPOCH + Math.floor(time / SECOND), time % SECOND);
-  return encodeLongs(...('shown' in time ? time.shown : time));
 }
 
 /** Numbers keys in order of their first appearance. */

@@ -1,7 +1,6 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { EPOCH } from '../../client/protocol.ts';
 import { bootTimeOf, firstUptimeOf } from '../clock.ts';
 import { SECOND } from '../../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from '../processors.ts';
@@ -198,7 +197,8 @@ function processStatus(request: SystemFileRequest): string {
 function machineStat(request: SystemFileRequest): string {
   const { cpuIds, count } = request.world.processors;
   const idle = Math.floor(uptimeOf(request) * 100);
-  const bootTime = EPOCH + Math.floor(bootTimeOf(request.thread.process.group) / SECOND);
+  const bootTime =
+    request.world.clock.startTime + Math.floor(bootTimeOf(request.thread.process.group) / SECOND);
   const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
   const rest = `intr 0\nctxt 0\nbtime ${bootTime}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
   return `cpu  ${times(idle * count)}${cpuIds.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;

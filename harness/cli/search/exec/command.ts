@@ -1,9 +1,10 @@
 /** `faultline exec -- COMMAND`: runs any command deterministically, in virtual time. */
-import { Command, Option } from 'commander';
+import { Command, Option, InvalidArgumentError } from 'commander';
 import { addSeedOptions } from '../../options/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import type { ExecOptions } from './exec.ts';
 import { checkOption, faultsOption } from './fault-options.ts';
+import { DATE_FORMS, parseStartDate } from '../../../plan/fields/start-date.ts';
 
 export function execCommand(): Command {
   const command = new Command('exec')
@@ -29,6 +30,14 @@ export function execCommand(): Command {
       '--skip <test>',
       'leave out this test of a suite; can be repeated',
       (name, names: string[] = []) => [...names, name],
+    )
+    .addOption(
+      new Option(
+        '--date <date>',
+        'start the clock at this date or time, such as 2031-03-12 or 2031-03-12T10:00:00Z, instead of today',
+      )
+        .env('FAULTLINE_DATE')
+        .argParser(checkDate),
     )
     .option('--no-split', 'run the whole command with each seed, instead of searching test by test')
     .option(
@@ -91,4 +100,9 @@ to finish; 130 interrupted; 254 invalid arguments or not supported on this machi
       const { exec } = await import('./exec.ts');
       process.exitCode = await exec(argv, options);
     });
+}
+
+function checkDate(text: string): string {
+  if (parseStartDate(text) === undefined) throw new InvalidArgumentError(`expected ${DATE_FORMS}`);
+  return text;
 }

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
-import { withSelection } from '../../../run/command/command-engine.ts';
+import { withSelection, commandFolder } from '../../../run/command/command-engine.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
 import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { openCommand, whyCannotRun, type CommandSubject } from '../../../run/command/subject.ts';
@@ -31,13 +31,22 @@ import {
   perSeedLines,
   skipNotes,
 } from '../../../views/terminal/campaign/exec-lines.ts';
+import { fixStartDate, TODAY } from '../../../plan/fields/start-date.ts';
+import { dateOfUnfinished } from '../../../campaign/folder/start.ts';
 
 export interface ExecOptions extends SeedOptions, FileOptions, FaultOptions, Selection {
+  readonly date?: string;
   readonly split?: boolean;
   readonly failOnCrash?: boolean;
 }
 
-export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
+export async function exec(argv: readonly string[], given: ExecOptions): Promise<ExitCode> {
+  const resumedDate = given.resume === true ? dateOfUnfinished(commandFolder(argv, given.out)) : undefined;
+  const isToday = (given.date ?? TODAY) === TODAY;
+  const options = {
+    ...given,
+    date: (isToday ? resumedDate : undefined) ?? fixStartDate(given.date ?? TODAY),
+  };
   const problem = faultOptionsProblem(options) ?? (await whyCannotRun(argv[0]!));
   const settings = problem === undefined ? campaignSettingsOf(options, options.faults && 1) : { problem };
   if ('problem' in settings) {
@@ -55,6 +64,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
       argv,
       settings: {
         ...runSettingsOf(options),
+        date: options.date,
         ...(failOnCrash && { failOnCrash }),
         ...(shareFiles && { shareFiles }),
         ...(only !== undefined && { only }),

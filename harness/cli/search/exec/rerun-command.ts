@@ -11,7 +11,7 @@ export function formatExecCommand(
   options: Parameters<typeof formatRerunCommand>[2] &
     FaultOptions &
     FileOptions &
-    Selection & { readonly failOnCrash?: boolean },
+    Selection & { readonly failOnCrash?: boolean; readonly date?: string },
 ): string {
   const head = [
     'exec',
@@ -23,5 +23,6 @@ export function formatExecCommand(
     ...(options.discardChanges === true ? ['--discard-changes'] : []),
     ...(options.shareFiles === true ? ['--share-files'] : []),
   ];
-  return formatRerunCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]);
+  const date = options.date === undefined ? [] : ['--date', options.date];
+  return formatRerunCommand(head, seed, options, EXEC_DEFAULTS, [...date, '--', ...argv]);
 }

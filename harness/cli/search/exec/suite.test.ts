@@ -52,7 +52,9 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
       const cwd = copyShop();
       const command = [...GO_TEST, '-run', 'Close|Pair'];
       const found = await faultlineIn(cwd, 'exec', '--seeds', '2', '--no-holds', '--no-shrink', ...command);
-      expect(found.stdout).toMatch(/to reproduce: .* exec --only TestClose --seed 1 --no-holds -- go/);
+      expect(found.stdout).toMatch(
+        /to reproduce: .* exec --only TestClose --seed 1 --no-holds --date \S+ -- go/,
+      );
       const again = await faultlineIn(
         cwd,
         'exec',

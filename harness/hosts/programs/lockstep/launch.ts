@@ -33,6 +33,7 @@ export async function startDriver(
     coverage,
     folder: resolve(folder),
     visiblePaths,
+    startTime: run.startTime,
     referenceTime: run.referenceTime,
     spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
     tools: run.tools,
@@ -41,6 +42,7 @@ export async function startDriver(
     cwd: process.cwd(),
     env,
     alias,
+    startTime: run.startTime,
     use: isReusable ? 'one driver' : 'drivers',
   });
   const { tracer } = lease;

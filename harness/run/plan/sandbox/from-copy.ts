@@ -99,6 +99,7 @@ function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: Ru
     resolve(options.resultsFolder),
     plan.host,
     plan.system,
+    plan.date,
     options.usesOwnVariables,
   ]);
   const earlier = keptPreparations.get(key);

@@ -126,7 +126,7 @@ async function startSandboxFor(
   const { container } = setup;
   const isShipped = givenPlan.system.described === undefined && !isSystemPath(givenPlan.system.name);
   const isTraced = 'spawn' in sandboxStartForPlan(givenPlan);
-  const { plan, env, alias, referenceTime } = recordSurroundings(
+  const { plan, env, alias, referenceTime, startTime } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
@@ -137,7 +137,15 @@ async function startSandboxFor(
   const tools = { ...(options.tools ?? { dumps: true }), userFiles };
   const request = {
     plan,
-    run: { ...buildSandboxRun(plan, folder, options), isReusable, alias, referenceTime, tools, overlaid },
+    run: {
+      ...buildSandboxRun(plan, folder, options),
+      isReusable,
+      alias,
+      referenceTime,
+      startTime,
+      tools,
+      overlaid,
+    },
     env,
   };
   return {

@@ -9,6 +9,7 @@ import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '
 import { readSurroundings, writeSurroundings, type Surroundings } from '../../../store/surroundings.ts';
 import { commandEnvironment } from '../../runners/variables.ts';
 import type { ReplaySettings } from '../executor.ts';
+import { parseStartDate } from '../../../plan/fields/start-date.ts';
 
 type EnvironmentVariables = Readonly<Record<string, string>>;
 
@@ -37,7 +38,7 @@ export interface CommandSurroundings {
 export function recordSurroundings(
   { plan, env }: PlanAndEnvironment,
   runLocation: RunLocation,
-): PlanAndEnvironment & { readonly alias?: FolderAlias; readonly referenceTime: number | undefined } {
+): PlanAndEnvironment & Pick<Surroundings, 'referenceTime' | 'startTime'> & { readonly alias?: FolderAlias } {
   const { folder, isTraced, usesOwnVariables } = runLocation;
   const { surroundings, project, alias } = locateProjectFor(planFolderOf(plan), runLocation);
   const aliased = applyFolderAlias({ plan, env }, alias);
@@ -49,8 +50,16 @@ export function recordSurroundings(
     ? tracedEnvironment(inherited, { recordedEnvironment: surroundings?.environment, usesOwnVariables })
     : undefined;
   const referenceTime = isTraced ? referenceTimeOf(surroundings) : undefined;
-  writeSurroundings(folder, { project, referenceTime, environment: environment?.record });
-  return { plan: aliased.plan, env: environment?.env ?? env, referenceTime, ...(alias && { alias }) };
+  const startTime =
+    plan.date === undefined ? undefined : (surroundings?.startTime ?? parseStartDate(plan.date));
+  writeSurroundings(folder, { project, referenceTime, startTime, environment: environment?.record });
+  return {
+    plan: aliased.plan,
+    env: environment?.env ?? env,
+    referenceTime,
+    startTime,
+    ...(alias && { alias }),
+  };
 }
 
 /** For a run outside a sandbox, records only where the project is. */

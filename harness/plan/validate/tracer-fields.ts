@@ -1,13 +1,16 @@
-/** Validates `cpus`, which only the tracer can apply. */
+/** Validates the fields that only the tracer can apply. */
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, HOST_NAMES } from '../../hosts/registry.ts';
 import { threadHoldingHost } from '../schema/holds-field.ts';
 
+const SUBJECTS = { cpus: 'the number of processors', date: 'the date' };
+
 /** `given` is the unvalidated host of the raw plan `data`. */
-export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
+export function checkTracerFields(data: unknown, given: unknown): Diagnostic[] {
   const host = HOST_NAMES.find((name) => name === given);
-  if (ownProperty(data, 'cpus') === undefined || host === undefined) return [];
+  const fields = Object.entries(SUBJECTS).filter(([field]) => ownProperty(data, field) !== undefined);
+  if (fields.length === 0 || host === undefined) return [];
   if (
     resolveExecutionMode({
       host,
@@ -19,6 +22,10 @@ export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
     hosts[host].runs === 'maelstrom'
       ? 'with `network.lockstep: true`'
       : `for programs on: ${threadHoldingHost}`;
-  const message = `host ${inBackticks(host)} cannot set the number of processors`;
-  return [{ path: ['cpus'], at: 'value', message, hint: `this works ${remedy}` }];
+  return fields.map(([field, subject]) => ({
+    path: [field],
+    at: 'value',
+    message: `host ${inBackticks(host)} cannot set ${subject}`,
+    hint: `this works ${remedy}`,
+  }));
 }
