@@ -38,13 +38,18 @@ export { ORIGINALS_FILE, type OriginalFile, type UserFileOptions } from './clien
 export {
   fromBytePath,
   toBytePath,
-  type AppliedChanges,
   type FileChange,
   type Observation,
   type Timespec,
   type ViewOptions,
 } from './client/files/protocol.ts';
-export { readChanges, readObservations, removeStore, Scratch } from './client/files/scratch.ts';
+export {
+  readChanges,
+  readLastingChanges,
+  readObservations,
+  removeStore,
+  Scratch,
+} from './client/files/scratch.ts';
 export { holdSchema } from './client/holds/hold-schema.ts';
 export {
   formatFrame,

@@ -15,14 +15,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-const CHUNK_BYTES = 1 << 20;
+const CHUNK_BYTES = 1 << 16;
+let zeros: Buffer | undefined;
 
 /**
  * Copies files, folders and symbolic links with their modes and times, and skips sockets and pipes. Entries are created
  * in sorted order, because a memory file system lists them by age. Preallocated space stays sparse.
  */
 export function copyTree(from: string, to: string): void {
-  const [chunk, zeros] = [Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)];
   copyEntry(from, to);
 
   function copyEntry(source: string, target: string): void {
@@ -31,23 +31,26 @@ export function copyTree(from: string, to: string): void {
     if (stats.isDirectory()) {
       mkdirSync(target, { recursive: true });
       for (const name of readdirSync(source).sort()) copyEntry(join(source, name), join(target, name));
-    } else if (stats.isFile()) copyFile(source, target, stats.size);
+    } else if (stats.isFile()) copyWithHoles(source, target, stats.size);
     else return;
     chmodSync(target, stats.mode);
     utimesSync(target, stats.atime, stats.mtime);
   }
+}
 
-  function copyFile(source: string, target: string, size: number): void {
-    const [input, output] = [openSync(source, 'r'), openSync(target, 'w')];
-    try {
-      for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK_BYTES, at)) > 0; at += length) {
-        if (chunk.compare(zeros, 0, length, 0, length) === 0) continue;
-        for (let done = 0; done < length;) done += writeSync(output, chunk, done, length - done, at + done);
-      }
-      ftruncateSync(output, size);
-    } finally {
-      closeSync(input);
-      closeSync(output);
+/** Copies a regular file of `size` bytes, and leaves holes for long runs of zeros. */
+export function copyWithHoles(source: string | Buffer, target: string | Buffer, size: number): void {
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  zeros ??= Buffer.alloc(CHUNK_BYTES);
+  const [input, output] = [openSync(source, 'r'), openSync(target, 'w')];
+  try {
+    for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK_BYTES, at)) > 0; at += length) {
+      if (chunk.compare(zeros, 0, length, 0, length) === 0) continue;
+      for (let done = 0; done < length;) done += writeSync(output, chunk, done, length - done, at + done);
     }
+    ftruncateSync(output, size);
+  } finally {
+    closeSync(input);
+    closeSync(output);
   }
 }

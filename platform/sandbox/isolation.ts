@@ -17,6 +17,7 @@ export interface Isolation {
 
 type Namespaces = Pick<Isolation, 'users' | 'mounts' | 'pids'>;
 
+export const NO_NAMESPACES = { users: 'none', mounts: false, pids: false, network: false } as const;
 const TRIAL_TIMEOUT_MS = 20_000;
 const CAP_NET_ADMIN = 1n << 12n;
 const NETWORK_TRIAL = 'unshare --net --ipc --uts cat /proc/self/status; exit 0';
@@ -91,7 +92,7 @@ function probeNamespaces(): Omit<Isolation, 'fixedAddresses'> {
       return { ...namespaces, network: (capabilities & CAP_NET_ADMIN) !== 0n };
     }
   }
-  return { users: 'none', mounts: false, pids: false, network: false };
+  return NO_NAMESPACES;
 }
 
 /** Returns undefined if the command fails. */

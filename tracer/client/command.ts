@@ -21,8 +21,8 @@ export interface CommandOptions extends Omit<
   TracerOptions,
   'argv' | 'isDriver' | 'visiblePaths' | 'spinLimit' | 'view'
 > {
-  /** By default, the command has a view of the files that is discarded. With `shared`, it changes the real ones. */
-  readonly files?: ViewOptions | 'shared';
+  /** By default, the command has a view of the files that is discarded. With `shared`, it changes the real ones outside `/tmp`, and with `real`, all. */
+  readonly files?: ViewOptions | 'shared' | 'real';
   readonly spinLimit?: number;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
@@ -38,14 +38,14 @@ export async function runInLockstep(
   argv: readonly string[],
   { files, ...options }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
-  if (files !== undefined) return trace(argv, files === 'shared' ? undefined : files, options);
+  if (files !== undefined) return trace(argv, files, options);
   const scratch = new Scratch();
   return trace(argv, { store: scratch.createStore() }, options).finally(() => scratch.close());
 }
 
 async function trace(
   argv: readonly string[],
-  view: ViewOptions | undefined,
+  files: NonNullable<CommandOptions['files']>,
   {
     folder,
     spinLimit = DEFAULT_SPIN_LIMIT_SECONDS,
@@ -57,7 +57,8 @@ async function trace(
   }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
   env ??= tracedEnvironment(sandboxEnvironment(), { isCommand: true }).env;
-  const lease = await Lease.acquire({ cwd, env, alias, use: 'commands' });
+  const view = typeof files === 'object' ? files : undefined;
+  const lease = await Lease.acquire({ cwd, env, alias, use: 'commands', usesRealFiles: files === 'real' });
   const { tracer } = lease;
   const report = (text: Buffer | string): void => appendFileSync(join(folder, OUTPUT_FILE), text);
   const kill = (): void => tracer.kill();

@@ -69,6 +69,8 @@ export interface FolderAlias {
 export interface TracerStart {
   readonly alias?: FolderAlias | undefined;
   readonly isolation: Isolation;
+  /** Whether commands see the machine's own `/tmp`, shared memory and home path, and wait for its locks in real time. */
+  readonly usesRealFiles?: boolean | undefined;
   /** Where the tracer may create a folder of its own if it cannot mount. The folder is removed even if the harness is killed. */
   readonly scratch: string;
 }

@@ -9,7 +9,7 @@ import { builtModule } from '../../platform/node/built.ts';
 import { announceSlowStep } from '../../platform/node/slow-steps.ts';
 import { withDeferredCertificates } from '../../platform/sandbox/certificates.ts';
 import { PARENT_PIPE_FD, SANDBOX_STDIO } from '../../platform/sandbox/enter.ts';
-import { isolatedCommand, machineIsolation } from '../../platform/sandbox/isolation.ts';
+import { isolatedCommand, machineIsolation, NO_NAMESPACES } from '../../platform/sandbox/isolation.ts';
 import { ProcessorClaim } from './processor.ts';
 import {
   IPC_FILE,
@@ -34,7 +34,7 @@ rm -rf "$0" 2>/dev/null || { chmod -R u+rwx "$0"; rm -rf "$0"; }
 exit $code`;
 
 /** What all runs of one tracer have in common. */
-export interface TracerSetup {
+export interface TracerSetup extends Pick<TracerStart, 'usesRealFiles'> {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   readonly alias?: FolderAlias | undefined;
@@ -63,14 +63,15 @@ export class TracerProcess {
     return new TracerProcess(setup, await ProcessorClaim.acquire());
   }
 
-  private constructor({ cwd, env, alias, use }: TracerSetup, processor: ProcessorClaim) {
+  private constructor({ cwd, env, alias, use, usesRealFiles }: TracerSetup, processor: ProcessorClaim) {
     this.processor = processor;
     this.#mainScript = fileURLToPath(builtModule(import.meta.url, '../main/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
-    const isolation = machineIsolation();
+    // Namespaces would hide `/tmp`, the user's groups and the holders of locks. The tracer still isolates the network.
+    const isolation = { ...machineIsolation(), ...(usesRealFiles === true && NO_NAMESPACES) };
     const scratch = `/tmp/.faultline-${randomBytes(6).toString('hex')}`;
-    const start: TracerStart = { alias, isolation, scratch };
+    const start: TracerStart = { alias, isolation, scratch, usesRealFiles };
     const tracer = [process.execPath, ...TRACER_FLAGS, this.#mainScript, JSON.stringify(start)];
     const [program = '', ...args] = [
       ...(isolation.mounts ? [] : ['sh', '-c', REMOVE_SCRATCH_SCRIPT, scratch]),

@@ -72,7 +72,6 @@ export const sys = {
   listen: createSyscallBinding('listen', 'nn'),
   lgetxattr: createSyscallBinding('lgetxattr', 'pppn'),
   llistxattr: createSyscallBinding('llistxattr', 'ppn'),
-  lremovexattr: createSyscallBinding('lremovexattr', 'pp'),
   lsetxattr: createSyscallBinding('lsetxattr', 'pppnn'),
   mknodat: createSyscallBinding('mknodat', 'npnn'),
   lseek: createSyscallBinding('lseek', 'nnn'),

@@ -46,7 +46,7 @@ export function isolateTracer({ isolation, scratch }: TracerStart): void {
 
 /** Call before the first program of each run starts. */
 export function isolateRun(
-  { isolation, scratch, alias }: TracerStart,
+  { isolation, scratch, alias, usesRealFiles = false }: TracerStart,
   visiblePaths: readonly string[],
   firstPid: number,
   hasView: boolean,
@@ -59,9 +59,10 @@ export function isolateRun(
   const mounts = new Mounts(isolation.mounts, folder);
   if (!isolation.mounts) {
     // A command's view of files covers `/tmp` too.
-    if (!hasView) mounts.redirectNewEntries(TMP, 0o1777, new Set(readdirSync(TMP).filter(isSharedEntry)));
+    if (!hasView && !usesRealFiles)
+      mounts.redirectNewEntries(TMP, 0o1777, new Set(readdirSync(TMP).filter(isSharedEntry)));
     mounts.redirect(TRACER_FOLDER, folder);
-    if (!needsSharedMemory(visiblePaths)) mounts.mountEmpty(SHARED_MEMORY, 0o1777);
+    if (!usesRealFiles && !needsSharedMemory(visiblePaths)) mounts.mountEmpty(SHARED_MEMORY, 0o1777);
     if (alias !== undefined) mounts.redirect(alias.shownAs, alias.path);
   }
   const areReal = isolation.pids && existsSync(LAST_PID);

@@ -48,6 +48,7 @@ import { MemoryFolders } from '../world/files/memory-folders.ts';
 import { UnsupportedError, World } from '../world/world.ts';
 import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
 import { BreakpointTrial } from '../tools/breakpoint-trial.ts';
+import { OutsideLocks } from './outside-locks.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
@@ -105,7 +106,7 @@ export class Run {
       ),
       stops: this.#stopWaiter,
     });
-    this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);
+    if (start.usesRealFiles !== true) this.#env = linkFixedHomeFolder(this.#env, this.#world.folder);
     this.#argv = options.view ? locateCommand(argv, start) : argv;
     this.#world.view = options.view && createView(options.view, options, start, this.#world);
     useFileNames(this.#world.view && fileNamesOf(this.#world.view));
@@ -118,6 +119,7 @@ export class Run {
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
+    if (start.usesRealFiles === true) this.#scheduler.observers.push(new OutsideLocks(this.#world.clock));
   }
 
   /** Runs to the end, kills the remaining programs, and writes the tracer's files. */

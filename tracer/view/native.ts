@@ -122,11 +122,8 @@ export function extendedAttributesOf(path: BytePath): Map<string, Buffer> {
   return attributes;
 }
 
-/** An ordinary user's sandbox cannot copy a list that names other users. */
-export const isAccessList = (attribute: string): boolean => attribute.startsWith('system.');
-
 /** Gives `target` the owner, extended attributes, mode and time of a file, as far as the user may. */
-export function copyAttributes(from: LocatedFile, target: BytePath, hasOwnAttributes = false): void {
+export function copyAttributes(from: LocatedFile, target: BytePath): void {
   try {
     lchownSync(bytesOf(target), from.user, from.group);
   } catch {
@@ -134,8 +131,6 @@ export function copyAttributes(from: LocatedFile, target: BytePath, hasOwnAttrib
   }
   if (from.kind !== 'link') {
     const attributes = extendedAttributesOf(from.source);
-    for (const name of hasOwnAttributes ? extendedAttributesOf(target).keys() : [])
-      if (!attributes.has(name) && !isAccessList(name)) sys.lremovexattr(cString(target), cString(name));
     for (const [name, value] of attributes)
       sys.lsetxattr(cString(target), cString(name), value, value.length, 0);
     chmodSync(bytesOf(target), from.mode);

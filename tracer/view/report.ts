@@ -10,7 +10,7 @@ import {
 } from '../client/files/protocol.ts';
 import type { FileView } from './file-view.ts';
 import { joinPath } from './folder.ts';
-import { describe, kindOfType, listFolder, statusOf, type Status } from './native.ts';
+import { describe, extendedAttributesOf, kindOfType, listFolder, statusOf, type Status } from './native.ts';
 
 /** The files of the system, which a replay does not restore. */
 const SYSTEM_FOLDER = /^\/(dev|etc|run|s?bin|lib\w*|usr\/(?!src|local)[^/]+|usr\/local\/(?!src)[^/]+)(\/|$)/;
@@ -56,9 +56,16 @@ function changesOf({ copies, tree }: FileView): FileChange[] {
       before: old && describe(old),
       after: now && describe(now),
       origin: origin && describe(origin),
+      looksUnchanged: old && now && origin?.key === old.key && attributesOf(old) === attributesOf(now),
     };
     return old === undefined && now === undefined ? [] : [change];
   });
+}
+
+function attributesOf({ source, mode, user, group, size, modified }: Status): string {
+  // The copies of an ordinary user are all the user's own.
+  const owner = process.getuid!() === 0 && [user, group];
+  return JSON.stringify([mode, size, modified, owner, [...extendedAttributesOf(source)]]);
 }
 
 function observationsOf({ copies, tree }: FileView): Observation[] {

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../../harness/hosts/programs/lockstep/support.ts';
-import { Scratch } from '../client/files/scratch.ts';
 import { trace } from '../client/testing/trace.ts';
 import { createRandomTree, describeTree, randomOperations, runPlainly } from './testing/random-files.ts';
 
@@ -17,13 +16,9 @@ function createProject(script = ''): string {
   return folder;
 }
 
-/** Returns the command's output, and a function that applies its changes. */
-async function runInView(argv: readonly string[], cwd: string) {
-  const [scratch, startedAt] = [new Scratch(), Date.now()];
-  onTestFinished(() => scratch.close());
-  const store = scratch.createStore();
-  const { output } = await trace(argv, { cwd, files: { store } });
-  return { output, apply: () => scratch.apply(store, startedAt) };
+function runOnRealFiles(argv: readonly string[], cwd: string) {
+  const now = Math.ceil(Date.now() / 1000);
+  return trace(argv, { cwd, files: 'real', referenceTime: now, startTime: now + 1 });
 }
 
 const hasProgram = (name: string): boolean => runPlainly(['sh', '-c', `command -v ${name} || :`]) !== '';
@@ -32,7 +27,7 @@ describe.runIf(available)('the view of files', () => {
   const firstSeed = Number(process.env['FAULTLINE_VIEW_SEED'] ?? 1);
 
   test.for([firstSeed, firstSeed + 1])(
-    'random operations of seed %i have the results of a plain run, and change the files only when applied',
+    'random operations of seed %i have the results of a plain run, and change the files only without the view',
     { tags: ['deep'] },
     async (seed) => {
       const root = join(createProject(), 'projects');
@@ -41,10 +36,10 @@ describe.runIf(available)('the view of files', () => {
       const [transcript, expected] = [runPlainly(command), describeTree(root)];
       createRandomTree(root, seed, 60);
       const before = describeTree(root);
-      const { output, apply } = await runInView(command, root);
+      const { output } = await trace(command, { cwd: root });
       expect(describeTree(root)).toEqual(before);
       expect(output.split('\n')).toEqual(transcript.split('\n'));
-      expect(await apply()).toEqual({ count: expect.any(Number), skipped: [] });
+      await runOnRealFiles(command, root);
       expect(describeTree(root)).toEqual(expected);
     },
   );
@@ -96,26 +91,13 @@ one.bind('one'); other.bind('other'); one.sendmsg([b'x'], [], 0, 'other'); print
     expect(readdirSync(cwd).map((name) => readFileSync(join(cwd, name), 'utf8'))).toEqual(['mine\n']);
   });
 
-  test('a file that the user changes meanwhile is not overwritten or removed', async () => {
-    const cwd = createProject('echo old | tee edited removed other; mkdir folder');
-    const script = 'echo seed | tee edited added other; rm -r removed folder';
-    const { apply } = await runInView(['sh', '-c', script], cwd);
-    execFileSync('sh', ['-c', 'echo user | tee edited added removed folder/new'], { cwd });
-    const { count, skipped, keptIn } = await apply();
-    onTestFinished(() => rmSync(keptIn!, { recursive: true }));
-    const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
-    expect(['edited', 'added', 'removed', 'folder/new'].map(read)).toEqual(Array(4).fill('user\n'));
-    expect([read('other'), count, skipped.length]).toEqual(['seed\n', 1, 4]);
-    expect(readFileSync(join(keptIn!, cwd, 'edited'), 'utf8')).toBe('seed\n');
-  });
-
   test('files have their real age, and none gets a virtual date', async () => {
     const cwd = createProject('touch today; touch -d "40 days ago" old');
     const script = `find . -type f -mtime +30; find . -type f -mmin -5; cp -p old copy; touch new; cp -p new newer
       touch -d '2 days ago' recent; touch -d 2001-02-03T04:05:06Z dated`;
-    const { output, apply } = await runInView(['sh', '-c', script], cwd);
+    const { output } = await trace(['sh', '-c', script], { cwd });
     expect(output).toBe('./old\n./today\n');
-    await apply();
+    await runOnRealFiles(['sh', '-c', script], cwd);
     const timeOf = (name: string): number => statSync(join(cwd, name)).mtimeMs;
     const hoursOf = (name: string): number => Math.abs(Math.round((Date.now() - timeOf(name)) / 3_600_000));
     expect([timeOf('copy'), timeOf('dated')]).toEqual([timeOf('old'), Date.parse('2001-02-03T04:05:06Z')]);

@@ -24,6 +24,7 @@ import { withTestReport } from '../runners/runners.ts';
 import { builtSuite, selectTests, suiteOf, type Selection, type Suite } from '../runners/suite/suite.ts';
 import { digestOfSources } from './sources.ts';
 import { stopsAtFailure, type RunAccount } from '../runners/account.ts';
+import { portableName } from '../../store/portable-names.ts';
 
 /** Of a test's name in that of a folder. */
 const MAX_NAME_LENGTH = 60;
@@ -50,7 +51,7 @@ export interface CommandEngine extends Engine<CommandRun> {
 /** Returns the folder for the results of a command. */
 export function commandFolder(argv: readonly string[], resultsFolder: string): string {
   const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
-  return join(resultsFolder, 'exec', `${basename(argv[0]!)}-${id}`);
+  return join(resultsFolder, 'exec', `${portableName(basename(argv[0]!))}-${id}`);
 }
 
 type BuiltCommand = Pick<SavedCommand, 'argv' | 'builtBy' | 'sources'>;
@@ -175,7 +176,9 @@ export function commandEngine(
       if (needsOthers || (isCut && limit?.isFinal === false))
         return { ...run, status: 'skipped', findings: [] };
       if (run.status === 'passed' || (run.status === 'skipped' && selection !== undefined)) return run;
-      if (!shownSeeds.admit(run)) dropStackImages(folder);
+      const isShown = shownSeeds.admit(run);
+      if (!isShown) dropStackImages(folder);
+      if (!shownSeeds.isAmongFirst(run) && !isShown) runs.files.save(folder, 'nowhere');
       const saved = { ...command, cwd: process.cwd(), seed, settings };
       return { ...run, output: join(keepSeed(folder, first, saved, runs.surroundings).path, OUTPUT_FILE) };
     }

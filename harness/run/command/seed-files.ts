@@ -1,4 +1,4 @@
-/** Gives each run of a command its view of the files, and keeps the changes of the seeds that may be applied. */
+/** Gives each run of a command its view of the files, and keeps the changes of the seeds that may run on the real files. */
 import {
   chmodSync,
   constants,
@@ -7,22 +7,29 @@ import {
   symlinkSync,
   truncateSync,
   writeFileSync,
+  statfsSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
   removeStore,
   Scratch,
   toBytePath,
-  type AppliedChanges,
+  readLastingChanges,
+  type FileChange,
+  type TracerSummary,
   type ViewOptions,
 } from '../../../tracer/index.ts';
 import { readCrash } from '../../store/crash.ts';
 import { differencesFromRecording, type Difference } from '../../store/files/differences.ts';
 import { scriptOf } from '../../store/files/program-files.ts';
 import { realPathOf, recordFiles } from '../../store/files/recorded-files.ts';
-import { keepWrittenFiles } from '../../store/files/written-files.ts';
+import { keepWrittenFiles, type WrittenContents } from '../../store/files/written-files.ts';
 import { isWithin, replaceFolderInPaths } from '../../store/project.ts';
 import type { RecordedProject } from '../../store/surroundings.ts';
+import { isRealChange } from './final-run.ts';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+
+const MIN_FREE_BYTES = 64 * 1024;
 
 export interface SeedFileOptions {
   readonly cwd: string;
@@ -33,13 +40,18 @@ export interface SeedFileOptions {
   readonly recording: string | undefined;
 }
 
-interface KeptRun {
+/** A run of the whole command. */
+export interface WholeRun extends Pick<TracerSummary, 'end' | 'holds'> {
+  readonly argv: readonly string[];
   readonly seed: number;
+  readonly hasPassed: boolean;
+}
+
+interface KeptRun extends WholeRun {
   readonly store: string;
 }
 
 export class SeedFiles {
-  readonly #startedAt = Date.now();
   readonly #scratch = new Scratch();
   readonly #options: SeedFileOptions;
   readonly #ownFolders: readonly string[];
@@ -70,7 +82,7 @@ export class SeedFiles {
   }
 
   /** Adds to the folder of a run what it has read and written. */
-  save(folder: string): void {
+  save(folder: string, contents: WrittenContents): void {
     const run = this.#runs.get(folder);
     if (run === undefined || run.isSaved) return;
     run.isSaved = true;
@@ -79,18 +91,31 @@ export class SeedFiles {
     const script = name && this.#shown(realPathOf(resolve(cwd, name)));
     recordFiles(folder, run.store, { root: project?.shownAs, ownFolders: this.#ownFolders, script });
     // A crash leaves other files than the end of its run, and a replay derives them again.
-    if (readCrash(folder) === undefined) keepWrittenFiles(folder, run.store, project?.shownAs);
+    if (readCrash(folder) === undefined) keepWrittenFiles(folder, run.store, project?.shownAs, contents);
   }
 
   /** Declares the run in `folder` to be the result of its seed. */
-  addResult(folder: string, seed: number, hasPassed: boolean): void {
+  addResult(folder: string, run: WholeRun): void {
+    const { seed, hasPassed } = run;
     const [store, kept] = [this.#runs.get(folder)?.store, this.#kept];
     if (store === undefined) return;
-    kept.first ??= { seed, store };
+    kept.first ??= { ...run, store };
     const replaced = kept.firstPassed;
     if (!hasPassed || seed >= (replaced?.seed ?? Infinity)) return;
-    kept.firstPassed = { seed, store };
+    kept.firstPassed = { ...run, store };
     if (replaced !== undefined) this.#removeUnused(replaced.store);
+  }
+
+  /** Throws `SetupError` if the run in `folder` has filled the temporary folder, which makes its failure meaningless. */
+  checkSpace(folder: string): void {
+    const store = this.#runs.get(folder)?.store;
+    if (store === undefined) return;
+    const { blocks, bavail, bfree, bsize, files, ffree } = statfsSync(store);
+    const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
+    if ((blocks > 0 && free < MIN_FREE_BYTES) || (files > 0 && ffree === 0))
+      throw new SetupError(
+        `no space left in ${resolve(store, '../../..')}, which holds the files that a seed writes; set TMPDIR to a folder with more space`,
+      );
   }
 
   release(folder: string): void {
@@ -99,10 +124,10 @@ export class SeedFiles {
     if (store !== undefined) this.#removeUnused(store);
   }
 
-  /** Applies the changes of the only seed, or else of the first that passed. Returns undefined if there is none. */
-  async apply(isOnlySeed: boolean): Promise<(AppliedChanges & { readonly seed: number }) | undefined> {
+  /** Returns the only seed, or else the first that passed, with its changes to the user's files. */
+  finalSeed(isOnlySeed: boolean): (WholeRun & { readonly changes: readonly FileChange[] }) | undefined {
     const run = isOnlySeed ? this.#kept.first : this.#kept.firstPassed;
-    return run && { seed: run.seed, ...(await this.#scratch.apply(run.store, this.#startedAt)) };
+    return run && { ...run, changes: readLastingChanges(run.store).filter(isRealChange) };
   }
 
   close(): void {

@@ -9,13 +9,12 @@ import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
 import { listSelectedTests, listSuite } from './list-suite.ts';
-import type { SeedFiles } from './seed-files.ts';
 import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
-import type { TracedRunOptions } from './traced-runs.ts';
+import type { TracedRunOptions, TracedRuns } from './traced-runs.ts';
 
 export type CommandDetails = Omit<CommandRun, 'inputs' | 'effort' | 'account'>;
 
-export type CommandSubject = TestSubject<CommandDetails> & { readonly files: SeedFiles };
+export type CommandSubject = TestSubject<CommandDetails> & { readonly runs: TracedRuns };
 
 export interface OpenOptions {
   /** The results folder. */
@@ -61,7 +60,7 @@ export async function openCommand(
     listTests: async () => suite?.tests ?? listSelectedTests(command.suite(), settings, engine.runs, signal),
     folder: parent,
     holdNotes: notes,
-    files: engine.runs.files,
+    runs: engine.runs,
     run: (testCase, runSignal) =>
       outcomeOfTest(engine.run(testCase, runSignal), runSignal, ({ inputs, effort, account, ...run }) => ({
         details: run,

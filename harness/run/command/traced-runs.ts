@@ -21,7 +21,7 @@ import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
-import { SeedFiles } from './seed-files.ts';
+import { SeedFiles, type WholeRun } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 import type { FaultName } from '../../store/crash.ts';
 import { parseStartDate } from '../../plan/fields/start-date.ts';
@@ -30,6 +30,8 @@ import { parseStartDate } from '../../plan/fields/start-date.ts';
 export interface SeedSettings extends RunSettings, Selection, Pick<CommandOptions, 'branches'> {
   /** Where the clock starts; see `fixStartDate`. Defaults to the tracer's `EPOCH`. */
   readonly date?: string;
+  /** Whether the results get the contents of the project's files that a failing seed wrote. */
+  readonly keepWritten?: boolean;
   /** Whether a crash in the output fails a command that exits with 0. */
   readonly failOnCrash?: boolean;
   /** Whether the seeds work on the real files. Runs with other holds, and those of a recording, never do. */
@@ -77,7 +79,7 @@ type RunVariation = Pick<
 >;
 
 interface SeedOptions extends Pick<RunVariation, 'cpuLimit' | 'measuresActivity' | 'tools'> {
-  /** The changes of a `part` of the command are never applied to the user's files. A `control` adds no notes either. */
+  /** A `part` of the command never runs on the real files. A `control` adds no notes either. */
   readonly role?: 'part' | 'control' | undefined;
 }
 
@@ -104,6 +106,8 @@ export interface TracedRuns {
     use: RunCallback<T>,
     variation?: RunVariation,
   ): Promise<T>;
+  /** Runs a seed once more, on the real files and at the real time. */
+  runOnRealFiles<T>(run: WholeRun, signal: AbortSignal, use: RunCallback<T>): Promise<T>;
   close(): Promise<void>;
 }
 
@@ -141,7 +145,7 @@ export function createTracedRuns(
     seed: number,
     signal: AbortSignal | undefined,
     work: (once: SingleRunFunction) => Promise<T>,
-    variation?: RunVariation,
+    variation?: RunVariation & Pick<CommandOptions, 'files' | 'startTime' | 'referenceTime'>,
   ): Promise<T> {
     const folders: string[] = [];
     try {
@@ -160,10 +164,14 @@ export function createTracedRuns(
           cpus: control?.cpus ?? settings.cpus,
           holds,
           folder,
-          files: sharesFiles && once !== undefined ? 'shared' : files.createView(folder, argv),
+          files:
+            variation?.files ??
+            (sharesFiles && once !== undefined ? 'shared' : files.createView(folder, argv)),
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
+        const isClean = summary?.end.kind === 'exited' && summary.end.code === 0;
+        if (!isClean) files.checkSpace(folder);
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
         // The further runs of a seed check its failure, and one that is cut short would seem to refute it.
@@ -187,7 +195,7 @@ export function createTracedRuns(
       ...surroundings,
       save(folder, finalFolder) {
         surroundings.save(folder, finalFolder);
-        files.save(folder);
+        files.save(folder, settings.keepWritten === true ? 'results' : 'cache');
       },
     },
     run: (argv, seed, signal, use, { role, ...variation } = {}) =>
@@ -208,7 +216,7 @@ export function createTracedRuns(
             onOutput(`\nThe same seed ${describeRerun(run, holdDropReason)}:`);
             followOutput(run.outputFile, onOutput)();
           }
-          if (role === undefined) files.addResult(run.folder, seed, run.hasPassed);
+          if (role === undefined) files.addResult(run.folder, { ...run, argv, seed });
           return use({ ...run, holdDropReason });
         },
         variation,
@@ -231,6 +239,13 @@ export function createTracedRuns(
           ),
         variation,
       ),
+    runOnRealFiles({ argv, seed, holds }, signal, use) {
+      const now = Math.ceil(Date.now() / 1000);
+      const repeated = holds && configured && { ...configured, loops: holds.loops };
+      // The clock starts one second after the reference, so with these values files show their real times.
+      const real = { files: 'real', referenceTime: now, startTime: now + 1 } as const;
+      return withRuns(argv, seed, signal, async (runOnce) => use(await runOnce(repeated)), real);
+    },
     close: () => endReuse().finally(() => files.close()),
   };
 }

@@ -24,6 +24,7 @@ import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { recordProject } from './sandbox/surroundings.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
+import { makeNamesPortable } from '../../store/portable-names.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -111,6 +112,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
+  if (runsPrograms(plan.host)) makeNamesPortable(folder.nodes);
   dropIrrelevantDumps(folder.path, verdict);
   if (options.unwindsStacks !== false) await unwindRunStacks(folder.path);
   const save = (): void => folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);

@@ -1,6 +1,6 @@
 /**
- * Keeps what a seed has written. `written.json` lists every change. Files of the project are copied to `written/`, and
- * those that must not be uploaded with the results to the private cache.
+ * Keeps what a seed has written. `written.json` lists every change. Any file may hold a secret that the seed has read, so
+ * the contents go to the private cache. On request, files of the project are copied to `written/` instead.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -13,6 +13,7 @@ import {
   type FileChange,
 } from '../../../tracer/index.ts';
 import { isWithin } from '../project.ts';
+import { portableName } from '../portable-names.ts';
 
 const WRITTEN_FOLDER = 'written';
 const LIMITS = { files: 2000, bytes: 256 * 1024 ** 2 } as const;
@@ -22,8 +23,16 @@ const SECRET_PATH =
 /** Shorter values occur in any file by chance. */
 const MIN_VALUE_LENGTH = 8;
 
+/** Where the contents of written files are kept. */
+export type WrittenContents = 'results' | 'cache' | 'nowhere';
+
 /** `root` is the project's, as the seed saw it. */
-export function keepWrittenFiles(folder: string, store: string, root: string | undefined): void {
+export function keepWrittenFiles(
+  folder: string,
+  store: string,
+  root: string | undefined,
+  place: WrittenContents,
+): void {
   const values = Object.entries(process.env).flatMap(([name, value = '']) =>
     value.length < MIN_VALUE_LENGTH || RESTORED_VARIABLES.test(name) || isWithin(root ?? '', value)
       ? []
@@ -39,16 +48,19 @@ export function keepWrittenFiles(folder: string, store: string, root: string | u
     if (source === undefined || sha256 === undefined) return undefined;
     bytesLeft -= after!.size;
     const contents =
-      isPublic(path) && isPublic(origin ? fromBytePath(origin.source) : path) && readFileSync(source);
+      place === 'results' &&
+      isPublic(path) &&
+      isPublic(origin ? fromBytePath(origin.source) : path) &&
+      readFileSync(source);
     if (!contents || values.some((value) => contents.includes(value))) return saveBlob(source, sha256);
-    const copy = join(WRITTEN_FOLDER, relative(root!, path));
+    const copy = join(WRITTEN_FOLDER, portableName(relative(root!, path)));
     mkdirSync(dirname(join(folder, copy)), { recursive: true });
     writeFileSync(join(folder, copy), contents, { mode: (after!.mode & 0o777) | 0o600 });
     return copy;
   }
 
   const changes = readChanges(store)
-    .filter(isWritten)
+    .filter(({ looksUnchanged }) => looksUnchanged !== true)
     .map((change) => ({ change, path: fromBytePath(change.path) }))
     .filter(
       ({ path }) =>
@@ -60,18 +72,8 @@ export function keepWrittenFiles(folder: string, store: string, root: string | u
       path,
       change: change.after === undefined ? 'removed' : change.before === undefined ? 'created' : 'changed',
       kind: (change.after ?? change.before)!.kind,
-      copy: keep(path, change),
+      copy: place === 'nowhere' ? undefined : keep(path, change),
     }));
   if (changes.length > 0)
     writeFileSync(join(folder, `${WRITTEN_FOLDER}.json`), `${JSON.stringify(changes, null, 1)}\n`);
-}
-
-/** A file that was only opened for writing, or locked, has a copy too. */
-function isWritten({ before, after, origin }: FileChange): boolean {
-  if (before === undefined || after === undefined || origin?.key !== before.key) return true;
-  return (
-    before.mode !== after.mode ||
-    before.size !== after.size ||
-    String(before.modified) !== String(after.modified)
-  );
 }

@@ -55,6 +55,8 @@ export interface FileChange {
   readonly after?: LocatedFile | undefined;
   /** The user's file of which `after` began as a copy. */
   readonly origin?: LocatedFile | undefined;
+  /** Whether `after` is the copy of `before` and has its attributes, as after a file was only locked or opened for writing. */
+  readonly looksUnchanged?: boolean | undefined;
 }
 
 /** What the command found at a path of the user's. Without `file`, it found nothing. */
@@ -65,17 +67,4 @@ export interface Observation {
   readonly wasRead?: boolean | undefined;
   /** The entries of a folder that the command has listed. */
   readonly entries?: readonly (readonly [name: BytePath, kind: FileKind])[] | undefined;
-}
-
-export const isSameTime = (one: Timespec, other: Timespec): boolean =>
-  one[0] === other[0] && one[1] === other[1];
-
-export interface AppliedChanges {
-  /** The number of files and folders that were created, changed or removed. */
-  readonly count: number;
-  readonly skipped: readonly { readonly path: string; readonly reason: string }[];
-  /** Why nothing was applied. */
-  readonly error?: string | undefined;
-  /** A folder with the command's versions of the files that were not applied. */
-  readonly keptIn?: string | undefined;
 }

@@ -10,14 +10,13 @@ import {
   realpathSync,
   rmSync,
   writeFileSync,
+  readdirSync,
+  lstatSync,
 } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import type { Writable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
-import { builtModule } from '../../../platform/node/built.ts';
 import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { afterTracerReuse } from '../pool.ts';
 import {
@@ -25,11 +24,12 @@ import {
   OBSERVATIONS_FILE,
   SCRATCH_PREFIX,
   TEMPORARY_FOLDERS,
-  type AppliedChanges,
   type FileChange,
   type Observation,
 } from './protocol.ts';
+import { hasEnded, THIS_PROCESS } from '../../../platform/os/process-mark.ts';
 
+const OWN_PREFIX = `${SCRATCH_PREFIX}${THIS_PROCESS}.`;
 const REMOVE_SCRIPT = 'chmod -R u+rwx "$0"; rm -rf "$0"';
 /** Waits until no process has its input open. A killed command may go on writing for a moment. */
 const JANITOR_SCRIPT = `read -r _; rm -rf "$0" || { sleep 1; ${REMOVE_SCRIPT}; }`;
@@ -45,6 +45,7 @@ let currentRoot: Root | undefined;
 
 function createRoot(): Root {
   const folder = createFolder();
+  removeAbandoned(dirname(folder));
   const janitor = spawn('/bin/sh', ['-c', JANITOR_SCRIPT, folder], {
     cwd: '/',
     env: sandboxEnvironment(),
@@ -54,6 +55,15 @@ function createRoot(): Root {
   janitor.on('error', () => undefined).unref();
   (janitor.stdin as Socket).unref();
   return { folder, janitor, users: 0 };
+}
+
+/** Removes the folders of this user's commands that were killed together with their janitors. */
+function removeAbandoned(parent: string): void {
+  for (const name of readdirSync(parent).filter((entry) => entry.startsWith(SCRATCH_PREFIX))) {
+    const folder = join(parent, name);
+    const isOwn = lstatSync(folder, { throwIfNoEntry: false })?.uid === process.getuid?.();
+    if (isOwn && hasEnded(name.slice(SCRATCH_PREFIX.length).split('.', 1)[0]!, folder)) removeStore(folder);
+  }
 }
 
 function leaveRoot(root: Root): void {
@@ -81,24 +91,6 @@ export class Scratch {
     mkdirSync(store);
     chmodSync(store, 0o711);
     return store;
-  }
-
-  /**
-   * Makes a run's changes to the user's files, except to those that have changed after `since`, in ms since 1970. A
-   * process of its own does this, so that the end of the harness cannot leave the work half done.
-   */
-  async apply(store: string, since: number): Promise<AppliedChanges> {
-    if (readLastingChanges(store).length === 0) return { count: 0, skipped: [] };
-    const main = fileURLToPath(builtModule(import.meta.url, '../../view/apply-main'));
-    const child = spawn(process.execPath, [main, store, String(since)], {
-      cwd: '/',
-      env: sandboxEnvironment(),
-      detached: true,
-      stdio: ['ignore', 'pipe', 'ignore', this.#root.janitor.stdin],
-    });
-    child.on('error', () => undefined);
-    const failure = { count: 0, skipped: [], error: 'the process that applies them has ended early' };
-    return (json(child.stdout!) as Promise<AppliedChanges>).catch(() => failure);
   }
 
   close(): void {
@@ -142,7 +134,7 @@ function createFolder(): string {
   for (const parent of [tmpdir(), '/tmp', '/var/tmp']) {
     let folder: string | undefined;
     try {
-      folder = realpathSync(mkdtempSync(join(parent, SCRATCH_PREFIX)));
+      folder = realpathSync(mkdtempSync(join(parent, OWN_PREFIX)));
       writeFileSync(join(folder, 'trial'), '', { mode: 0o700 });
       accessSync(join(folder, 'trial'), constants.X_OK);
       // A command of root's may go on as another user. Each copy has the permissions of its original.
@@ -152,5 +144,5 @@ function createFolder(): string {
       if (folder !== undefined) removeStore(folder);
     }
   }
-  return realpathSync(mkdtempSync(join(tmpdir(), SCRATCH_PREFIX)));
+  return realpathSync(mkdtempSync(join(tmpdir(), OWN_PREFIX)));
 }

@@ -39,6 +39,10 @@ export function execCommand(): Command {
         .env('FAULTLINE_DATE')
         .argParser(checkDate),
     )
+    .option(
+      '--keep-written',
+      'copy the files that a failing seed wrote in the project to the results; they may hold secrets',
+    )
     .option('--no-split', 'run the whole command with each seed, instead of searching test by test')
     .option(
       '--fail-on-crash',
@@ -46,7 +50,7 @@ export function execCommand(): Command {
     )
     .option(
       '--discard-changes',
-      "leave all files as they are, instead of applying one seed's changes at the end",
+      'leave all files as they are, instead of running one seed on the real files at the end',
     )
     .addOption(
       new Option(
@@ -65,8 +69,8 @@ bytes, and idle time is skipped. A seed fails if the command exits with an error
 exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The command has its own loopback
 network and /tmp, no other network, and no input. Requires Linux.
 
-Every seed starts from the same files, in a copy-on-write view. At the end, the changes of the only seed, or else
-of the first whole run that passed, are applied, except to files that have changed meanwhile.
+Every seed starts from the same files, in a copy-on-write view. If the only seed, or else the first whole run that
+passed, has changed a file, it runs once more on the real files. The exit code is 2 if that fails or cannot start.
 
 Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust, Go and Java,
 and make file calls and TCP data late. A failure is explained by both sides of its race, or else by the holds that

@@ -18,7 +18,7 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { runSettingsOf, type SeedOptions } from '../../options/seed-options.ts';
 import { campaignErrorExitCode } from '../campaign-exit.ts';
 import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
-import { applyChanges, type FileOptions } from './apply-changes.ts';
+import { runOnRealFiles, type FileOptions } from './final-run.ts';
 import { faultOptionsProblem, type FaultOptions } from './fault-options.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
@@ -36,6 +36,7 @@ import { dateOfUnfinished } from '../../../campaign/folder/start.ts';
 
 export interface ExecOptions extends SeedOptions, FileOptions, FaultOptions, Selection {
   readonly date?: string;
+  readonly keepWritten?: boolean;
   readonly split?: boolean;
   readonly failOnCrash?: boolean;
 }
@@ -65,6 +66,7 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
       settings: {
         ...runSettingsOf(options),
         date: options.date,
+        ...(options.keepWritten && { keepWritten: true }),
         ...(failOnCrash && { failOnCrash }),
         ...(shareFiles && { shareFiles }),
         ...(only !== undefined && { only }),
@@ -83,8 +85,8 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
       onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
     });
     const code = await runAndReport({ subject, argv, settings, signal }, options);
-    if (!signal.aborted) await applyChanges(subject.files, options);
-    return code;
+    const hasFiles = signal.aborted || (await runOnRealFiles(subject.runs, options, signal));
+    return !hasFiles && code === EXIT.met ? EXIT.unknown : code;
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError))

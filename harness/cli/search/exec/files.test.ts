@@ -8,26 +8,16 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
-  watch,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createRandom } from '../../../../nemesis/random.ts';
-import { packagePath } from '../../../../platform/node/built.ts';
-import {
-  createRandomTree,
-  describeTree,
-  randomOperations,
-  runPlainly,
-} from '../../../../tracer/view/testing/random-files.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 const { available } = await lockstepAvailability();
-const CLI_PATH = packagePath('dist/harness/cli/main.js');
 
 /** `../home` is the project's home folder. */
 function createProject(script = '') {
@@ -61,7 +51,7 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
     if (exitCode === 0) expect(shell('cat log')).toBe(log);
   });
 
-  test('a campaign applies the first seed that passed, and nothing if none did', async () => {
+  test('the first seed that passed runs on the real files, and none if all failed', async () => {
     const { cwd, shell, faultline } = createProject();
     await faultline('exec', '--seeds', '2', '--', 'sh', '-c', 'touch made; false');
     expect(existsSync(join(cwd, 'made'))).toBe(false);
@@ -69,7 +59,7 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
     const { stdout, stderr } = await faultline('exec', '--seeds', '6', '--json', '--', 'sh', '-c', script);
     const failed = (JSON.parse(stdout).failures as { seed: number }[]).map(({ seed }) => seed);
     const first = [1, 2, 3, 4, 5, 6].find((seed) => !failed.includes(seed))!;
-    expect(stderr).toContain(`applied the changes of seed ${first} to 1 file`);
+    expect(stderr).toContain(`running seed ${first} once more on the real files`);
     const applied = shell('cat n; rm n');
     await faultline('exec', '--seed', String(first), '--', 'sh', '-c', script);
     expect(shell('cat n')).toBe(applied);
@@ -96,13 +86,13 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
     expect(stdout).toMatch(/have changed since the recording:\n  file check: .*\nfixed/);
   });
 
-  test('a failing seed keeps what it wrote, but nothing that may be secret is among the results', async () => {
+  test('--keep-written leaves out what looks like a secret', async () => {
     const { shell, record } = createProject(
       'echo canary-1 >.env; echo canary-2 >../home/rc; echo canary-3 >input',
     );
     vi.stubEnv('ORDINARY', 'canary-4-value');
     const script = 'echo total >out; echo >>.env; echo >>../home/rc; cat input >/dev/null; env >dump; false';
-    const recording = await record('--discard-changes', '--', 'sh', '-c', script);
+    const recording = await record('--discard-changes', '--keep-written', '--', 'sh', '-c', script);
     expect(readdirSync(join(recording, 'written'))).toEqual(['out']);
     expect(shell('grep -rl canary results || :')).toBe('');
     const written = JSON.parse(readFileSync(join(recording, 'written.json'), 'utf8')) as {
@@ -148,45 +138,60 @@ time: 1s`,
     expect(shell('ls backups; find copy -mmin -10 ! -newermt "1 minute"')).toBe('today\ncopy\n');
   });
 
-  test('killing exec at random moments leaves the files as they were, or as one plain run leaves them', async () => {
-    const { folder, cwd } = createProject();
-    const [root, tmp, random] = [join(cwd, 'files'), join(folder, 'tmp'), createRandom(1)];
-    const command = randomOperations(root, 2, 15);
-    createRandomTree(root, 1, 15);
-    const before = describeTree(root);
-    runPlainly(command);
-    const after = describeTree(root);
+  test('no copy of a private file is among the results, and only a few seeds keep theirs', async () => {
+    const { shell, faultline } = createProject('echo canary >.env');
+    await faultline('exec', '--seeds', '6', '--jobs', '1', '--', 'sh', '-c', 'cp .env plain; false');
+    expect(shell('grep -rl canary results || :')).toBe('');
+    expect(shell('grep -l copy results/exec/*/*/written.json | wc -l')).toBe('3\n');
+  });
 
-    /** Returns the tree once every process has ended, which is when the temporary folder is removed. */
-    async function runUntil(moment: () => Promise<unknown>): Promise<string[]> {
-      createRandomTree(root, 1, 15);
-      const args = [CLI_PATH, 'exec', '--seeds', '2', '--jobs', '2', '--no-holds', '--', ...command];
-      const child = spawn(process.execPath, args, {
-        cwd,
-        env: { ...process.env, TMPDIR: tmp },
-        detached: true,
-        stdio: 'ignore',
-      });
-      const whenEnded = once(child, 'exit');
-      await Promise.race([whenEnded, moment()]);
-      if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
-      await whenEnded;
-      await vi.waitFor(
-        () => expect(readdirSync(tmp).filter((name) => name.startsWith('faultline-files-'))).toEqual([]),
-        60_000,
+  test('a lock of another program holds, and its open file keeps receiving data', async () => {
+    const { cwd, shell, faultline } = createProject('echo old >log');
+    const script = 'exec 3>>log; flock 3; echo $$ >server.pid; echo locked; read _; echo other >&3';
+    const other = spawn('sh', ['-c', script], { cwd });
+    onTestFinished(() => void other.kill());
+    await once(other.stdout, 'data');
+    const locked = await faultline('exec', '--', 'flock', '-w', '0.2', 'log', '-c', 'echo stolen >>log');
+    expect(locked).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('on the real files') });
+    const stale = await faultline('exec', '--', 'sh', '-c', 'kill -0 $(cat server.pid) || rm server.pid log');
+    expect(stale).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('names the running process'),
+    });
+    expect(await faultline('exec', '--', 'sh', '-c', 'echo seed >>log')).toMatchObject({ exitCode: 0 });
+    other.stdin.end('\n');
+    await once(other, 'exit');
+    expect(shell('cat log')).toBe('old\nseed\nother\n');
+  });
+
+  test.for([1, 2, 3])('random commands of seed %i leave the files as a native run does', async (seed) => {
+    const random = createRandom(seed);
+    const name = () => ['a', 'b', 'c', 'd/e', '"$0"'][random.int(5)];
+    const commit = 'git add -A . ":!results"; git -c user.name=t -c user.email=t@example.org commit -qm next';
+    const steps = [
+      () => `mv ${name()} ${name()}`,
+      () => `ln -f ${name()} ${name()}`,
+      () => `echo ${random.int(100)} >>${name()}`,
+      () => 'tar c a b | tar x -C d',
+      () => commit,
+      () => 'git gc -q',
+    ];
+    const script = `${Array.from({ length: 12 }, () => steps[random.int(steps.length)]!()).join('; ')}; echo >>a`;
+    const states: string[] = [];
+    for (const isNative of [true, false]) {
+      const { cwd, folder, shell, faultline } = createProject(
+        `git init -q; mkdir d; echo 1 >a; echo 2 >b; ${commit}`,
       );
-      return describeTree(root);
+      const spare = `${folder}-spare`;
+      onTestFinished(() => rmSync(spare, { force: true }));
+      if (isNative) execFileSync('sh', ['-c', script, spare], { cwd, stdio: 'ignore' });
+      else expect(await faultline('exec', '--', 'sh', '-c', script, spare)).toMatchObject({ exitCode: 0 });
+      states.push(
+        shell(
+          `git log -g --format=%T; for f in a b c d/* ${spare}; do [ -e $f ] && stat -c '%h %a' $f && cat $f; echo; done`,
+        ),
+      );
     }
-
-    const start = Date.now();
-    const firstChange = async (): Promise<void> => {
-      const watchers = readdirSync(root).map((name) => watch(join(root, name)));
-      await Promise.race(watchers.map((watcher) => once(watcher, 'change')));
-      for (const watcher of watchers) watcher.close();
-    };
-    expect(await runUntil(firstChange), 'killed while it applies the changes').toEqual(after);
-    const duration = Date.now() - start;
-    for (let kill = 0; kill < 3; kill++)
-      expect([before, after]).toContainEqual(await runUntil(() => setTimeout(random.int(duration))));
+    expect(states[1]).toBe(states[0]);
   });
 });

@@ -1,6 +1,6 @@
 import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { formatRerunCommand } from '../../options/seed-options.ts';
-import type { FileOptions } from './apply-changes.ts';
+import type { FileOptions } from './final-run.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import type { FaultOptions } from './fault-options.ts';
 

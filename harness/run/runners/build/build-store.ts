@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
-import { hasEnded, THIS_PROCESS } from './process-mark.ts';
+import { hasEnded, THIS_PROCESS } from '../../../../platform/os/process-mark.ts';
 
 export const SCRIPT_FILE = 'run.sh';
 /** Lists the files and folders of a build that are outside its folder. */

@@ -16,7 +16,7 @@ import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts'
 import { keepSeed } from '../../command/saved-command.ts';
 import { hasLostBuild } from './build-store.ts';
 import { buildTests, needsBuildStep } from './build-tests.ts';
-import { THIS_PROCESS } from './process-mark.ts';
+import { THIS_PROCESS } from '../../../../platform/os/process-mark.ts';
 
 const SECRET = 'made-up-value-5190';
 let project: string;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { BuildTool, FinishedBuild, RecordedProgram } from './build-tool.ts';
-import { hasEnded, THIS_PROCESS } from './process-mark.ts';
+import { hasEnded, THIS_PROCESS } from '../../../../platform/os/process-mark.ts';
 
 /** The environment comes from `/proc`, because the shell drops names such as `CARGO_BIN_EXE_my-tool`. */
 const RECORDER_FUNCTIONS = `set -e

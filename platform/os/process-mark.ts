@@ -1,6 +1,6 @@
 /** Names a process in a file name, so that another process can tell whether the file is still in use. */
 import { statSync } from 'node:fs';
-import { startTime } from '../../../../platform/os/process-table.ts';
+import { startTime } from './process-table.ts';
 
 const NAMESPACE = statSync('/proc/self/ns/pid', { throwIfNoEntry: false })?.ino ?? 0;
 /** The processes of another container are invisible, so their files count as used for this long. */
