@@ -55,5 +55,5 @@ on_laptop 1 'nearby seeds showed the finding' replay "$seed" --nearby 10
 
 (cd "$laptop" && cc -g -O1 -pthread -DFIXED -o workers workers.c counter.c)
 on_laptop 2 'executable workers: sha256' replay "$seed"
-grep -F 'The finding is gone' "$scratch/log"
+grep -F 'did not take place, so it is no evidence of a fix' "$scratch/log"
 on_laptop 0 '0 of 10 nearby seeds showed the finding' replay "$seed" --nearby 10

@@ -8,9 +8,11 @@ import { readSurroundings } from '../store/surroundings.ts';
 /** The fields whose paths `stringifyPlan` writes relative to the run folder. */
 const RELATIVE_FIELDS = ['name', 'program', 'bin', 'folder', 'compose', 'to'];
 
-/** Returns `text` unchanged unless `file` is the plan of a run that has moved, or whose project has. */
+/** Returns `text` unchanged unless `file` is the plan of a run or of a campaign's seed that has moved, or whose project has. */
 export function updateMovedPaths(text: string, file: string): string {
-  const project = basename(file) === 'plan.yaml' ? readSurroundings(dirname(file))?.project : undefined;
+  const project = /^(plan|\d+)\.yaml$/.test(basename(file))
+    ? readSurroundings(dirname(file))?.project
+    : undefined;
   if (project === undefined) return text;
   const root = locateProject(project, dirname(file));
   if (root === project.path && realpathSync(dirname(file)) === project.runFolder) return text;

@@ -1,14 +1,15 @@
 /** Reads the inputs of a recorded run, and finds those that have changed. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
-import { INPUTS_FILE, findBlob, hashOfFile, type Input } from '../../tracer/index.ts';
+import { INPUTS_FILE, findBlob, hashOfFile, type Input, TRACER_FOLDER } from '../../tracer/index.ts';
 import { restoredFiles } from './files/differences.ts';
 import { readOriginalFiles } from './files/original-files.ts';
 import { realPathOf } from './files/recorded-files.ts';
 import { locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';
+import { homedir } from 'node:os';
 
 const recordedInputsSchema = z.array(
   z.object({
@@ -54,6 +55,22 @@ export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
   });
 }
 
+/** Returns the files that a recording read and its replay did not, because this machine lacks them. */
+export function inputsMissingFrom(recording: string, replay: string): readonly string[] {
+  const names = new Set(readInputs(replay).map(({ path }) => basename(path)));
+  const restored = new Set(restoredFiles(recording));
+  return readInputs(recording)
+    .filter(
+      ({ path, isContained }) =>
+        !names.has(basename(path)) && (isContained !== true || path.startsWith(TRACER_FOLDER)),
+    )
+    .map(({ path }) => inOwnHome(path))
+    .filter((path) => !existsSync(path) && !restored.has(path));
+}
+
+const inOwnHome = (path: string): string =>
+  replaceFolderInPaths(path, join(TRACER_FOLDER, 'home'), homedir());
+
 /** Returns the inputs of a replay that differ from those of its recording, which may have had them in another folder. */
 export function inputsChangedBetween(recording: string, replay: string): readonly ChangedInput[] {
   const restored = new Set(restoredOriginals(replay));
@@ -68,7 +85,7 @@ export function inputsChangedBetween(recording: string, replay: string): readonl
     const earlier = samePath.length > 0 ? samePath : moved;
     return earlier.length === 0 || earlier.some((input) => input.sha256 === sha256)
       ? []
-      : [{ path, kind, recorded: earlier[0]!.sha256, now: sha256 }];
+      : [{ path: inOwnHome(path), kind, recorded: earlier[0]!.sha256, now: sha256 }];
   });
 }
 

@@ -28,6 +28,8 @@ const surroundingsSchema = z.object({
   referenceTime: z.int().optional(),
   /** What the `date` of a plan meant when it ran, in seconds since 1970. */
   startTime: z.int().optional(),
+  /** The `TMPDIR` of a command, which is a part of the paths that it prints. */
+  temporaryFolder: absolutePathSchema.optional(),
   /** Present for runs under the tracer. */
   environment: z
     .object({

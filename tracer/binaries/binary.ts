@@ -19,6 +19,7 @@ export class Binary {
   readonly sites: Sites;
   /** Set for Java's classes, whose functions are in no ELF file. */
   readonly methods: readonly FunctionRange[] | undefined;
+  #layout: string | undefined;
 
   constructor(file: ElfFile | Pick<Binary, 'id' | 'sites'>, cacheFolder = siteCacheFolder()) {
     if ('sites' in file) {
@@ -29,6 +30,36 @@ export class Binary {
     this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
     this.segments = file.segments;
     this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file), file.fd);
+  }
+
+  /**
+   * A hash of the distances between the sites, and the address of the first. Builds of the same sources in two folders
+   * differ in their `id` and perhaps in that address, but not in the hash.
+   */
+  get layout(): string {
+    const { addresses, flags } = this.sites;
+    const first = addresses[0] ?? 0;
+    return (this.#layout ??= `${createHash('sha1')
+      .update(addresses.map((address) => address - first))
+      .update(flags)
+      .digest('hex')
+      .slice(0, 16)}@${first}`);
+  }
+
+  /** Returns what to add to an address in the given binary to get the same instruction in this one, if their code is alike. */
+  shiftFrom({
+    binary,
+    layout,
+  }: {
+    readonly binary: string;
+    readonly layout?: string | undefined;
+  }): number | undefined {
+    if (binary === this.id) return 0;
+    // The sites of Java's classes are numbered, so their distances identify nothing.
+    if (layout === undefined || this.segments.length === 0 || this.sites.addresses.length === 0)
+      return undefined;
+    const [hash, first] = layout.split('@');
+    return this.layout.startsWith(`${hash}@`) ? this.sites.addresses[0]! - Number(first) : undefined;
   }
 
   /** Returns the index of the first site at or after `address`. */

@@ -10,6 +10,8 @@ import { confirmConnection } from './consent.ts';
 
 export interface RecordingOptions extends OpenOptions {
   readonly yes?: boolean;
+  /** Set by a command that decides itself which build runs. */
+  readonly choosesBuild?: boolean;
 }
 
 export async function withRecording(
@@ -21,6 +23,7 @@ export async function withRecording(
   try {
     recording = await openRecording(path, options);
     if (recording.kind === 'plan') await confirmConnection(recording.plan, options.yes);
+    else if (options.choosesBuild !== true) await recording.restoreBuild?.(stderr.line);
     return await work(recording);
   } catch (error) {
     if (error instanceof InvalidPlanError) stderr.block(formatProblems(error.problems, chalkStderr));

@@ -34,6 +34,8 @@ export interface SeedRecording extends Recording<SeedCase> {
     order: OrderOptions,
     signal: AbortSignal,
   ): Promise<Rerun & OrderRecord & { readonly isUnknown: boolean }>;
+  /** Lets later runs find the recorded build, and returns false if it is lost. Absent unless the seed ran under the tracer. */
+  restoreBuild?(onNote: (line: string) => void): Promise<boolean>;
   /** Builds the present sources, and lets later runs use that build. For a seed that `hasChangedSources`. */
   rebuild(out: string, signal: AbortSignal): Promise<void>;
 }

@@ -11,6 +11,7 @@ import {
   readOrder,
   unwindDumps,
   type TracerSummary,
+  Scratch,
 } from '../../../tracer/index.ts';
 import { holdOptionsOf } from '../../run/command/hold-settings.ts';
 import { keepSeed, type SavedCommand } from '../../run/command/saved-command.ts';
@@ -43,6 +44,9 @@ import {
   type SeedRecording,
 } from './seed-recording.ts';
 import { prepareCommand, selectedCommand } from '../../run/command/command-engine.ts';
+import { restoreBuild, type Substitute } from '../../run/runners/build/restore-build.ts';
+import { locateProject } from '../../store/project.ts';
+import { readSurroundings } from '../../store/surroundings.ts';
 
 /** The only release whose seeds do not name their build. */
 const FIRST_RELEASE = '0.1.0';
@@ -51,6 +55,8 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
   const { folder } = seed;
   const context = new RerunContext(recordHolderOf(folder));
   let { command } = seed;
+  let substitutes: readonly Substitute[] | undefined;
+  let buildScratch: Scratch | undefined;
   // The recording has no holds if the program noticed them.
   const recordedHolds = summary.holds && holdOptionsOf(command.settings);
   const recordedCase: SeedCase = { holds: recordedHolds, branches: command.settings.branches };
@@ -65,6 +71,7 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
     const place = {
       ...context.replaySettings,
       cwd: command.cwd,
+      substitutes,
       parent: options.parent ?? context.scratchFolder,
     };
     const runs = createTracedRuns({ ...command.settings, branches }, { ...options, ...place });
@@ -96,9 +103,10 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
     );
   }
 
-  function judge(run: TracedRun): Rerun {
+  function judge(run: TracedRun): Rerun & Pick<StoredSeed, 'status'> {
     const judgement = judgeTracedSeed(command, run);
     return {
+      status: judgement.status,
       outcomeOf: (finding) => seedOutcome(judgement, finding),
       held: readHolds(run.folder)?.held ?? [],
     };
@@ -171,8 +179,11 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
           const judged = judge(run);
           const kept = keptRerun(keepSeed(run.folder, first, { ...command, settings }, runs.surroundings));
           const schedule = compareRuns(folder, kept.folder);
+          const hasSameFindings =
+            judged.status === seed.status &&
+            seed.findings.every((finding) => judged.outcomeOf(finding) === 'failed');
           const compare = async () => ({
-            isExact: schedule?.isExact === true,
+            isExact: schedule?.isExact === true && hasSameFindings,
             schedule,
             changed: inputsChangedBetween(folder, kept.folder),
           });
@@ -213,11 +224,22 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
         ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text })),
       ];
     },
+    async restoreBuild(onNote) {
+      const holder = recordHolderOf(folder);
+      const recorded = readSurroundings(holder)?.project;
+      const project = recorded && { shown: recorded.shownAs, real: locateProject(recorded, holder) };
+      substitutes = await restoreBuild(
+        { ...command, folder, project },
+        () => (buildScratch ??= new Scratch()).createStore(),
+        onNote,
+      );
+      return substitutes !== undefined;
+    },
     async rebuild(out, signal) {
       command = await rebuiltCommand(seed, resultsFolderOf(seed, out), context.scratchFolder, signal);
     },
     useOwnVariables: () => context.useOwnVariables(),
-    close: () => context.close(),
+    close: () => context.close().finally(() => buildScratch?.close()),
   };
 }
 

@@ -4,6 +4,7 @@ import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { readWhy } from '../../store/why.ts';
 import type { BranchableCase, FindingOutcome, Recording } from '../recording/recording.ts';
 import type { ReplayRequest } from './request.ts';
+import { missedEvents } from './missed-events.ts';
 
 export interface NearbyReplay extends Readonly<Record<FindingOutcome, number>> {
   readonly kind: 'nearby';
@@ -36,7 +37,9 @@ export async function replayNearby<Case extends BranchableCase>(
       signal,
       purpose: 'nearby',
     });
-    const outcome = run.outcomeOf(finding);
+    const seen = run.outcomeOf(finding);
+    const outcome =
+      seen === 'passed' && missedEvents(recording.folder, run.folder, 'nearby') ? 'undecided' : seen;
     if (!signal.aborted && ++counts[outcome] <= MAX_KEPT_FOLDERS && outcome !== 'passed')
       kept.push({ folder: run.folder, outcome });
     else run.discard();

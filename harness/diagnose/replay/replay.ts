@@ -2,7 +2,6 @@
  * Replays a recording. One from a deterministic host is reproduced exactly and verified. On other hosts, the plan and
  * the seed run again with the faults at their recorded times.
  */
-import { hasLostBuild } from '../../run/runners/build/build-store.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -18,11 +17,12 @@ import {
   type RerunComparison,
 } from '../recording/recording.ts';
 import { hasChangedSources } from '../recording/seed-recording.ts';
-import type { ChangedInput } from '../../store/inputs.ts';
+import { inputsMissingFrom, type ChangedInput } from '../../store/inputs.ts';
 import { replayMessages, type MessageReplay } from './messages.ts';
 import { replayNearby, type NearbyReplay } from './nearby.ts';
 import type { ReplayRequest } from './request.ts';
 import { replayRepeatedly, type RepeatedReplay } from './repeated.ts';
+import { missedEvents, type MissedEvents } from './missed-events.ts';
 
 export interface SingleReplay extends RerunComparison {
   /** `once`: the run is in real time, so it is not expected to be the same. */
@@ -32,8 +32,14 @@ export interface SingleReplay extends RerunComparison {
   readonly verdict?: RunVerdict;
   /** The changes that were known before the replay. */
   readonly knownChanges: readonly ChangedInput[];
+  /** The files that the recording read, and that this machine lacks. */
+  readonly missing: readonly string[];
   /** The recording's first finding, and whether the replay has it. */
-  readonly finding: { readonly signature: string; readonly outcome: FindingOutcome } | null;
+  readonly finding: {
+    readonly signature: string;
+    readonly outcome: FindingOutcome;
+    readonly missed?: MissedEvents;
+  } | null;
 }
 
 export type Replay = SingleReplay | NearbyReplay | RepeatedReplay | MessageReplay;
@@ -42,15 +48,17 @@ export async function replayRecording(recording: AnyRecording, request: ReplayRe
   const { nearby, out, signal, onNote } = request;
   const finding = nearby === undefined ? undefined : chosenFinding(request.path, recording.findings);
   if (recording.kind === 'seed') {
+    let buildNote: string | undefined;
     const hasChanged = hasChangedSources(recording.seed);
     if (hasChanged === true) {
       onNote('The sources have changed since the recording; building them again.');
       await recording.rebuild(out, signal);
       recording.useOwnVariables();
-    } else if (hasLostBuild(recording.seed.command.argv)) {
+    } else if ((await recording.restoreBuild?.((line) => onNote((buildNote = line)))) === false) {
       onNote('The programs of the recording have been deleted; building them again.');
       await recording.rebuild(out, signal);
-    } else if (hasChanged === false) onNote('No source file has changed, so the recorded build runs.');
+    } else if (hasChanged === false && buildNote === undefined)
+      onNote('No source file has changed, so the recorded build runs.');
   }
   if (finding !== undefined) return replayNearby<object>(recording, finding, nearby!, request);
   return recording.kind === 'plan' ? replayPlan(recording, request) : replayExactly(recording, request);
@@ -91,7 +99,6 @@ async function replayExactly<Case extends object>(
 ): Promise<SingleReplay> {
   const knownChanges = recording.changedInputs();
   request.onChanges(knownChanges);
-  if (knownChanges.length > 0) recording.useOwnVariables();
   return untilExact(
     recording,
     async () =>
@@ -111,11 +118,28 @@ async function replayExactly<Case extends object>(
 
 async function describe(
   kind: SingleReplay['kind'],
-  { findings: [first] }: Pick<Recording, 'findings'>,
+  { findings: [first], folder: recorded }: Pick<Recording, 'findings' | 'folder'>,
   rerun: RecordedRerun & { readonly verdict?: RunVerdict },
   knownChanges: readonly ChangedInput[],
 ): Promise<SingleReplay> {
   const { folder, verdict } = rerun;
-  const finding = first ? { signature: signatureOf(first), outcome: rerun.outcomeOf(first) } : null;
-  return { kind, folder, ...(verdict && { verdict }), knownChanges, finding, ...(await rerun.compare()) };
+  const outcome = first && rerun.outcomeOf(first);
+  const missed = outcome === 'passed' ? missedEvents(recorded, folder, 'same run') : undefined;
+  const finding =
+    first && outcome
+      ? { signature: signatureOf(first), outcome: missed ? 'undecided' : outcome, ...(missed && { missed }) }
+      : null;
+  const comparison = await rerun.compare();
+  const isExact = comparison.isExact && outcome !== 'passed';
+  const missing = isExact ? [] : inputsMissingFrom(recorded, folder);
+  return {
+    kind,
+    folder,
+    ...(verdict && { verdict }),
+    knownChanges,
+    missing,
+    finding,
+    ...comparison,
+    isExact,
+  };
 }

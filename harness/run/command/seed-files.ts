@@ -8,6 +8,7 @@ import {
   truncateSync,
   writeFileSync,
   statfsSync,
+  accessSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
@@ -25,7 +26,8 @@ import { scriptOf } from '../../store/files/program-files.ts';
 import { realPathOf, recordFiles } from '../../store/files/recorded-files.ts';
 import { keepWrittenFiles, type WrittenContents } from '../../store/files/written-files.ts';
 import { isWithin, replaceFolderInPaths } from '../../store/project.ts';
-import type { RecordedProject } from '../../store/surroundings.ts';
+import { readSurroundings, type RecordedProject } from '../../store/surroundings.ts';
+import type { Substitute } from '../runners/build/restore-build.ts';
 import { isRealChange } from './final-run.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 
@@ -38,6 +40,8 @@ export interface SeedFileOptions {
   readonly project: RecordedProject | undefined;
   /** The runs start from the state that this folder has recorded. */
   readonly recording: string | undefined;
+  /** Further files that the runs see at other paths. */
+  readonly substitutes?: readonly Substitute[] | undefined;
 }
 
 /** A run of the whole command. */
@@ -153,6 +157,12 @@ export class SeedFiles {
       new Map(),
       this.#ownFolders.map(toBytePath),
     ];
+    const { recording, project, substitutes: given = [] } = this.#options;
+    const temporary = recording && readSurroundings(recording)?.temporaryFolder;
+    const isAroundProject =
+      temporary && project && (isWithin(project.shownAs, temporary) || isWithin(project.path, temporary));
+    if (temporary && !isAroundProject && !isWritable(temporary))
+      substitutes.set(toBytePath(resolve(temporary)), toBytePath(this.#scratch.createStore()));
     for (const [index, difference] of differences.entries()) {
       const shown = this.#shown(difference.path);
       const path = toBytePath(shown);
@@ -166,7 +176,8 @@ export class SeedFiles {
         if (difference.file.modified !== undefined) times.set(path, difference.file.modified);
       }
     }
-    return { substitutes: [...substitutes], times: [...times], unlisted };
+    const builds = given.map(({ shown, real }) => [toBytePath(shown), toBytePath(real)] as const);
+    return { substitutes: [...substitutes, ...builds], times: [...times], unlisted };
   }
 }
 
@@ -174,6 +185,15 @@ export class SeedFiles {
 function resultsAround(folder: string, cwd: string): string {
   const results = /^.*\/(exec|go-test)(?=(\/[^/]+){1,3}$)/.exec(folder)?.[0];
   return results === undefined || isWithin(cwd, results) ? folder : results;
+}
+
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function recreate({ file, blob }: Difference & { kind: 'restore' }, path: string): string {

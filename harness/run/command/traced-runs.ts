@@ -21,7 +21,7 @@ import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { SpinLoopAwareRunner, type ControlSeed, type JudgedRun } from './loop-runs.ts';
 import { followOutput, lastLines } from './output-file.ts';
-import { SeedFiles, type WholeRun } from './seed-files.ts';
+import { SeedFiles, type SeedFileOptions, type WholeRun } from './seed-files.ts';
 import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 import type { FaultName } from '../../store/crash.ts';
 import { parseStartDate } from '../../plan/fields/start-date.ts';
@@ -49,7 +49,7 @@ export interface TracedRun extends JudgedRun {
   readonly holdDropReason?: HoldDropReason | undefined;
 }
 
-export interface TracedRunOptions extends ReplaySettings {
+export interface TracedRunOptions extends ReplaySettings, Pick<SeedFileOptions, 'substitutes'> {
   /** The folder in which each run gets a temporary one. */
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
@@ -113,7 +113,7 @@ export interface TracedRuns {
 
 export function createTracedRuns(
   settings: SeedSettings,
-  { parent, cwd, onOutput, dumps, ...replaying }: TracedRunOptions,
+  { parent, cwd, onOutput, dumps, substitutes, ...replaying }: TracedRunOptions,
 ): TracedRuns {
   makeFolder(parent);
   const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
@@ -136,7 +136,13 @@ export function createTracedRuns(
     replaying.recording === undefined ? undefined : readSummary(replaying.recording)?.holds?.loops;
   const loopRuns = new SpinLoopAwareRunner(settings.limit, recordedLoops?.endless);
 
-  const files = new SeedFiles({ cwd: cwd ?? process.cwd(), parent, project, recording: replaying.recording });
+  const files = new SeedFiles({
+    cwd: cwd ?? process.cwd(),
+    parent,
+    project,
+    substitutes,
+    recording: replaying.recording,
+  });
   const endReuse = enableTracerReuse();
 
   /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */

@@ -3,7 +3,7 @@
  * cache, and so is the part of the record about files outside the project.
  */
 import { readFileSync, readlinkSync, realpathSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, delimiter } from 'node:path';
 import { z } from 'zod';
 import {
   findBlob,
@@ -13,10 +13,13 @@ import {
   readObservations,
   saveBlob,
   type Observation,
+  TRACER_FOLDER,
 } from '../../../tracer/index.ts';
 import { isWithin } from '../project.ts';
 import { isSafeFile } from '../run-files.ts';
 import { isProgramFile } from './program-files.ts';
+import { homedir } from 'node:os';
+import { holdsVariableValue } from './written-files.ts';
 
 const FILES_FILE = 'files.json';
 /** What one recording keeps at most. A replay sees further files as they are then. */
@@ -44,7 +47,12 @@ const fileSchema = z.object({
   wasWritten: z.literal(true).optional(),
 });
 const filesSchema = z.array(z.tuple([z.string(), fileSchema]));
-const recordSchema = z.object({ project: filesSchema, outside: hashSchema.optional() });
+const recordSchema = z.object({
+  project: filesSchema,
+  outside: hashSchema.optional(),
+  /** The hidden entries that the home folder lacked. Another user's must not configure a replay. */
+  absentFromHome: z.array(z.string()).optional(),
+});
 
 export type RecordedFile = z.infer<typeof fileSchema>;
 
@@ -84,18 +92,27 @@ export function recordFiles(
   const [project, outside]: [[string, RecordedFile][], [string, RecordedFile][]] = [[], []];
   for (const observation of readObservations(store).slice(0, LIMITS.paths)) {
     const path = fromBytePath(observation.path);
-    if (DERIVED_PATH.test(path) || path.includes('\uFFFD') || ownFolders.some((own) => isWithin(path, own)))
+    if (
+      (DERIVED_PATH.test(path) && observation.file !== undefined) ||
+      path.includes('\uFFFD') ||
+      ownFolders.some((own) => isWithin(path, own))
+    )
       continue;
     if (root !== undefined && isWithin(path, root))
       project.push([relative(root, path), describe(observation, path)]);
     else if (root === undefined || !isWithin(root, path)) outside.push([path, describe(observation, path)]);
   }
+  const home = realPathOf(homedir());
+  const absentFromHome = outside
+    .filter(([path, { kind }]) => kind === undefined && path.startsWith(`${home}/.`))
+    .map(([path]) => relative(home, path))
+    .filter((path) => !holdsVariableValue(path));
   const list = join(store, 'outside.json');
   writeFileSync(list, JSON.stringify(outside));
   const hash = hashOfFile(list)!;
   writeFileSync(
     join(folder, FILES_FILE),
-    `${JSON.stringify({ project, outside: saveBlob(list, hash) && hash })}\n`,
+    `${JSON.stringify({ project, outside: saveBlob(list, hash) && hash, absentFromHome })}\n`,
   );
 }
 
@@ -104,9 +121,18 @@ export function readRecordedFiles(folder: string, root: string | undefined): Map
   const file = join(folder, FILES_FILE);
   try {
     if (!isSafeFile(folder, file)) return new Map();
-    const { project, outside } = recordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    const {
+      project,
+      outside,
+      absentFromHome = [],
+    } = recordSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
     const list = outside === undefined ? undefined : findBlob(outside);
-    const others = list === undefined ? [] : filesSchema.parse(JSON.parse(readFileSync(list, 'utf8')));
+    const listed =
+      list === undefined
+        ? absentHere(absentFromHome)
+        : filesSchema.parse(JSON.parse(readFileSync(list, 'utf8')));
+    // Each run has a new tracer's folder, which holds the link to the home folder and what SDKs and runners report.
+    const others = listed.filter(([path]) => !isWithin(path, TRACER_FOLDER));
     if (root === undefined) return new Map(others);
     return new Map([
       ...others.filter(([path]) => !isWithin(root, path) && !isWithin(path, root)),
@@ -117,6 +143,18 @@ export function readRecordedFiles(folder: string, root: string | undefined): Map
   } catch {
     return new Map();
   }
+}
+
+/** Places paths in this user's home folder. A folder with this machine's programs stays visible. */
+function absentHere(paths: readonly string[]): [string, RecordedFile][] {
+  const home = realPathOf(homedir());
+  const needed = [process.execPath, ...(process.env['PATH'] ?? '').split(delimiter).filter(Boolean)];
+  return paths
+    .map((path) => join(home, path))
+    .filter(
+      (path) => isWithin(path, home) && !needed.some((one) => isWithin(one, path) || isWithin(path, one)),
+    )
+    .map((path) => [path, {}]);
 }
 
 export function targetOf(link: string): string | undefined {

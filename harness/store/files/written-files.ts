@@ -77,3 +77,9 @@ export function keepWrittenFiles(
   if (changes.length > 0)
     writeFileSync(join(folder, `${WRITTEN_FOLDER}.json`), `${JSON.stringify(changes, null, 1)}\n`);
 }
+
+export function holdsVariableValue(text: string): boolean {
+  return Object.values(process.env).some(
+    (value = '') => value.length >= MIN_VALUE_LENGTH && text.includes(value),
+  );
+}

@@ -23,7 +23,7 @@ export function comparisonLines(
   const guess =
     variables.length > 0
       ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
-      : 'An input differs: a program, a library, a file that it reads, the kernel or the processor.';
+      : 'An input differs: a program, a library or a file that it reads.';
   return [...differenceLines, ...(causes.length > 0 ? causes : [guess])];
 }
 
@@ -31,8 +31,9 @@ export function comparisonLines(
 export function divergenceLines(
   comparison: Comparison,
   recording: Pick<Recording, 'build'>,
+  causes: readonly string[] = [],
 ): readonly string[] {
-  return comparisonLines(comparison, 'the recording', otherBuildLines(recording));
+  return comparisonLines(comparison, 'the recording', [...causes, ...otherBuildLines(recording)]);
 }
 
 function stepText(step: LoggedStep | null): string {

@@ -1,5 +1,5 @@
 /** The result of `faultline replay`, as text. */
-import { relative } from 'node:path';
+import { relative, dirname } from 'node:path';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { elideMiddle, formatRunTime, plural } from '../../../platform/text/text.ts';
@@ -17,6 +17,7 @@ import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import { changedInputLines, otherBuildLines } from './change-lines.ts';
 import { comparisonLines, divergenceLines } from './comparison-lines.ts';
 
+const MAX_MISSING_FILES = 8;
 const SUGGESTED_RUNS = 20;
 
 /** `bin` is the value of `--bin`. */
@@ -25,7 +26,10 @@ export function replayLines(
   recording: AnyRecording,
   bin: string | undefined,
 ): readonly string[] {
-  const nearby = `faultline replay ${formatPathArgument(recording.folder)}${bin === undefined ? '' : ` --bin ${shellWord(bin)}`} --nearby ${SUGGESTED_RUNS}`;
+  // The listed holds of a shrunk seed do not apply to a changed program, but its seed draws new ones.
+  const start =
+    recording.kind === 'seed' && recording.seed.isShrunk ? dirname(recording.folder) : recording.folder;
+  const nearby = `faultline replay ${formatPathArgument(start)}${bin === undefined ? '' : ` --bin ${shellWord(bin)}`} --nearby ${SUGGESTED_RUNS}`;
   switch (replay.kind) {
     case 'exact':
       return exactLines(replay, recording, nearby);
@@ -60,9 +64,17 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: strin
   const { isExact, schedule, difference, changed, isPartial } = replay;
   if (isExact)
     return [...(schedule ? comparisonLines(schedule, 'the recording') : []), 'identical, byte for byte'];
-  if (changed.length > 0) return findingLines(replay, nearby);
+  if (schedule?.isExact === true && !difference)
+    return [
+      'not identical: the run took the same steps, but its findings differ',
+      ...findingLines(replay, nearby),
+    ];
+  const missing = replay.missing
+    .slice(0, MAX_MISSING_FILES)
+    .map((path) => printableLine(`The recording read ${path}, which is missing here.`));
+  if (changed.length > 0) return [...missing, ...findingLines(replay, nearby)];
   return [
-    ...(schedule ? divergenceLines(schedule, recording) : []),
+    ...(schedule ? divergenceLines(schedule, recording, missing) : []),
     ...(difference === undefined ? [] : differenceLines(difference)),
     ...findingLines(replay, nearby),
     ...(isPartial === true
@@ -86,6 +98,14 @@ function findingLines({ changed, knownChanges, finding }: SingleReplay, nearby: 
   const cause = changed.length === 0 ? [] : ['The program has changed, so this is not the recorded run.'];
   if (finding === null) return [...furtherLines, ...cause];
   const signature = printableLine(finding.signature);
+  const { missed } = finding;
+  if (missed !== undefined)
+    return [
+      ...furtherLines,
+      ...cause,
+      `This run passed, but ${missed.count} of ${plural(missed.of, `recorded ${missed.kind}`)} did not take place, so it is no evidence of a fix: ${signature}`,
+      `To try nearby seeds: ${nearby}`,
+    ];
   const outcome = {
     failed: [`The finding is still there: ${signature}`],
     passed: [
@@ -106,7 +126,9 @@ function nearbyLines({ failed, passed, undecided, finding, kept }: NearbyReplay)
       ({ folder, outcome }) => `${outcome === 'failed' ? '✗' : '?'} ${relative(process.cwd(), folder)}`,
     ),
     `${failed} of ${plural(failed + passed + undecided, 'nearby seed')} showed the finding: ${printableLine(finding)}`,
-    ...(undecided > 0 ? [`${undecided} of them were unknown or had another finding`] : []),
+    ...(undecided > 0
+      ? [`${undecided} of them were unknown or had another finding, or their listed holds did not take place`]
+      : []),
   ];
 }
 

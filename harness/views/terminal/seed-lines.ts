@@ -142,8 +142,7 @@ export function repetitionLines(
     ...(changed.length > 0
       ? changedInputLines(changed)
       : [
-          'No file that it reads has changed. The likely source is a value that Faultline does not control: the random numbers or ' +
-            'counters of the processor in generated code, a device or a file in /proc or /sys, or memory shared with another process.',
+          'No file that it reads has changed, so the cause is not known. "faultline replay" shows the first step that differs.',
         ]),
   ];
 }

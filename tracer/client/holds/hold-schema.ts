@@ -8,6 +8,7 @@ const [MAX_PASS, MAX_DURATION] = [1_000_000, 1000];
 export const holdSchema = z.strictObject({
   node: z.string().optional().describe('The node whose thread is held.'),
   binary: z.string().describe('A hash of the executable or library, or the name of a late event.'),
+  layout: z.string().optional().describe('Identifies the same code in a build from another folder.'),
   at: z
     .union([z.int().nonnegative(), z.enum(['start', 'exit', 'file', 'send', 'split', 'wakeup'])])
     .describe(

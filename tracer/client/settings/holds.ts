@@ -12,6 +12,8 @@ export interface Hold {
   readonly node?: string | undefined;
   /** The id of the executable or library (`Binary.id`), or the name of a late event, such as `openat state.tmp`. */
   readonly binary: string;
+  /** `Binary.layout`, which identifies the same code in another build. */
+  readonly layout?: string | undefined;
   /** The address of the instruction in that file; or the start of a new thread, the exit of the process, a spurious wakeup or a late event. */
   readonly at: number | 'start' | 'exit' | 'wakeup' | LateEvent;
   /** The virtual time from which passes are counted, in ms. */
@@ -26,6 +28,8 @@ export interface Hold {
 export interface EndlessLoop {
   /** The id of the executable or library. */
   readonly binary: string;
+  /** `Binary.layout`, which identifies the same code in another build. */
+  readonly layout?: string | undefined;
   /** The addresses of the loop's sites in that file. */
   readonly sites: readonly number[];
 }

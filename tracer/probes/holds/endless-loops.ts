@@ -76,7 +76,7 @@ export class LoopPreemption implements Probe {
   }
 
   #loopsIn({ binary }: LoadedFile): readonly LoopState[] {
-    return this.#loops.filter((loop) => loop.binary === binary.id);
+    return this.#loops.filter((loop) => binary.shiftFrom(loop) === 0);
   }
 }
 
@@ -115,7 +115,7 @@ export function findEndlessLoop(thread: Thread, breakpoints: Breakpoints): Endle
   const sites = outermost
     .filter((hit) => hit.file === file)
     .map(({ site }) => file.binary.sites.addresses[site]!);
-  return { binary: file.binary.id, sites: sites.sort((a, b) => a - b) };
+  return { binary: file.binary.id, layout: file.binary.layout, sites: sites.sort((a, b) => a - b) };
 }
 
 /** Where a call pushes nothing, a callee starts with its caller's stack pointer. Its link register then tells the two apart. */

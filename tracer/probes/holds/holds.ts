@@ -338,6 +338,7 @@ export class Holds implements Probe, Observer {
     const hold: Hold = {
       ...(this.#tracesNodes && { node: thread.process.group.name }),
       binary: file.binary.id,
+      layout: file.binary.layout,
       at,
       from: request.from / MILLISECOND,
       pass: request.pass,

@@ -32,7 +32,11 @@ export class ListedHolds implements HoldSource {
   }
 
   #holdsFor({ binary }: LoadedFile, { name }: Group): Hold[] {
-    return this.#holds.filter((hold) => hold.binary === binary.id && (hold.node ?? name) === name);
+    return this.#holds.flatMap((hold) => {
+      const shift = (hold.node ?? name) === name ? binary.shiftFrom(hold) : undefined;
+      if (shift === undefined) return [];
+      return typeof hold.at === 'number' ? { ...hold, at: hold.at + shift } : hold;
+    });
   }
 }
 

@@ -1,5 +1,5 @@
 /** Records what a run takes from its machine, and gives the replay of a recording the same. */
-import { realpathSync } from 'node:fs';
+import { realpathSync, existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { tracedEnvironment, variablesMatching, type FolderAlias } from '../../../../tracer/index.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
@@ -79,11 +79,18 @@ export function recordCommandSurroundings(
     folder,
     isTraced: true,
   });
-  const { env, record } = tracedEnvironment(applyFolderAlias(commandEnvironment(), alias), {
-    recordedEnvironment: surroundings?.environment,
-    usesOwnVariables: replaySettings.usesOwnVariables,
-    isCommand: true,
-  });
+  const inherited = applyFolderAlias(commandEnvironment(), alias);
+  const own = inherited['TMPDIR'] ?? '';
+  const isOwnUsable = surroundings === undefined && /^\/[^/]/.test(own) && existsSync(own);
+  const temporaryFolder = isOwnUsable ? own : surroundings?.temporaryFolder;
+  const { env, record } = tracedEnvironment(
+    { ...inherited, ...(temporaryFolder && { TMPDIR: temporaryFolder }) },
+    {
+      recordedEnvironment: surroundings?.environment,
+      usesOwnVariables: replaySettings.usesOwnVariables,
+      isCommand: true,
+    },
+  );
   const referenceTime = referenceTimeOf(surroundings);
   return {
     env,
@@ -94,6 +101,7 @@ export function recordCommandSurroundings(
       writeSurroundings(targetFolder, {
         project: project && { ...project, runFolder },
         referenceTime,
+        temporaryFolder,
         environment: record,
       }),
   };

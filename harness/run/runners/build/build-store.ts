@@ -12,6 +12,8 @@ import {
   renameSync,
   rmSync,
   writeFileSync,
+  chmodSync,
+  statSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
@@ -36,6 +38,10 @@ export const outsideName = (build: string): string => `faultline-${shortHash(bui
 export function installBuild(build: string, files: readonly BuildFile[], outside: readonly string[]): void {
   markUse(build, THIS_PROCESS);
   const list = join(build, OUTSIDE_FILE);
+  // A downloaded build has lost the modes of its programs.
+  for (const file of files)
+    if ('source' in file && existsSync(file.path) && statSync(file.path).mode !== statSync(file.source).mode)
+      chmodSync(file.path, statSync(file.source).mode);
   if (existsSync(join(build, SCRIPT_FILE)) && listedOutside(build).every(existsSync)) return;
   // A build from another machine may refer to files that cannot be restored at their paths.
   if (existsSync(list) && listedOutside(build).join('\n') !== outside.join('\n'))
@@ -62,12 +68,6 @@ export function keepBuild(argv: readonly string[]): void {
   }
 }
 
-/** Returns whether `argv` runs a build that has lost its files outside the results, as after `cargo clean`. */
-export function hasLostBuild(argv: readonly string[]): boolean {
-  const build = buildOf(argv);
-  return build !== undefined && !listedOutside(build).every(existsSync);
-}
-
 export function removeUnusedBuilds(folder: string): void {
   const uses = join(folder, USES_FOLDER);
   const isUsed = (name: string): boolean => readdirSync(uses).some((use) => use.startsWith(`${name}.`));
@@ -88,7 +88,7 @@ export function removeUnusedBuilds(folder: string): void {
   }
 }
 
-function buildOf([shell, script = '']: readonly string[]): string | undefined {
+export function buildOf([shell, script = '']: readonly string[]): string | undefined {
   const build = dirname(script);
   return shell === 'sh' && basename(script) === SCRIPT_FILE && BUILD_NAME.test(basename(build))
     ? build
@@ -101,7 +101,7 @@ function markUse(build: string, user: string): void {
   writeFileSync(join(uses, `${basename(build)}.${user}`), '');
 }
 
-function listedOutside(build: string): readonly string[] {
+export function listedOutside(build: string): readonly string[] {
   const list = join(build, OUTSIDE_FILE);
   return existsSync(list) ? readFileSync(list, 'utf8').split('\n') : [];
 }

@@ -7,8 +7,15 @@ import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { hashOfFile } from '../../../../tracer/index.ts';
-import { installBuild, outsideName, removeUnusedBuilds, SCRIPT_FILE, shortHash } from './build-store.ts';
-import { BuildError, type TestProgram } from './build-tool.ts';
+import {
+  installBuild,
+  outsideName,
+  removeUnusedBuilds,
+  SCRIPT_FILE,
+  shortHash,
+  type BuildFile,
+} from './build-store.ts';
+import { BuildError, type TestProgram, type FinishedBuild } from './build-tool.ts';
 import { CARGO_BUILD, NEXTEST_BUILD } from './cargo-build.ts';
 import { GO_BUILD } from './go-build.ts';
 import { cacheFolder, holdsInheritedValue } from './inherited-values.ts';
@@ -41,14 +48,7 @@ export async function buildTests(
 ): Promise<TestBuild> {
   const command = parseBuildCommand(argv)!;
   return recordBuild(command, { cwd, signal }, (finished) => {
-    const found = command.tool.testPrograms(finished);
-    if (found === undefined) throw new BuildError(`the build failed:\n${finished.output}`);
-    if (found.length === 0) throw new BuildError(`the command has no tests to run:\n${finished.output}`);
-    // The tools start the programs in parallel.
-    const programs = found
-      .map((program) => ({ program, key: sortKey(program) }))
-      .sort((one, other) => (one.key < other.key ? -1 : 1))
-      .map(({ program }) => program);
+    const programs = programsOf(command, finished);
     const helpers = programs.flatMap(({ variables }) =>
       Object.entries(variables).flatMap(([name, path]) =>
         HELPER_VARIABLE.test(name) ? hashOfFile(path) : [],
@@ -61,7 +61,8 @@ export async function buildTests(
       programs.some(({ file }) => holdsInheritedValue(readFileSync(file)));
     const privateFolder = command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined);
     try {
-      install(programs, cwd, build, privateFolder);
+      const { files, outside } = layOutBuild(programs, cwd, build, privateFolder);
+      installBuild(build, files, outside);
     } catch (error) {
       const hint =
         privateFolder === cacheFolder() ? '; set XDG_CACHE_HOME to a folder that can be written' : '';
@@ -73,12 +74,12 @@ export async function buildTests(
 }
 
 /** With `privateFolder`, the build's own folder only refers to the script and the programs. */
-function install(
+export function layOutBuild(
   programs: readonly TestProgram[],
   cwd: string,
   build: string,
   privateFolder: string | undefined,
-): void {
+): { readonly files: readonly BuildFile[]; readonly outside: readonly string[] } {
   const home = privateFolder === undefined ? build : join(privateFolder, outsideName(build));
   // The tool overwrites a program that it keeps. The copy is beside it, because it may look for files there.
   const pathOf = (program: TestProgram): string =>
@@ -87,18 +88,17 @@ function install(
       : join(home, String(programs.indexOf(program) + 1), program.name);
   const script = join(home, SCRIPT_FILE);
   const isPrivate = home !== build;
-  installBuild(
-    build,
-    [
+  return {
+    files: [
       ...programs.map((program) => ({ path: pathOf(program), source: program.file })),
       { path: script, text: scriptFor(programs, cwd, pathOf) },
       ...(isPrivate ? [{ path: join(build, SCRIPT_FILE), text: `. ${shellWord(script)}\n` }] : []),
     ],
-    [...(isPrivate ? [home] : []), ...new Set(programs.filter(({ isKept }) => isKept).map(pathOf))],
-  );
+    outside: [...(isPrivate ? [home] : []), ...new Set(programs.filter(({ isKept }) => isKept).map(pathOf))],
+  };
 }
 
-function parseBuildCommand(words: readonly string[]): BuildCommand | undefined {
+export function parseBuildCommand(words: readonly string[]): BuildCommand | undefined {
   const start =
     basename(words[0]!) === 'env' ? words.findIndex((word, at) => at > 0 && !/^\w+=/.test(word)) : 0;
   const argv = words.slice(start);
@@ -110,3 +110,14 @@ const identityOf = ({ identity, file }: TestProgram): string => identity ?? hash
 
 const sortKey = (program: TestProgram): string =>
   [program.cwd, program.kind, program.title ?? program.name, identityOf(program)].join('\0');
+
+export function programsOf(command: BuildCommand, finished: FinishedBuild): readonly TestProgram[] {
+  const found = command.tool.testPrograms(finished);
+  if (found === undefined) throw new BuildError(`the build failed:\n${finished.output}`);
+  if (found.length === 0) throw new BuildError(`the command has no tests to run:\n${finished.output}`);
+  // The tools start the programs in parallel.
+  return found
+    .map((program) => ({ program, key: sortKey(program) }))
+    .sort((one, other) => (one.key < other.key ? -1 : 1))
+    .map(({ program }) => program);
+}

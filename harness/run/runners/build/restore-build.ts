@@ -1,0 +1,100 @@
+/**
+ * Provides the build that a recording ran. Paths are inputs of a run, so its files appear at their recorded paths, wherever
+ * they are now. A build among downloaded results is copied, because it has lost its modes. One that is missing, or that was
+ * kept outside the results, is made again.
+ */
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { replaceFolderInPaths } from '../../../store/project.ts';
+import { buildOf, listedOutside, SCRIPT_FILE, type BuildFile } from './build-store.ts';
+import { layOutBuild, parseBuildCommand, programsOf } from './build-tests.ts';
+import { recordBuild } from './recorder.ts';
+
+export interface Substitute {
+  readonly shown: string;
+  readonly real: string;
+}
+
+export interface RecordedBuild {
+  readonly argv: readonly string[];
+  /** The user's command. */
+  readonly builtBy?: readonly string[] | undefined;
+  /** The working directory, where it is now. */
+  readonly cwd: string;
+  /** The folder of the recording. */
+  readonly folder: string;
+  /** Where the project is now, and where the recording saw it. */
+  readonly project: Substitute | undefined;
+}
+
+/** The most folders between a recording and the builds of its command: a shrunk run, its seed, and its test. */
+const MAX_DEPTH = 3;
+
+/** Returns no substitutes if the build is usable where it is, and undefined if it is lost and `builtBy` cannot make it. */
+export async function restoreBuild(
+  recorded: RecordedBuild,
+  createFolder: () => string,
+  onNote: (line: string) => void,
+): Promise<readonly Substitute[] | undefined> {
+  const { argv, builtBy, cwd, folder, project } = recorded;
+  const build = buildOf(argv);
+  if (build === undefined) return [];
+  const toReal = (text: string): string =>
+    project ? replaceFolderInPaths(text, project.shown, project.real) : text;
+  const toShown = (text: string): string =>
+    project ? replaceFolderInPaths(text, project.real, project.shown) : text;
+  const beside = Array.from({ length: MAX_DEPTH }, (_, up) =>
+    join(folder, '../'.repeat(up + 1), 'build', basename(build)),
+  );
+  const found = [toReal(build), ...beside].find((path) => existsSync(join(path, SCRIPT_FILE)));
+  const outside = found === undefined ? [] : listedOutside(found);
+  if (found !== undefined && outside.map(toReal).every(existsSync)) {
+    const names = readdirSync(found, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      lstatSync(join(found, name)).isFile(),
+    );
+    const hasModes =
+      outside.length > 0 || names.some((name) => (lstatSync(join(found, name)).mode & 0o100) !== 0);
+    if (found === toReal(build) && hasModes) return [];
+    if (names.length > 1)
+      return place(
+        names.map((name) => ({ path: join(build, name), source: join(found, name) })),
+        createFolder(),
+      );
+  }
+  const command = builtBy && parseBuildCommand(builtBy);
+  if (command === undefined) return undefined;
+  onNote('The programs of the recording are not on this machine; building them again.');
+  return recordBuild(command, { cwd, signal: new AbortController().signal }, (finished) => {
+    const home = outside[0] ?? build;
+    const privateFolder =
+      found === undefined ? command.tool.privateFolder(finished) : home === build ? undefined : dirname(home);
+    const { files } = layOutBuild(programsOf(command, finished), cwd, build, privateFolder);
+    return place(
+      files.map((file) => ({
+        ...file,
+        path: toShown(file.path),
+        ...('text' in file && { text: toShown(file.text) }),
+      })),
+      createFolder(),
+    );
+  });
+}
+
+function place(files: readonly BuildFile[], folder: string): readonly Substitute[] {
+  return [...new Map(files.map((file) => [file.path, file])).values()].map((file, index) => {
+    const real = join(folder, String(index), basename(file.path));
+    mkdirSync(dirname(real));
+    if ('source' in file) copyFileSync(file.source, real);
+    else writeFileSync(real, file.text);
+    chmodSync(real, 0o755);
+    return { shown: file.path, real };
+  });
+}
