@@ -51,6 +51,8 @@ export const STEPS_FILE = 'lockstep.steps';
 export const CALLS_FILE = 'lockstep.calls';
 /** Holds the output of a command. */
 export const OUTPUT_FILE = 'output.log';
+/** How much of the start of that output is kept, and how much of its end. */
+export const KEPT_OUTPUT_BYTES = 8 * 1024 ** 2;
 
 /** The default for how long a thread may run without a system call, in seconds of CPU time. */
 export const DEFAULT_SPIN_LIMIT_SECONDS = 10;

@@ -56,6 +56,7 @@ export const sys = {
   connect: createSyscallBinding('connect', 'npn'),
   dup2: createLibraryBinding('dup2', 'nn'),
   epollCtl: createSyscallBinding('epoll_ctl', 'nnnp'),
+  fallocate: createSyscallBinding('fallocate', 'nnnn'),
   fcntl: createSyscallBinding('fcntl', 'nnn'),
   flock: createSyscallBinding('flock', 'nn'),
   fstatat: createSyscallBinding('newfstatat', 'nppn'),

@@ -49,9 +49,12 @@ import { UnsupportedError, World } from '../world/world.ts';
 import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
 import { BreakpointTrial } from '../tools/breakpoint-trial.ts';
 import { OutsideLocks } from './outside-locks.ts';
+import { OutputCutter } from './output-cutter.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
+const TOO_MUCH_OUTPUT =
+  'the command printed too many test results and error messages to judge them; make it print less';
 const DRIVER_GROUP = 'the harness';
 
 export class Run {
@@ -146,12 +149,16 @@ export class Run {
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
     this.#scheduler.inProcessCalls.usesDetours = world.tool === undefined && calls === undefined;
+    // The check of a crash gets all that the command has printed.
+    const cutter = isDriver || world.fileLog ? undefined : new OutputCutter(join(folder, OUTPUT_FILE));
+    if (cutter !== undefined) observers.push(cutter);
     const { cpuLimit } = this.#options;
     const used = (): number => cpuTime(...threads.processes.values()) - this.#startCpu;
     const check = cpuLimit === undefined ? undefined : cpuLimitCheck(cpuLimit, used);
     const end = this.#start() ?? processor.withTraps(() => this.#scheduler.run(timeout * MILLISECOND, check));
     for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);
+    const isPassUnproven = cutter?.close() === false && end.kind === 'exited' && end.code === 0;
     log.close();
     calls?.flush();
     this.#inputs.close(folder);
@@ -162,7 +169,7 @@ export class Run {
     if (!isDriver) saveSdkOutput(world.folder, folder);
     if (!isDriver) saveTestReport(world.folder, folder);
     const summary: TracerSummary = {
-      end,
+      end: isPassUnproven ? { kind: 'unsupported', reason: TOO_MUCH_OUTPUT } : end,
       steps: log.steps,
       hash: log.hash,
       cpus: world.processors.count,

@@ -1,5 +1,6 @@
 /** Reads the file that receives a command's output. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { KEPT_OUTPUT_BYTES } from '../../../tracer/index.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const INTERVAL_MS = 50;
@@ -10,9 +11,9 @@ export function followOutput(file: string, onText: (text: string) => void): () =
   const decoder = new TextDecoder();
   const buffer = Buffer.alloc(CHUNK_BYTES);
   let [offset, partial] = [0, ''];
-  const read = (): void => {
-    for (const { size } = fstatSync(fd); offset < size;) {
-      const length = readSync(fd, buffer, 0, CHUNK_BYTES, offset);
+  const read = (limit: number): void => {
+    for (const size = Math.min(fstatSync(fd).size, limit); offset < size;) {
+      const length = readSync(fd, buffer, 0, Math.min(CHUNK_BYTES, size - offset), offset);
       if (length === 0) return;
       offset += length;
       const text = partial + decoder.decode(buffer.subarray(0, length), { stream: true });
@@ -21,10 +22,11 @@ export function followOutput(file: string, onText: (text: string) => void): () =
       partial = text.slice(end + 1);
     }
   };
-  const timer = setInterval(read, INTERVAL_MS);
+  // What follows the start may still be cut.
+  const timer = setInterval(() => read(KEPT_OUTPUT_BYTES), INTERVAL_MS);
   return () => {
     clearInterval(timer);
-    read();
+    read(Infinity);
     if (partial !== '') onText(partial);
     closeSync(fd);
   };
