@@ -66,7 +66,10 @@ function createControlMethods(
       network.stopWatchingHalfOpen();
       return (world.isOver = isDriverKept);
     },
-    dumpNodes: () => world.dumps?.dumpStalledNodes(),
+    dumpNodes() {
+      world.dumps?.dumpStalledNodes();
+      world.tool?.onStuckSystem?.();
+    },
     steps: () => world.log.steps,
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),
     setNetwork(layout) {

@@ -10,6 +10,8 @@ export type BusyThreadHandler = ((thread: Thread, isLong: boolean) => number | u
  * A *stretch* is the execution of one thread up to its next system call, or to the end of its step.
  */
 export interface ThreadResumingTool extends Observer {
+  /** Called when the harness has found that the nodes do not recover, before it ends them. */
+  onStuckSystem?(): void;
   /** Called after the thread's system call has been served. */
   beginStretch(thread: Thread): void;
   /** Called before `resume`, and before the thread passes a breakpoint of a probe. */

@@ -112,7 +112,7 @@ function requestedLocation(
 function getDumpStopLocation({ cause, node, step, signal }: Dump): StopLocation {
   return {
     node,
-    moment: cause === 'spin' ? END_MOMENT : { step },
+    moment: cause === 'spin' || cause === 'stall' ? END_MOMENT : { step },
     description: `the ${cause}`,
     runsToCrashSignal: signal !== undefined,
   };

@@ -128,13 +128,22 @@ export class Debuggee implements ThreadResumingTool {
     const order = this.#debugCommand;
     if (order.kind === 'go to' && order.position.step !== END_POSITION.step) return this.#reportMissed();
     // After a deadlock, a timeout or a spin, the threads show the failure.
-    if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
-      this.#programs.chooseBusiest();
-      const { threads } = this.#programs;
-      const thread = threads.find((candidate) => candidate === this.#lastDebuggedThread) ?? threads[0];
-      if (thread !== undefined) this.#stop(thread, 'end', { end });
-    }
+    if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') this.#stopAtEnd(end);
     this.#channel.send({ kind: 'ended', end, programs: this.#programs.seenPrograms } satisfies DebugReport);
+  }
+
+  onStuckSystem(): void {
+    const order = this.#debugCommand;
+    const goal = order.kind === 'seek' ? order.moment : order.kind === 'go to' ? order.position : undefined;
+    if (!this.#isClosed && goal !== undefined && 'step' in goal && goal.step === END_POSITION.step)
+      this.#stopAtEnd({ kind: 'timeout' });
+  }
+
+  #stopAtEnd(end: TracerEnd): void {
+    this.#programs.chooseBusiest();
+    const { threads } = this.#programs;
+    const thread = threads.find((candidate) => candidate === this.#lastDebuggedThread) ?? threads[0];
+    if (thread !== undefined) this.#stop(thread, 'end', { end });
   }
 
   #hasReachedSeekTarget({ moment }: DebugCommand & { readonly kind: 'seek' }): boolean {
