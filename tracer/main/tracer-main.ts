@@ -18,11 +18,18 @@ import { installWatchdog } from '../kernel/stops.ts';
 import { pinToProcessor } from './pinning.ts';
 import { Run } from './run.ts';
 import { Descriptor } from '../world/descriptors.ts';
+import { writeSync } from 'node:fs';
 
 const LOCK_EX = 2;
 const WAIT_ALL = 0x40000000;
 
 if (!isInitProcess(process.ppid)) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
+// A full disk is no defect of the tracer, so it gets no stack.
+process.on('uncaughtExceptionMonitor', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'ENOSPC') return;
+  writeSync(2, `${error.message}\n`);
+  process.exit(1);
+});
 restoreCertificates();
 const start = JSON.parse(process.argv[2]!) as TracerStart;
 isolateTracer(start);

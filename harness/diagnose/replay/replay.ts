@@ -99,6 +99,8 @@ async function replayExactly<Case extends object>(
 ): Promise<SingleReplay> {
   const knownChanges = recording.changedInputs();
   request.onChanges(knownChanges);
+  // A binary may differ only in its debug information, so it can still repeat the run.
+  if (knownChanges.some(({ kind }) => kind === 'file')) recording.useOwnVariables();
   return untilExact(
     recording,
     async () =>

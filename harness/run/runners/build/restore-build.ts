@@ -17,6 +17,7 @@ import { replaceFolderInPaths } from '../../../store/project.ts';
 import { buildOf, listedOutside, SCRIPT_FILE, type BuildFile } from './build-store.ts';
 import { layOutBuild, parseBuildCommand, programsOf } from './build-tests.ts';
 import { recordBuild } from './recorder.ts';
+import { remapCargoBuild } from './cargo-remap.ts';
 
 export interface Substitute {
   readonly shown: string;
@@ -72,16 +73,32 @@ export async function restoreBuild(
   const command = builtBy && parseBuildCommand(builtBy);
   if (command === undefined) return undefined;
   onNote('The programs of the recording are not on this machine; building them again.');
-  return recordBuild(command, { cwd, signal: new AbortController().signal }, (finished) => {
-    const home = outside[0] ?? build;
-    const privateFolder =
-      found === undefined ? command.tool.privateFolder(finished) : home === build ? undefined : dirname(home);
-    const { files } = layOutBuild(programsOf(command, finished), cwd, build, privateFolder);
+  const [home] = outside;
+  const remapping =
+    project && home !== undefined
+      ? remapCargoBuild(toReal(home), project.real, project.shown, createFolder())
+      : undefined;
+  const added = remapping?.variables ?? {};
+  const prefix = ['env', ...command.prefix.slice(1), ...Object.entries(added).map((pair) => pair.join('='))];
+  return recordBuild({ ...command, prefix }, { cwd, signal: new AbortController().signal }, (finished) => {
+    const programs = programsOf(command, finished).map((program) => ({
+      ...program,
+      variables: Object.fromEntries(Object.entries(program.variables).filter(([name]) => !(name in added))),
+    }));
+    const privateFolder = found === undefined ? command.tool.privateFolder(finished) : home && dirname(home);
+    const { files } = layOutBuild(programs, cwd, build, privateFolder);
+    const asRecorded = (text: string): string =>
+      toShown(
+        files.reduce(
+          (result, { path }) => result.replaceAll(path, () => remapping?.ordinaryPath(path) ?? path),
+          text,
+        ),
+      );
     return place(
       files.map((file) => ({
         ...file,
-        path: toShown(file.path),
-        ...('text' in file && { text: toShown(file.text) }),
+        path: asRecorded(file.path),
+        ...('text' in file && { text: asRecorded(file.text) }),
       })),
       createFolder(),
     );
