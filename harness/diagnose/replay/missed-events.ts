@@ -7,6 +7,7 @@ import { parseSchedule } from '../../../nemesis/index.ts';
 import { readHolds } from '../../../tracer/index.ts';
 import { shrunkHoldsOf } from '../../run/stored-seed.ts';
 import { RunFolder } from '../../store/run-folder.ts';
+import type { SeedRecording } from '../recording/seed-recording.ts';
 
 export interface MissedEvents {
   readonly kind: 'hold' | 'fault';
@@ -24,6 +25,14 @@ export function missedEvents(
     purpose === 'nearby' ? readHolds(recording)?.policy === 'listed' : shrunkHoldsOf(recording)?.length !== 0;
   const holds = needsHolds ? compare('hold', holdsOf(recording), holdsOf(rerun)) : undefined;
   return holds ?? (purpose === 'nearby' ? undefined : compare('fault', faultsOf(recording), faultsOf(rerun)));
+}
+
+/** Returns whether the holds of a seed are seen not to matter. Call while the recorded build still runs. */
+export async function failsWithoutHolds(recording: SeedRecording, signal: AbortSignal): Promise<boolean> {
+  const [finding] = recording.findings;
+  if (finding === undefined || recording.seed.held.length === 0) return false;
+  const run = await recording.experiment(recording.holds.withList(recording.recordedCase, []), { signal });
+  return run.outcomeOf(finding) === 'failed';
 }
 
 function compare(

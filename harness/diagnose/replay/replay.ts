@@ -22,7 +22,7 @@ import { replayMessages, type MessageReplay } from './messages.ts';
 import { replayNearby, type NearbyReplay } from './nearby.ts';
 import type { ReplayRequest } from './request.ts';
 import { replayRepeatedly, type RepeatedReplay } from './repeated.ts';
-import { missedEvents, type MissedEvents } from './missed-events.ts';
+import { missedEvents, type MissedEvents, failsWithoutHolds } from './missed-events.ts';
 
 export interface SingleReplay extends RerunComparison {
   /** `once`: the run is in real time, so it is not expected to be the same. */
@@ -47,10 +47,12 @@ export type Replay = SingleReplay | NearbyReplay | RepeatedReplay | MessageRepla
 export async function replayRecording(recording: AnyRecording, request: ReplayRequest): Promise<Replay> {
   const { nearby, out, signal, onNote } = request;
   const finding = nearby === undefined ? undefined : chosenFinding(request.path, recording.findings);
+  let needsNoHolds = false;
   if (recording.kind === 'seed') {
     let buildNote: string | undefined;
     const hasChanged = hasChangedSources(recording.seed);
     if (hasChanged === true) {
+      needsNoHolds = nearby === undefined && (await failsWithoutHolds(recording, signal));
       onNote('The sources have changed since the recording; building them again.');
       await recording.rebuild(out, signal);
       recording.useOwnVariables();
@@ -61,7 +63,9 @@ export async function replayRecording(recording: AnyRecording, request: ReplayRe
       onNote('No source file has changed, so the recorded build runs.');
   }
   if (finding !== undefined) return replayNearby<object>(recording, finding, nearby!, request);
-  return recording.kind === 'plan' ? replayPlan(recording, request) : replayExactly(recording, request);
+  return recording.kind === 'plan'
+    ? replayPlan(recording, request)
+    : replayExactly(recording, request, needsNoHolds);
 }
 
 /** Returns whether a simulation has differed although nothing has changed, which is a bug in Faultline. */
@@ -96,6 +100,7 @@ function replayPlan(recording: PlanRecording, request: ReplayRequest): Promise<R
 async function replayExactly<Case extends object>(
   recording: Recording<Case>,
   request: ReplayRequest,
+  needsNoHolds = false,
 ): Promise<SingleReplay> {
   const knownChanges = recording.changedInputs();
   request.onChanges(knownChanges);
@@ -109,6 +114,7 @@ async function replayExactly<Case extends object>(
         recording,
         await recording.record(recording.recordedCase, { ...request, purpose: 'replay' }),
         knownChanges,
+        needsNoHolds,
       ),
     ({ isExact }) => isExact || request.signal.aborted,
     () =>
@@ -123,10 +129,12 @@ async function describe(
   { findings: [first], folder: recorded }: Pick<Recording, 'findings' | 'folder'>,
   rerun: RecordedRerun & { readonly verdict?: RunVerdict },
   knownChanges: readonly ChangedInput[],
+  needsNoHolds = false,
 ): Promise<SingleReplay> {
   const { folder, verdict } = rerun;
   const outcome = first && rerun.outcomeOf(first);
-  const missed = outcome === 'passed' ? missedEvents(recorded, folder, 'same run') : undefined;
+  const missed =
+    outcome === 'passed' && !needsNoHolds ? missedEvents(recorded, folder, 'same run') : undefined;
   const finding =
     first && outcome
       ? { signature: signatureOf(first), outcome: missed ? 'undecided' : outcome, ...(missed && { missed }) }
