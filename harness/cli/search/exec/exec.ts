@@ -85,7 +85,9 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
       onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
     });
     const code = await runAndReport({ subject, argv, settings, signal }, options);
-    const hasFiles = signal.aborted || (await runOnRealFiles(subject.runs, options, signal));
+    const hasFiles =
+      signal.aborted || (await runOnRealFiles(subject.runs, options, settings.knownSignatures, signal));
+    if (signal.aborted && code === EXIT.met) return EXIT.interrupted;
     return !hasFiles && code === EXIT.met ? EXIT.unknown : code;
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;

@@ -145,6 +145,13 @@ time: 1s`,
     expect(shell('grep -l copy results/exec/*/*/written.json | wc -l')).toBe('3\n');
   });
 
+  test('a final run that fails is tolerated only for a known finding', async () => {
+    const { faultline } = createProject(`echo "- signature: 'exit: exit code 1'" >known.yaml`);
+    const command = ['--date', '2001-02-03', '--', 'sh', '-c', 'echo >>log; [ $(date +%Y) = 2001 ]'];
+    expect(await faultline('exec', ...command)).toMatchObject({ exitCode: 2 });
+    expect(await faultline('exec', '--known', 'known.yaml', ...command)).toMatchObject({ exitCode: 0 });
+  });
+
   test('a lock of another program holds, and its open file keeps receiving data', async () => {
     const { cwd, shell, faultline } = createProject('echo old >log');
     const script = 'exec 3>>log; flock 3; echo $$ >server.pid; echo locked; read _; echo other >&3';

@@ -1,12 +1,14 @@
 /** Ends `exec` with one run on the real files, so that the command's output files appear. */
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
-import { describeEnd } from '../../../run/command/command-findings.ts';
+import type { KnownSignatures } from '../../../judge/findings/known.ts';
+import { determineCommandOutcome } from '../../../run/command/command-findings.ts';
 import { findObstacle, type Obstacle } from '../../../run/command/final-run.ts';
 import { lastLines } from '../../../run/command/output-file.ts';
 import type { TracedRuns } from '../../../run/command/traced-runs.ts';
 import type { SeedOptions } from '../../options/seed-options.ts';
 import { humanOutput, printError, stderr } from '../../output.ts';
+import { matchesAnySignature } from '../../../judge/findings/finding.ts';
 
 const SHOWN_LINES = 10;
 /** After an interruption, a short command may still finish, instead of leaving its files half written. */
@@ -21,7 +23,8 @@ export interface FileOptions {
 /** Returns false if the files that a later step may expect were not written. */
 export async function runOnRealFiles(
   runs: TracedRuns,
-  options: FileOptions & SeedOptions,
+  options: FileOptions & SeedOptions & { readonly failOnCrash?: boolean },
+  known: KnownSignatures,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { seeds = options.for === undefined ? 1 : Infinity, discardChanges, json, timeout } = options;
@@ -47,11 +50,22 @@ export async function runOnRealFiles(
   signal.addEventListener('abort', () => void (grace = setTimeout(kill, GRACE_MS).unref()));
   return runs
     .runOnRealFiles(chosen, killer.signal, (run) => {
-      const ending = describeEnd(run.end, timeout);
       if (run.hasPassed || (!chosen.hasPassed && run.end.kind === end.kind)) return true;
+      const { status, reason, findings, missing } = determineCommandOutcome(
+        run,
+        timeout,
+        options.failOnCrash === true,
+      );
+      // The real time and paths can give the seed another schedule, in which a known flaky test fails.
+      if (
+        status === 'failed' &&
+        missing === undefined &&
+        findings.every((one) => matchesAnySignature(one, known))
+      )
+        return true;
       printError(
         printableLine(
-          `seed ${seed} failed when it ran once more on the real files (${ending}), which are as it left them. ${REMEDY}`,
+          `seed ${seed} failed when it ran once more on the real files (${reason}), which are as it left them. ${REMEDY}`,
         ),
       );
       for (const line of lastLines(run.outputFile, SHOWN_LINES)) stderr.printProgramOutput(line);
