@@ -257,7 +257,7 @@ export const planSchema = strictObjectSchema({
     ),
   date: z
     .string({ error: DATE_FORMS })
-    .refine((text) => parseStartDate(text) !== undefined, { error: `expected ${DATE_FORMS}` })
+    .refine((text) => parseStartDate(text) !== undefined, { error: DATE_FORMS })
     .optional()
     .describe(
       'The date at which the clock of programs starts: `today`, or a date with an optional time, in UTC by default. Needs lockstep, and selects it if no host is given. The default is 2030-01-01T00:00:00Z.',
