@@ -10,6 +10,7 @@ import { armedSiteFraction, drawDuration, drawPolicy, eligibleSites } from './ho
 import type { ArmedSites } from './hold-source.ts';
 import { ListedHolds } from './listed-holds.ts';
 import { Scope } from './scope.ts';
+import { Binary } from '../../binaries/binary.ts';
 
 const MS = 1e6;
 
@@ -68,7 +69,9 @@ test('a policy that spares the creators of threads spares none in Go, where one 
   ).toEqual([true, false]);
 });
 
-const FILE = { binary: { id: 'shop', siteAt: (address: number) => address / 10 } } as unknown as LoadedFile;
+const FILE = {
+  binary: { id: 'shop', shiftFrom: Binary.prototype.shiftFrom, siteAt: (address: number) => address / 10 },
+} as unknown as LoadedFile;
 const groupOf = (name: string): Group => ({ name }) as Group;
 
 function heldPasses(sites: ArmedSites, site: number, passes: number): number[] {
@@ -93,6 +96,28 @@ test('a listed hold counts the passes of its site from its time on, in its own b
   sites.advance(5 * MS, activity);
   expect([heldPasses(sites, 8, 5), heldPasses(sites, 7, 5)]).toEqual([[], [2, 3, 4, 1]]);
   expect([sites.sites.size, sites.nextChange]).toEqual([0, Infinity]);
+});
+
+test('a listed hold applies to the same code at another address, but not to other code', () => {
+  const build = (id: string, addresses: number[]) => {
+    const sites = {
+      addresses: Uint32Array.from(addresses),
+      flags: new Uint8Array(3),
+      bytes: new Uint8Array(3),
+    };
+    return Object.assign(new Binary({ id, sites }), { segments: [{}] });
+  };
+  const { layout } = build('recorded', [10, 14, 20]);
+  const holds = new ListedHolds(
+    [{ binary: 'recorded', layout, at: 14, from: 0, pass: 1, for: 3 }],
+    () => true,
+  );
+  const passes = [build('moved', [110, 114, 120]), build('edited', [10, 14, 21])].map((binary) => {
+    const sites = holds.sitesOf({ binary } as unknown as LoadedFile, groupOf('n1'));
+    sites.advance(0, { processes: 1, steps: 0 });
+    return heldPasses(sites, 1, 2);
+  });
+  expect(passes).toEqual([[1, 3], []]);
 });
 
 test('a listed delay applies to one start or exit', () => {
