@@ -15,6 +15,12 @@ const SYNTAX = [
     selector: 'ExportNamedDeclaration > VariableDeclaration > VariableDeclarator[id.type=/Pattern$/]',
     message: 'Export each constant in a declaration of its own.',
   },
+  {
+    // A reader would have to count positions to see which name gets which value.
+    selector:
+      ':matches(VariableDeclarator[id.type="ArrayPattern"] > .init, AssignmentExpression[left.type="ArrayPattern"] > .right)[type="ArrayExpression"]:not(:has(> SpreadElement))',
+    message: 'Write one assignment on each line, not [a, b] = [x, y].',
+  },
 ];
 
 const host = (side) =>

@@ -47,7 +47,8 @@ const GFS_OPTIONS = {
 const { values } = parseArgs({
   options: { mb: { type: 'string', default: '32' }, rounds: { type: 'string', default: '3' } },
 });
-const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
+const megabytes = Number(values.mb);
+const rounds = Number(values.rounds);
 const median = (rates: readonly number[]): number => [...rates].sort((a, b) => a - b)[rates.length >> 1]!;
 const rateSince = (start: number): number => megabytes / ((performance.now() - start) / 1000);
 
@@ -68,7 +69,9 @@ try {
       `  MB/s: copy ${rates.copy[round]!.toFixed(0)}, write ${write.toFixed(1)}, read ${read.toFixed(1)}`,
     );
   }
-  const [copy, write, read] = [median(rates.copy), median(rates.write), median(rates.read)];
+  const copy = median(rates.copy);
+  const write = median(rates.write);
+  const read = median(rates.read);
   console.log(
     `medians: copy ${copy.toFixed(0)} MB/s; write ${write.toFixed(1)} MB/s = ${(write / copy).toFixed(3)} of it (goal: at least 0.2); read ${read.toFixed(1)} MB/s = ${(read / copy).toFixed(3)} of it`,
   );

@@ -36,7 +36,8 @@ try {
     }
   const { user, system } = process.cpuUsage(cpuAtStart);
   await engine.close();
-  const [virtual, cpu] = [tally.virtualMs / 1000, (user + system) / 1e6];
+  const virtual = tally.virtualMs / 1000;
+  const cpu = (user + system) / 1e6;
   console.log(
     `${tally.runs} runs, ${tally.failed} failed: ${virtual.toFixed(0)} virtual s in ${cpu.toFixed(1)} s of CPU, ` +
       `${(virtual / cpu).toFixed(0)} per second (goal: ${TARGET_SPEED})`,

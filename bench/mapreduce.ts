@@ -26,7 +26,8 @@ const OPERATION_TIMEOUT_MS = 600_000;
 const { values } = parseArgs({
   options: { mb: { type: 'string', default: '100' }, rounds: { type: 'string', default: '3' } },
 });
-const [megabytes, rounds] = [Number(values.mb), Number(values.rounds)];
+const megabytes = Number(values.mb);
+const rounds = Number(values.rounds);
 const median = (times: readonly number[]): number => [...times].sort((a, b) => a - b)[times.length >> 1]!;
 
 /** Use the results disk, since the temporary folder may be in memory. */

@@ -17,7 +17,8 @@ import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, System } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';
 
-const [ops, folder] = [Number(process.argv[2]), process.argv[3]!];
+const ops = Number(process.argv[2]);
+const folder = process.argv[3]!;
 
 /** An in-process key-value map, the fastest possible system. */
 const inMemoryStore = new Map<string, string>();

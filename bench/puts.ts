@@ -51,7 +51,8 @@ export async function putsPerSecond(
   });
   load.start();
   await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
-  const [before, from] = [ok, performance.now()];
+  const before = ok;
+  const from = performance.now();
   await new Promise((resolve) => setTimeout(resolve, ms));
   const rate = (ok - before) / ((performance.now() - from) / 1000);
   await load.drain();

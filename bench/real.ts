@@ -104,7 +104,8 @@ async function measurePuts(directory: string): Promise<void> {
 
 /** Returns the puts per second of a loop without generator or history, which only counts successes. */
 async function measureBaselinePuts(env: (seed: number) => ClientEnv): Promise<number> {
-  let [ok, isOver] = [0, false];
+  let ok = 0;
+  let isOver = false;
   const clients = Array.from({ length: CLIENTS }, async (_, seed) => {
     const client = system.createClient(env(seed), config);
     for (let value = 0; !isOver; value++) {
@@ -117,7 +118,8 @@ async function measureBaselinePuts(env: (seed: number) => ClientEnv): Promise<nu
     client.close();
   });
   await new Promise((resolve) => setTimeout(resolve, DURATION_MS / 2));
-  const [before, from] = [ok, performance.now()];
+  const before = ok;
+  const from = performance.now();
   await new Promise((resolve) => setTimeout(resolve, DURATION_MS));
   const rate = (ok - before) / ((performance.now() - from) / 1000);
   isOver = true;

@@ -74,7 +74,8 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
   const shrunk = await shrinkRun(found.plan, { catalogue, budget });
   if (shrunk === undefined)
     return { bug, cells: [`${found.plan.seed}`, 'does not fail again'], size: undefined };
-  const [before, size] = [measurePlanSize(found), measurePlanSize(shrunk.smallestRun)];
+  const before = measurePlanSize(found);
+  const size = measurePlanSize(shrunk.smallestRun);
   const cells = [
     found.plan.seed,
     formatSeconds(elapsedMs),

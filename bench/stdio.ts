@@ -47,10 +47,13 @@ async function measureThroughput(isRecorded: boolean): Promise<void> {
       client.request(id, { type: 'start', balls: MESSAGES_IN_FLIGHT }, 60_000, () => undefined);
     await sleep(WARM_UP_MS);
     const carried = (): number => (host.traffic!() as { readonly messages: number }).messages;
-    const [before, begin, cpu] = [carried(), performance.now(), process.cpuUsage()];
+    const before = carried();
+    const begin = performance.now();
+    const cpu = process.cpuUsage();
     await sleep(MEASURED_MS);
     const { user, system } = process.cpuUsage(cpu);
-    const [messages, seconds] = [carried() - before, (performance.now() - begin) / 1000];
+    const messages = carried() - before;
+    const seconds = (performance.now() - begin) / 1000;
     const share = (user + system) / 1e6 / seconds;
     const cpuPerMessage = (user + system) / messages;
     console.log(

@@ -111,7 +111,8 @@ export function worstObjectOf<Name extends keyof ObjectDetailsByChecker>(
 export function thrownErrorOf({
   details,
 }: NamedDetails): { readonly error: string; readonly stack: string } | undefined {
-  const [error, stack] = [getOwnProperty(details, 'error'), getOwnProperty(details, 'stack')];
+  const error = getOwnProperty(details, 'error');
+  const stack = getOwnProperty(details, 'stack');
   if (typeof error !== 'string' || stack === undefined) return undefined;
   return { error, stack: typeof stack === 'string' ? stack : '' };
 }

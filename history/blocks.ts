@@ -53,7 +53,8 @@ class CompressedBlockReader implements RandomAccessContent {
     this.#fd = fd;
     // Reads the last four bytes of a block (its uncompressed size) and the next block's header in one call.
     const edge = Buffer.alloc(4 + HEADER_BYTES);
-    let [offset, position] = [0, 0];
+    let offset = 0;
+    let position = 0;
     readSync(fd, edge, 4, HEADER_BYTES, 0);
     while (offset + HEADER_BYTES <= fileSize) {
       const length = edge.readUInt32LE(HEADER_BYTES);
@@ -82,7 +83,8 @@ class CompressedBlockReader implements RandomAccessContent {
   }
 
   #blockAt(position: number): number {
-    let [low, high] = [0, this.#contentOffsets.length - 1];
+    let low = 0;
+    let high = this.#contentOffsets.length - 1;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
       if (this.#contentOffsets[middle]! <= position) low = middle;

@@ -67,7 +67,8 @@ test('the complete blocks of a compressed history are readable if the last block
   file.close();
   truncateSync(`${path}.gz`, statSync(`${path}.gz`).size - 200);
   expect([...readHistory(`${path}.gz`)]).toHaveLength(2 * LINE_COUNT);
-  let [ops, torn] = [0, 0];
+  let ops = 0;
+  let torn = 0;
   await readOps(`${path}.gz`, () => ops++, { onTorn: () => torn++ });
   expect(ops).toBeGreaterThanOrEqual(2 * LINE_COUNT);
   expect(torn).toBe(1);

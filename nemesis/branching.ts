@@ -18,7 +18,8 @@ export class Branching {
   #passedBranches = 0;
 
   constructor(branches: readonly Branch[], now: () => number) {
-    [this.branches, this.#now] = [branches, now];
+    this.branches = branches;
+    this.#now = now;
   }
 
   /** The number of branches whose time has come. */

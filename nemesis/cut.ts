@@ -51,7 +51,8 @@ function findPartitionSides(links: readonly Link[]): PartitionSides | undefined 
       links.filter(({ to }) => to === end),
       'from',
     );
-  const [firstSide, secondSide] = [froms(first.to), tos(first.from)];
+  const firstSide = froms(first.to);
+  const secondSide = tos(first.from);
   if (firstSide.some((end) => secondSide.includes(end))) return undefined;
   const isOut = ({ from, to }: Link): boolean => firstSide.includes(from) && secondSide.includes(to);
   const isIn = ({ from, to }: Link): boolean => secondSide.includes(from) && firstSide.includes(to);

@@ -228,7 +228,8 @@ function linksBetween(side: readonly Endpoint[], rest: readonly Endpoint[], dire
 
 /** Formats a cut: `n1 | n2 n3` for both directions, `n1 ↛ n2` for one. */
 export function cutText(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): string {
-  const [sideText, restText] = [side.join(' '), rest.join(' ')];
+  const sideText = side.join(' ');
+  const restText = rest.join(' ');
   if (direction === 'both') return `${sideText} | ${restText}`;
   return direction === 'in' ? `${restText} ↛ ${sideText}` : `${sideText} ↛ ${restText}`;
 }

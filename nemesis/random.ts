@@ -27,7 +27,8 @@ export function createRandom(seed: number, branching?: Branching): Random {
 export function createGenerator(seed: number, branching: Branching | undefined): RandomGenerator {
   let generator = xoroshiro128plus(seed);
   if (branching === undefined) return generator;
-  let [passed, current] = [0, seed];
+  let passed = 0;
+  let current = seed;
   return {
     next() {
       while (passed < branching.passedCount) {
@@ -60,7 +61,9 @@ export function shuffled<T>(items: readonly T[], random: Random): T[] {
   const order = [...items];
   for (let end = order.length - 1; end > 0; end--) {
     const pick = random.int(end + 1);
-    [order[end], order[pick]] = [order[pick]!, order[end]!];
+    const picked = order[pick]!;
+    order[pick] = order[end]!;
+    order[end] = picked;
   }
   return order;
 }

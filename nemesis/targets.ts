@@ -140,7 +140,8 @@ async function findNodeByStatus(
   { host, clock, signal }: TargetOptions,
 ): Promise<NodeSearchResult> {
   const start = clock.now();
-  const [answered, roles] = [new Set<NodeId>(), new Set<string>()];
+  const answered = new Set<NodeId>();
+  const roles = new Set<string>();
   for (;;) {
     // Measure the polling interval from the start of the round, so that a slow response cannot arrive unnoticed between
     // two rounds.

@@ -3,7 +3,9 @@ import type { Reporter, TestModule } from 'vitest/node';
 
 export default class ClosingLine implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
-    let [passed, failed, skipped] = [0, errors.length, 0];
+    let passed = 0;
+    let failed = errors.length;
+    let skipped = 0;
     for (const module of modules) {
       // Count a test file that failed to load as one failure, although it has no tests.
       const tests = [...module.children.allTests()];

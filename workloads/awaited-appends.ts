@@ -26,7 +26,8 @@ export function withAppendVisibilityWait(generator: Generator): Generator {
     },
     isSettled(invocation, completion) {
       const left = extractAppendsAndReads(completion.value).reads.filter((step) => {
-        const [elements, list] = [missing.get(keyOf(step)), step[2]];
+        const elements = missing.get(keyOf(step));
+        const list = step[2];
         for (const element of isList(list) ? list : []) elements?.delete(identityKey(element));
         return elements !== undefined && elements.size > 0;
       });

@@ -128,7 +128,8 @@ export class KeyedGenerator implements Generator {
    * system does not change all later operations.
    */
   #chooseExpected({ lastSeenValue, recentValues }: KeyState): Json {
-    const [chance, picked] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
+    const chance = this.#random.int(100);
+    const picked = this.#random.int(RANDOM_RESOLUTION);
     if (lastSeenValue !== undefined && lastSeenValue !== null && chance < CAS_LAST_SEEN_PERCENT)
       return lastSeenValue;
     if (recentValues.length > 0) return recentValues[picked % recentValues.length]!;

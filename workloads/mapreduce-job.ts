@@ -57,7 +57,8 @@ class JobGenerator implements Generator {
 
   /** Consumes the same random numbers regardless of earlier jobs, so that an extra job does not change later jobs. */
   #run(f: 'run' | 'run-module'): Invocation {
-    const [resubmitDraw, jobDraw] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
+    const resubmitDraw = this.#random.int(100);
+    const jobDraw = this.#random.int(RANDOM_RESOLUTION);
     const spec = this.#drawSpec(f);
     const existingJobs = this.#jobs.filter((job) => job.f === f);
     const isFull = this.#jobs.length >= this.#options.keys;
@@ -73,7 +74,8 @@ class JobGenerator implements Generator {
   #drawSpec(f: 'run' | 'run-module'): Json {
     const random = this.#random;
     const kinds = ['word-count', 'inverted-index', 'grep'];
-    const [kind, pattern] = [kinds[random.int(kinds.length)]!, SYLLABLES[random.int(SYLLABLES.length)]!];
+    const kind = kinds[random.int(kinds.length)]!;
+    const pattern = SYLLABLES[random.int(SYLLABLES.length)]!;
     const input = {
       reducers: 1 + random.int(4),
       splits: 1 + random.int(6),

@@ -24,7 +24,8 @@ export function runPeer(command: string, history: string): Promise<Round> {
 }
 
 async function timeCommand(program: string, args: readonly string[], output?: Buffer[]): Promise<Round> {
-  const [start, cpuBefore] = [performance.now(), childrenCpuMs()];
+  const start = performance.now();
+  const cpuBefore = childrenCpuMs();
   const child = spawn(program, args, { stdio: ['ignore', output ? 'pipe' : 'ignore', 'inherit'] });
   child.stdout?.on('data', (chunk: Buffer) => output?.push(chunk));
   const stop = (): void => void child.kill();

@@ -205,7 +205,8 @@ async function measureCommand(
   options: MeasureOptions,
 ): Promise<CaseMeasurement> {
   const { name, goals, file } = one;
-  const [runs, peerRuns]: [Round[], Round[]] = [[], []];
+  const runs: Round[] = [];
+  const peerRuns: Round[] = [];
   for (let i = 0; i < options.repetitions; i++) {
     runs.push(await runCheckCommand(path, '--workload', file.model));
     if (options.peer !== undefined) peerRuns.push(await runPeer(options.peer, path));

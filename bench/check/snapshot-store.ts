@@ -29,7 +29,8 @@ export function generateSnapshotIsolationHistory({
   const committedAt = new Array<number>(keys).fill(-1);
   const running = new Map<number, RunningTransaction>();
   const entries: HistoryEntry[] = [];
-  let [startedCount, written] = [0, 0];
+  let startedCount = 0;
+  let written = 0;
   while (startedCount < transactions || running.size > 0) {
     const process = randomBelow(clients);
     const open = running.get(process);
@@ -37,8 +38,10 @@ export function generateSnapshotIsolationHistory({
       running.delete(process);
       const writes = open.requestedSteps.filter(([f]) => f === 'w');
       const isAborted = writes.some(([, key]) => committedAt[key]! > open.began);
-      for (const [, key, value] of isAborted ? [] : writes)
-        [values[key], committedAt[key]] = [value, entries.length];
+      for (const [, key, value] of isAborted ? [] : writes) {
+        values[key] = value;
+        committedAt[key] = entries.length;
+      }
       entries.push({
         process,
         type: isAborted ? 'fail' : 'ok',

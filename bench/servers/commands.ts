@@ -46,7 +46,8 @@ export function measureCheck(checkout: string): Promise<Pair> {
     const file = join(folder, 'history.jsonl');
     const load = { operations: 100_000, keys: 10_000, clients: 10, weights: { get: 2, put: 1, cas: 1 } };
     writeHistory(file, simulate({ ...load, seed: 1, values: 'unique', unknownOutcomeFraction: 0 }));
-    const [checks, parses]: [number[], number[]] = [[], []];
+    const checks: number[] = [];
+    const parses: number[] = [];
     while (checks.length < CHECK_REPETITIONS) {
       checks.push((await time([...faultline(checkout), 'check', file])).wall);
       parses.push(

@@ -40,7 +40,8 @@ const libraryRow =
     source: `https://github.com/${repository}`,
     symptom,
   });
-const [pysyncobj, raftos] = [libraryRow('bakwc/PySyncObj'), libraryRow('zhebrak/raftos')];
+const pysyncobj = libraryRow('bakwc/PySyncObj');
+const raftos = libraryRow('zhebrak/raftos');
 
 export const PLAIN_PLANS: readonly PlainPlan[] = [
   {

@@ -262,7 +262,8 @@ function isValid(history: readonly Op[]): boolean {
   );
   const isConsistent = reads.every((one) =>
     reads.every((other) => {
-      const [mine, its] = [settled(one), settled(other)];
+      const mine = settled(one);
+      const its = settled(other);
       if (mine === undefined || mine.length !== its?.length) return true;
       const seen = [one, other].map(({ completion }) =>
         succeeded.find(({ invocation }) => invocation.value === completion!.value),

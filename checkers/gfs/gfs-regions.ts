@@ -165,7 +165,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   #checkRead(invocation: Op, completion: Op): void {
-    const [value, node] = [completion.value ?? null, completion.node ?? null];
+    const value = completion.value ?? null;
+    const node = completion.node ?? null;
     this.#readCount++;
     const settled = this.#countAcknowledgedUntil(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledgements[settled - 1]?.latestWrite;
@@ -219,7 +220,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
 
   /** Returns the number of writes acknowledged by `time`. */
   #countAcknowledgedUntil(time: number): number {
-    let [from, to] = [0, this.#acknowledgements.length];
+    let from = 0;
+    let to = this.#acknowledgements.length;
     while (from < to) {
       const middle = (from + to) >> 1;
       if (this.#acknowledgements[middle]!.time <= time) from = middle + 1;

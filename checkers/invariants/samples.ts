@@ -7,7 +7,8 @@ import { conventionalFieldsOf } from './status/fields.ts';
 /** Returns undefined for any other op. */
 export function parseNodeSample({ process, f, node, value, time, index }: Op): NodeSample | undefined {
   if (process !== 'host' || f !== 'node.status' || node === undefined) return undefined;
-  const [state, incarnation] = [getOwnProperty(value, 'state'), getOwnProperty(value, 'incarnation')];
+  const state = getOwnProperty(value, 'state');
+  const incarnation = getOwnProperty(value, 'incarnation');
   return {
     ...(typeof incarnation === 'number' && { incarnation }),
     ...(getOwnProperty(value, 'isPrinted') === true && { isPrinted: true }),

@@ -22,7 +22,8 @@ export function replayResourceAccesses(leases: readonly Lease[], guard: Guard): 
     return writes ? [read, { lease, index: release.index, isWrite: true }] : [read];
   });
   const breaches: RuleViolation[] = [];
-  let [refusedWriteCount, highest] = [0, -Infinity];
+  let refusedWriteCount = 0;
+  let highest = -Infinity;
   let writer: Lease | undefined;
   for (const { lease, isWrite } of accesses.sort((a, b) => a.index - b.index)) {
     const { token = -Infinity } = lease;

@@ -71,7 +71,8 @@ function randomCalls(seed: number, longest: number, hasTokens: boolean): readonl
     const revokes: Call[] =
       int(4) === 0 ? [{ holder, f: 'revoke', from: revoked, endTime: revoked, type: 'ok' }] : [];
     const holderCalls = functions.map((f): Call => {
-      const [from, endTime] = [time, time + int(longest + 1)];
+      const from = time;
+      const endTime = time + int(longest + 1);
       time = endTime + 1 + int(2);
       const type = f === 'acquire' || longest === 0 ? 'ok' : ((['fail', 'info'] as const)[int(8)] ?? 'ok');
       const token = f === 'acquire' && hasTokens && { token: int(8) === 0 ? int(3) : holder };

@@ -44,7 +44,8 @@ export class LeaseChecker implements Checker {
   finish(): CheckResult {
     if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
     const locks = [...this.#log.locks.values()];
-    const [guard, isTimed] = [this.#guard, !this.#hasClockFaults];
+    const guard = this.#guard;
+    const isTimed = !this.#hasClockFaults;
     const hasTokens = locks.flat().every(hasToken);
     const canReplay = guard === 'none' || (guard === 'token' && hasTokens);
     const resources = canReplay ? locks.map((leases) => replayResourceAccesses(leases, guard)) : [];

@@ -48,7 +48,8 @@ export class LeaseLog {
   /** `op` is either `invocation` itself or its completion. Throws `MalformedOpError`. */
   recordOp(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
-    const [holder, ttl] = [getOwnProperty(value, 'holder'), getOwnProperty(value, 'ttl')];
+    const holder = getOwnProperty(value, 'holder');
+    const ttl = getOwnProperty(value, 'ttl');
     if (!LEASE_FUNCTIONS.includes(f))
       throw new MalformedOpError(op, `expected ${LEASE_FUNCTIONS.join(', ')}`);
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))

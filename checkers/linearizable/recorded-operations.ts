@@ -83,7 +83,8 @@ class Chunk {
   /** Grows the chunk to hold an operation at position `at`. */
   growTo(at: number): void {
     if (INTS_PER_ROW * at < this.#intColumns.length) return;
-    const [floats, ints] = [this.#floatColumns, this.#intColumns];
+    const floats = this.#floatColumns;
+    const ints = this.#intColumns;
     this.#floatColumns = new Float64Array(2 * floats.length);
     this.#floatColumns.set(floats);
     this.#intColumns = new Int32Array(2 * ints.length);

@@ -82,7 +82,8 @@ function counterDifference(
 
 /** Describes the first line on which two strings differ. */
 function firstLine(found: string, expected: string): string {
-  const [one, other] = [found.split('\n'), expected.split('\n')];
+  const one = found.split('\n');
+  const other = expected.split('\n');
   const at = one.findIndex((line, index) => line !== other[index]);
   // One string may be a prefix of the other.
   const line = at < 0 ? one.length : at;

@@ -69,7 +69,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
   }
 
   finish(): Judgement<BankDetails> {
-    const [first, worst] = [this.#firstRead, this.#errors[0]];
+    const first = this.#firstRead;
+    const worst = this.#errors[0];
     const details: BankDetails = {
       transfers: this.#transferCount,
       reads: this.#readCount,

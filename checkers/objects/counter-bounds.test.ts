@@ -206,7 +206,8 @@ function isLinearizableCounter(history: readonly Op[]): boolean {
 
 /** Removes all reads but one, so that this read is checked on its own. */
 function removeOtherReads(history: readonly Op[], process: Op['process'], invoked: number): Op[] {
-  const [at, end] = [invoked, history.findIndex((op) => op.index > invoked && op.process === process)];
+  const at = invoked;
+  const end = history.findIndex((op) => op.index > invoked && op.process === process);
   return history.filter(({ f, index }) => f !== 'read' || index === at || index === end);
 }
 

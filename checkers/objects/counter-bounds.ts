@@ -105,7 +105,8 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
   finish(): Judgement<CounterDetails> {
     const bounds = new CounterBounds(this.#initialValue);
     const errors: ReadBounds[] = [];
-    let [adds, reads] = [0, 0];
+    let adds = 0;
+    let reads = 0;
     for (const { end, operation } of this.#events) {
       if (operation.kind === 'add') {
         if (end === 'begins') adds++;

@@ -73,7 +73,8 @@ describe.each(['set', 'set-full'] as const)('durableAfter with the checker %s', 
       .map((op, index) => ({ ...op, index }) as Op);
   const fault = (name: string, node: string, from: number, until: number) =>
     [from, from + 1, until - 1, until].map((ms, step) => {
-      const [type, f] = [step % 2 === 0 ? 'invoke' : 'ok', `${name}.${step < 2 ? 'start' : 'stop'}`];
+      const type = step % 2 === 0 ? 'invoke' : 'ok';
+      const f = `${name}.${step < 2 ? 'start' : 'stop'}`;
       return [ms, { process: 'nemesis-1', type, f, value: { targets: [node] } }] as const;
     });
   const sighting = (ms: number, node: string) =>

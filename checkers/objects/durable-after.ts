@@ -109,7 +109,8 @@ class DelayedDurabilityChecker implements Checker {
 
   /** Returns for how long in the period, in ns, no fault kept the node from syncing. */
   #availableSyncTimeNs(node: NodeName, start: number, end: number): number {
-    let [hindered, countedUntil] = [0, start];
+    let hindered = 0;
+    let countedUntil = start;
     for (const fault of this.#faultLog.faults) {
       if (fault.from >= end) break;
       const isHit = listTargetNodes(fault).some(

@@ -57,7 +57,8 @@ export class KnownLog {
 
 /** Returns the position of the first offset that is at least `minOffset`. */
 function lowerBound(sorted: readonly bigint[], minOffset: bigint): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sorted[middle]! < minOffset) low = middle + 1;

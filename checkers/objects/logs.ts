@@ -81,7 +81,8 @@ export class MessageLogChecker implements Checker {
 
   finish(): CheckResult {
     for (const poll of this.#polls) this.#checkOrder(poll);
-    let [sent, polled] = [0, 0];
+    let sent = 0;
+    let polled = 0;
     for (const [key, log] of this.#logs) {
       for (const message of log.messages) {
         if (message.send?.type === 'ok') sent++;

@@ -270,7 +270,8 @@ function histories(
       fc.array(answers, { minLength: 8, maxLength: 8 }),
     )
     .map(([{ calls, schedule }, drawn]) => {
-      let [adds, reads] = [0, 0];
+      let adds = 0;
+      let reads = 0;
       const plannedCalls = calls.map((call) =>
         call.f === 'add' && distinct ? { ...call, value: adds++ } : call,
       );

@@ -177,12 +177,10 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       attemptedElements.filter(({ outcome }) => outcome.kind === kind);
     const from = (provenance: Provenance): ElementOutcome[] =>
       all.filter((one) => provenanceOf(one) === provenance);
-    const [stable, stale, missing, neverRead] = [
-      ended('stable'),
-      ended('stale'),
-      ended('lost'),
-      ended('never-read'),
-    ];
+    const stable = ended('stable');
+    const stale = ended('stale');
+    const missing = ended('lost');
+    const neverRead = ended('never-read');
     const lost = missing.filter(
       ({ element: { firstPossibleAddIndex: mayBeFrom, line } }) =>
         !this.#options.mayBeLost?.({
@@ -275,10 +273,8 @@ function* possibleAddIntervals(
   elementOutcomes: readonly ElementOutcome[],
 ): Generator<readonly [ElementWithLevel, OperationInterval]> {
   for (const { element } of elementOutcomes) {
-    const [invocationIndex, completionIndex] = [
-      element.firstPossibleAddIndex,
-      element.firstAcknowledgedAddIndex,
-    ];
+    const invocationIndex = element.firstPossibleAddIndex;
+    const completionIndex = element.firstAcknowledgedAddIndex;
     if (
       invocationIndex === Infinity ||
       (completionIndex === Infinity && element.line.firstSeen === undefined)

@@ -107,7 +107,8 @@ export class SetOrder {
 
   /** Returns the index of the first size that is at least `size`. */
   #lowerBound(size: number): number {
-    let [low, high] = [0, this.#chainSizes.length];
+    let low = 0;
+    let high = this.#chainSizes.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#chainSizes[middle]! < size) low = middle + 1;

@@ -253,7 +253,8 @@ const validHistories = arbitraryCalls({ add: fc.nat(5), read: fc.constant(undefi
 
 function appendFinalRead(history: readonly Op[], value: Json): Op[] {
   const read = { process: 1000, f: 'read' };
-  const [index, time] = [history.length, history.length * 1e6];
+  const index = history.length;
+  const time = history.length * 1e6;
   return [
     ...history,
     { index, time, type: 'invoke', ...read },

@@ -135,7 +135,9 @@ class SetJudge implements ObjectJudge<SetDetails> {
       }
       present.set(id, value);
     }
-    let [attempted, acknowledged, excused] = [0, 0, 0];
+    let attempted = 0;
+    let acknowledged = 0;
+    let excused = 0;
     for (const element of this.#elements.elements()) {
       attempted++;
       const { value, firstAcknowledgedAddIndex: mustBeFrom } = element;

@@ -284,7 +284,8 @@ function historyOf(
     schedule,
   );
   const drain = { process: 1000, f: 'drain' };
-  const [index, time] = [history.length, history.length * 1e6];
+  const index = history.length;
+  const time = history.length * 1e6;
   return [
     ...history,
     { index, time, type: 'invoke', ...drain },

@@ -182,7 +182,8 @@ function describeRestart(
 
 function formatPeriod({ started, stopInvocation }: StartedFault): string {
   if (stopInvocation === undefined) return `from ${formatTime(started)} on`;
-  const [from, until] = [formatTime(started), formatTime(stopInvocation)];
+  const from = formatTime(started);
+  const until = formatTime(stopInvocation);
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 

@@ -22,7 +22,8 @@ test('latency percentiles and the maximum equal those of HdrHistogram, also afte
       fc.nat(200),
       (times, cut) => {
         const referenceHistogram = createHistogram();
-        const [latencies, others] = [new Latencies(), new Latencies()];
+        const latencies = new Latencies();
+        const others = new Latencies();
         times.forEach((ns, at) => {
           referenceHistogram.record(ns);
           (at < cut ? latencies : others).add(ns);

@@ -46,7 +46,8 @@ export class ReplicasChecker implements Checker {
   }
 
   finish(): CheckResult {
-    const [checker, details] = ['replicas', this.#report];
+    const checker = 'replicas';
+    const details = this.#report;
     if (details === undefined) return { checker, verdict: 'valid', summary: 'not compared', details: null };
     const {
       keys,

@@ -25,10 +25,8 @@ const finalWrite = (outcome: string): Entry => ({
   node: 'n1',
   value: { outcome },
 });
-const [PUT, GET] = [
-  { f: 'put', key: 'k1', value: 1 },
-  { f: 'get', key: 'k1' },
-];
+const PUT = { f: 'put', key: 'k1', value: 1 };
+const GET = { f: 'get', key: 'k1' };
 const READ_OF_OTHER_KEY = completedOperation({ f: 'get', key: 'k2' });
 const LOST_CHUNK_ERROR = 'status 500: read chunk: 404';
 

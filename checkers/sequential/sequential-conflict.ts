@@ -20,7 +20,8 @@ export function smallestConflict<T>(
     if (enough === undefined) return undefined;
     if (enough || candidates.length === 0) return keptItems;
     // Binary search for the shortest contradictory prefix of the candidates. Its last element is needed.
-    let [low, high] = [1, candidates.length];
+    let low = 1;
+    let high = candidates.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       const fewer = contradict(new Set([...keptItems, ...candidates.slice(0, middle)]));

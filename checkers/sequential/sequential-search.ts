@@ -169,7 +169,8 @@ class Search {
 
   /** Takes all steps that need no choice. Returns undefined if the resulting configuration was already visited. */
   #takeForcedSteps(from: readonly number[], before: readonly number[]): Configuration | undefined {
-    const [positions, states] = [[...from], [...before]];
+    const positions = [...from];
+    const states = [...before];
     for (let progress = true; progress;) {
       progress = false;
       for (const [process, steps] of this.#processes.entries()) {

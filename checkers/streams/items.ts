@@ -27,14 +27,13 @@ export function parseItems(result: Json | undefined): readonly StreamItem[] | un
 }
 
 function parseItem(item: Json): StreamItem | undefined {
-  const [progress, oldest] = [
-    parsePosition(getOwnProperty(item, 'progress')),
-    parsePosition(getOwnProperty(item, 'oldest')),
-  ];
+  const progress = parsePosition(getOwnProperty(item, 'progress'));
+  const oldest = parsePosition(getOwnProperty(item, 'oldest'));
   if (progress !== undefined) return { progress };
   if (getOwnProperty(item, 'ended')) return { ended: true, ...(oldest !== undefined && { oldest }) };
   const events = (isList(item) ? item : [item]).map((event) => {
-    const [position, key] = [parsePosition(getOwnProperty(event, 'position')), getOwnProperty(event, 'key')];
+    const position = parsePosition(getOwnProperty(event, 'position'));
+    const key = getOwnProperty(event, 'key');
     if (position === undefined || typeof key !== 'string') return undefined;
     return { position, key, value: getOwnProperty(event, 'value') ?? null };
   });

@@ -144,7 +144,8 @@ export class Stream {
 
   #firstKnownFrom(position: number): KnownPosition | undefined {
     const { knownChanges } = this.#store;
-    let [low, high] = [0, knownChanges.length];
+    let low = 0;
+    let high = knownChanges.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (knownChanges[middle]!.position < position) low = middle + 1;

@@ -17,7 +17,8 @@ function verdictOf(ops: readonly Op[], delivery?: Delivery): string {
 }
 
 const event = (position: number, key: string, value: string | null): Json => ({ position, key, value });
-const [A, B] = [event(2, 'x', 'a'), event(5, 'y', 'b')];
+const A = event(2, 'x', 'a');
+const B = event(5, 'y', 'b');
 const poll = (...items: Json[]): string => `1 poll @s; 1 ok ${JSON.stringify(items)}`;
 const SETUP_OPS = '0 put @x "a"; 0 ok 2; 0 put @y "b"; 0 ok 5; 1 open @s {"from":1}; 1 ok';
 const BATCH = '0 batch [["x","c"],["y","d"]]; 0 ok 6';

@@ -166,7 +166,8 @@ export class WatchChecker implements Checker {
         trims.findLast(([op, trimmed]) => op < index && trimmed >= position) !== undefined,
       onBreach: (breach) => this.#breaches.push(breach),
     };
-    const [open, finalStreams] = [new Map<string, Stream>(), new Map<string, Stream>()];
+    const open = new Map<string, Stream>();
+    const finalStreams = new Map<string, Stream>();
     const spans = new Map<Stream, readonly [number, number]>();
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
     const startOf = (step: StreamOperation): number => (step.f === 'open' ? step.op : step.end);

@@ -266,7 +266,8 @@ export function findShortCycle(
   return best;
 
   function isSameStep(one: number, next: number): boolean {
-    const [kind, nextKind] = [graph.edgeKindAt(one), graph.edgeKindAt(next)];
+    const kind = graph.edgeKindAt(one);
+    const nextKind = graph.edgeKindAt(next);
     if (nextKind === SESSION_EDGE) return kind === SESSION_EDGE;
     const isWritten = nextKind === WRITE_WRITE && (kind === WRITE_WRITE || kind === READ_WRITE);
     return isWritten && keyOf(one) >= 0 && keyOf(one) === keyOf(next);

@@ -43,7 +43,8 @@ export class Timings {
   }
 
   #rowOf(begin: number): number {
-    let [low, high] = [0, this.#invocationIndices.length - 1];
+    let low = 0;
+    let high = this.#invocationIndices.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#invocationIndices.at(middle) < begin) low = middle + 1;

@@ -239,7 +239,8 @@ describe('steering', () => {
     async () => {
       const rare = (plans: readonly Plan[]): number =>
         plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
-      const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
+      const steered = await plansOf(4, true);
+      const unsteered = await plansOf(4, false);
       expect(rare(steered)).toBeGreaterThan(2 * rare(unsteered));
       expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
     },

@@ -135,7 +135,8 @@ describe('run', () => {
     const ops = text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Op]));
     const looks = ops.filter(({ f }) => f === 'node.status');
     expect(new Set(looks.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
-    const [first, last] = [looks[0]!, looks.at(-1)!];
+    const first = looks[0]!;
+    const last = looks.at(-1)!;
     expect(first.time).toBeLessThan(ops.find(({ f }) => f === 'final-reads')!.time);
     expect(last.index).toBeGreaterThan(ops.findLastIndex(({ process }) => typeof process === 'number'));
     const { state, facts } = last.value as { state: string; facts: { committed: unknown[] } };

@@ -59,10 +59,8 @@ describe.each([
     [['inspect', 'run', '--process', '1'], 0],
     [['inspect', 'run', '--ops', '--time', '0.5s..0.6s'], 0],
   ])('the command %j prints the same output for a compressed history', async (args, exitCode) => {
-    const [expected, found] = [
-      await faultlineIn(uncompressedFolder, ...args),
-      await faultlineIn(compressed, ...args),
-    ];
+    const expected = await faultlineIn(uncompressedFolder, ...args);
+    const found = await faultlineIn(compressed, ...args);
     expect(found).toMatchObject({ exitCode, stderr: expected.stderr });
     expect(found.stdout.replaceAll('.jsonl.gz', '.jsonl')).toBe(expected.stdout);
   });

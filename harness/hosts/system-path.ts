@@ -27,7 +27,8 @@ export function resolveSystemPath(name: string, folder: string): string {
  */
 export function systemPathFor(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
-  const [cwdPrefix, from] = [realFolder('.') + sep, realFolder(folder)];
+  const cwdPrefix = realFolder('.') + sep;
+  const from = realFolder(folder);
   if (!`${name}${sep}`.startsWith(cwdPrefix) || !`${from}${sep}`.startsWith(cwdPrefix)) return name;
   const path = relative(from, name).replaceAll(sep, '/');
   return path.startsWith('../') ? path : `./${path}`;

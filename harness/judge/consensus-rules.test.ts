@@ -20,10 +20,8 @@ const FIELD_NAMES = 'vote applied logEnd lastTerm snapshot stateHash matchIndex 
   ' ',
 );
 const FIELDS = Object.fromEntries(FIELD_NAMES.map((name) => [name, name]));
-const [POLLED, PRINTED] = [
-  { status: { ...POLLED_STATUS, ...FIELDS } },
-  { status: { ...PRINTED_STATUS, ...FIELDS } },
-];
+const POLLED = { status: { ...POLLED_STATUS, ...FIELDS } };
+const PRINTED = { status: { ...PRINTED_STATUS, ...FIELDS } };
 
 type State = readonly [node: string, role: string, term: number, commit: number, fields: object] | Step;
 const leader = (commit: number, fields: object): State => ['n1', 'leader', 2, commit, fields];
@@ -121,7 +119,8 @@ test.each<[string, readonly State[]]>([
 test('no rule is broken by a correct node that reads the fields of a response at different instants', async () => {
   /** The node alternately leads and follows for 40 ticks each, and appends an entry at each tick. */
   const stateAt = (tick: number): Record<string, unknown> => {
-    const [term, since] = [1 + Math.floor(tick / 40), tick % 40];
+    const term = 1 + Math.floor(tick / 40);
+    const since = tick % 40;
     const match = term % 2 === 1 && since > 0 ? tick : 0;
     const role = term % 2 === 1 ? 'leader' : 'follower';
     const positions = { commit: tick, applied: tick, logEnd: tick, snapshot: tick, stateHash: `h${tick}` };

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { HeapMonitor } from './heap-monitor.ts';
 
 test('the heap monitor rejects a history as too large only if heap usage is still high after garbage collection', () => {
-  let [live, garbage, collected] = [0, 0, 0];
+  let live = 0;
+  let garbage = 0;
+  let collected = 0;
   const room = new HeapMonitor({
     limit: 100 * 2 ** 20,
     usedBytes: () => (live + garbage) * 2 ** 20,

@@ -53,7 +53,8 @@ test('the log check is unknown if there is no log', async () => {
 });
 
 test('a log is read whole if a line ending straddles two reads, and a line of several MiB is split', () => {
-  const [first, long] = ['a'.repeat(2 ** 16 - 1), 'é'.repeat(3 * 2 ** 20)];
+  const first = 'a'.repeat(2 ** 16 - 1);
+  const long = 'é'.repeat(3 * 2 ** 20);
   writeFileSync(join(folder, 'log'), `${first}\r\n\n${long}`);
   const [one, two, ...pieces] = readLogLines(folder, join(folder, 'log'));
   expect([one === first, two, pieces.length, pieces.join('') === long]).toEqual([true, '', 3, true]);

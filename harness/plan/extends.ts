@@ -103,10 +103,8 @@ function readBase(file: string, problems: PlanProblem[]): YamlSource | undefined
 function mergeInheritedFields(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
   if (!isMapping(base)) return;
   const isWay = /(^system\.(client|prepare|actions\.[^.]+)|\.status)$/.test(parent);
-  const [typeField, baseWay] = [
-    TYPE_FIELDS.find((one) => map.has(one)),
-    TYPE_FIELDS.find((one) => ownProperty(base, one) !== undefined),
-  ];
+  const typeField = TYPE_FIELDS.find((one) => map.has(one));
+  const baseWay = TYPE_FIELDS.find((one) => ownProperty(base, one) !== undefined);
   if (isWay && typeField !== undefined && baseWay !== undefined && typeField !== baseWay) {
     if (ownProperty(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
     return;

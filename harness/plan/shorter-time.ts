@@ -29,7 +29,8 @@ interface Rescheduling {
  * `planned` is the original one.
  */
 export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPlan {
-  const [time, before] = [parseDurationMs(ownProperty(data, 'time')), parseDurationMs(planned)];
+  const time = parseDurationMs(ownProperty(data, 'time'));
+  const before = parseDurationMs(planned);
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };
   const scaleTime = (ms: number): string => formatDuration(Math.floor((ms * time) / before));
 
@@ -40,10 +41,8 @@ export function scaleFaultStarts(data: unknown, planned: unknown): RescheduledPl
     return { entry, isLate: first >= time, begin, fields: { after: begin } };
   };
   const listed = (entry: unknown): Rescheduling => {
-    const [at, lasts] = [
-      parseDurationMs(ownProperty(entry, 'at')),
-      parseDurationMs(ownProperty(entry, 'for')),
-    ];
+    const at = parseDurationMs(ownProperty(entry, 'at'));
+    const lasts = parseDurationMs(ownProperty(entry, 'for'));
     if (at === undefined || lasts === undefined || at + lasts > before) return { entry, isLate: false };
     const begin = scaleTime(at);
     return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: scaleTime(lasts) } };

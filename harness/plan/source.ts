@@ -117,7 +117,8 @@ export function locateField(doc: Document, path: Path, at: 'name' | 'value'): So
     if (isMap(node)) {
       const pair = node.items.findLast(({ key }) => yamlKeyName(key) === String(step));
       if (pair === undefined) return place;
-      [name, node] = [pair.key, pair.value];
+      name = pair.key;
+      node = pair.value;
     } else {
       const item: unknown = isSeq(node) ? node.items[Number(step)] : undefined;
       if (item === undefined) return place;
@@ -224,7 +225,8 @@ function measureDepthAndFields(tokens: readonly CST.Token[]): {
   readonly depth: number;
   readonly fields: number;
 } {
-  let [depth, fields] = [0, 0];
+  let depth = 0;
+  let fields = 0;
   const open: [CST.Token, number][] = tokens.map((token) => [token, 0]);
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [token, level] = next;

@@ -61,7 +61,8 @@ export function readStoredSeed(folder: string, name = folder): StoredSeed {
     if (reason !== undefined)
       throw new SetupError(`${join(name, file)} ${reason}; the folder of a seed must hold the file itself`);
   }
-  const [command, outputFile] = [readCommand(folder), join(folder, OUTPUT_FILE)];
+  const command = readCommand(folder);
+  const outputFile = join(folder, OUTPUT_FILE);
   if (command === undefined) throw new SetupError(`${name}: ${COMMAND_FILE} is damaged`);
   if (!existsSync(outputFile)) throw new SetupError(`${name}: ${OUTPUT_FILE} is missing`);
   const { goTest, builtBy = command.argv } = command;

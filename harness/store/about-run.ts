@@ -72,10 +72,8 @@ function parseRunMetadata(metadata: Json): RunMetadata | undefined {
   const format = getOwnProperty(metadata, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
   const module = getOwnProperty(metadata, 'module') ?? null;
-  const [fromFolder, fromProject] = [
-    getOwnProperty(module, 'fromFolder'),
-    getOwnProperty(module, 'fromProject'),
-  ];
+  const fromFolder = getOwnProperty(module, 'fromFolder');
+  const fromProject = getOwnProperty(module, 'fromProject');
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
   const faultline = getOwnProperty(metadata, 'faultline');
   return {

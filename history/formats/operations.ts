@@ -71,7 +71,8 @@ export class OperationSplitter {
       end === undefined || end === NEVER_RETURNED || (end <= 0 && startTime > 0) ? undefined : end;
     if (endTime !== undefined && endTime < startTime)
       throw this.#formatError(line, `expected a return after the call at ${startTime}, but found ${endTime}`);
-    const [process, node] = [members.get('process') ?? 0, members.get('node')];
+    const process = members.get('process') ?? 0;
+    const node = members.get('node');
     if (call !== undefined) return this.#add({ call, process, node, startTime, endTime, line });
     const exchange = parseExchange(input, endTime === undefined ? undefined : members.valueByName('output'));
     if (exchange !== undefined)

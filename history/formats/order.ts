@@ -140,7 +140,8 @@ export class OpSorter {
 
   /** Returns the average interval between the buffered ops. */
   #averageGap(): number {
-    const [first, last] = [this.#remainingRows[0]?.time, this.#remainingRows.at(-1)?.time];
+    const first = this.#remainingRows[0]?.time;
+    const last = this.#remainingRows.at(-1)?.time;
     if (first === undefined || last === undefined) return 0;
     return Math.abs(Number(last) - Number(first)) / this.#remainingRows.length;
   }

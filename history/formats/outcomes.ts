@@ -130,7 +130,8 @@ export class OutcomeClassifier {
         return { type: 'ok', value: kind === 'read' ? null : false };
       return ended(kind === 'cas' ? 'fail' : 'info', 'absent');
     }
-    const [failure, error] = [signals.get('fail'), signals.get('error')];
+    const failure = signals.get('fail');
+    const error = signals.get('error');
     // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
     if (failure && (failure.normalizedName === 'type' || !error || !isIndefinite(errorText(error))))
       return ended('fail', 'fail');

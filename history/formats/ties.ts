@@ -49,7 +49,8 @@ function alternateOps<Row extends { readonly op: Pick<Op, 'type'> }>(
   const invokes = line.filter(({ op }) => op.type === 'invoke');
   const others = line.filter(({ op }) => op.type !== 'invoke');
   const ops: Row[] = [];
-  let [invoked, ended] = [0, 0];
+  let invoked = 0;
+  let ended = 0;
   for (let wantsInvoke = !isOpen; ops.length < line.length; wantsInvoke = !wantsInvoke) {
     const next = wantsInvoke ? invokes[invoked++] : others[ended++];
     if (next !== undefined) ops.push(next);

@@ -78,7 +78,8 @@ test("clock faults of several nemesis entries add up, and healing one keeps the 
     { ...drift, timing: clockTiming(9999, 2000, 1000) },
     bump(1000, { timing: clockTiming(9999, 500, 1500) }),
   ]);
-  const [ahead, drifted] = [stopValueOf(fixture, 0), stopValueOf(fixture, 1)];
+  const ahead = stopValueOf(fixture, 0);
+  const drifted = stopValueOf(fixture, 1);
   expect(ahead).toMatchObject({ observed: true });
   expect(drifted).toMatchObject({ observed: true });
   // The drift adds a tenth of the 1000 ms since it began. Only that amount remains once the other skew is healed.

@@ -71,7 +71,8 @@ export const doFault: Fault<DoEntry, z.infer<typeof effectSchema>> = {
         // Actions are not undone.
       },
       observe() {
-        const [isDone, hasFailed] = [isNonEmptyObject(answers), isNonEmptyObject(errors)];
+        const isDone = isNonEmptyObject(answers);
+        const hasFailed = isNonEmptyObject(errors);
         return {
           observed: isDone && !hasFailed,
           ...(!isDone && !hasFailed && { idle: true as const }),

@@ -79,7 +79,8 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
         if (before === undefined || after === undefined) {
           return { observed: false, evidence: { error: counts.problem } };
         }
-        const [first, last] = [sumPacketCounts(before), sumPacketCounts(after)];
+        const first = sumPacketCounts(before);
+        const last = sumPacketCounts(after);
         const mangled = last.mangled - first.mangled;
         const evidence = { links: links.length, offered: last.offered - first.offered, mangled };
         return mangled > 0 ? { observed: true, evidence } : { observed: false, idle: true, evidence };

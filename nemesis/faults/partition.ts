@@ -119,7 +119,10 @@ function compareLinkCounters(
   before: readonly LinkCounters[],
   after: readonly LinkCounters[],
 ): FaultObservation {
-  let [carried, delivered, offered, idle] = [0, 0, 0, 0];
+  let carried = 0;
+  let delivered = 0;
+  let offered = 0;
+  let idle = 0;
   const leaks: string[] = [];
   for (const [index, link] of links.entries()) {
     const deliveredIncrease = after[index]!.delivered - before[index]!.delivered;

@@ -62,7 +62,8 @@ test('a fault trigger with `following` requires those file operations immediatel
 });
 
 test('a trace of file operations groups those whose names differ only in numbers', () => {
-  const [first, second] = [new FileTracer(), new FileTracer()];
+  const first = new FileTracer();
+  const second = new FileTracer();
   for (const [ms, text] of ['sync 1.wal', 'rename t7 to db', 'sync 2.wal'].entries())
     first.add(parseOperation(text)!, ms);
   second.add(parseOperation('sync 9.wal')!, 0);

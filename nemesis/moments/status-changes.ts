@@ -27,7 +27,8 @@ export async function nextStatusChange(
     const nodes = host.nodes.filter((node) => host.state(node) === 'up');
     const statuses = await Promise.all(nodes.map((node) => host.status(node, POLL_INTERVALS_MS.led)));
     for (const [index, node] of nodes.entries()) {
-      const [before, status] = [latest.get(node), statuses[index]];
+      const before = latest.get(node);
+      const status = statuses[index];
       if (status === undefined) continue;
       latest.set(node, status);
       if (before === undefined || (wanted ?? node) !== node || !matchesStatusChange(moment, before, status))

@@ -73,7 +73,8 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
   const model = new Map<string, FileModel>();
   let pending: (() => void)[] = [];
   let fill = 0;
-  let [next, committed] = [0, 0];
+  let next = 0;
+  let committed = 0;
 
   const idOf = (fileName: string): number => files.folders.lookup(ROOT_INODE, fileName).id;
   const fileOf = (fileName: string): FileModel => {
@@ -137,14 +138,19 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       file.currentContent = resized(file.currentContent, step.size);
     } else if (step.do === 'ask') {
       const file = fileOf(step.name);
-      const [now, number, position] = [file.currentContent, ++file.requestedSyncs, file.changedAt];
+      const now = file.currentContent;
+      const number = ++file.requestedSyncs;
+      const position = file.changedAt;
       withHandle(step.name, (handle) => {
         const succeed = files.sync(handle);
         pending.push(() => {
           succeed();
           committed = Math.max(committed, position);
           file.resizes = file.resizes.filter((resize) => resize.position >= position);
-          if (number > file.lastSuccessfulSync) [file.syncedContent, file.lastSuccessfulSync] = [now, number];
+          if (number > file.lastSuccessfulSync) {
+            file.syncedContent = now;
+            file.lastSuccessfulSync = number;
+          }
         });
       });
     } else if (step.do === 'answer') {
@@ -164,12 +170,11 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       committed = next;
     } else if (step.do === 'settle') {
       files.makeDurable();
-      for (const file of model.values())
-        [file.syncedContent, file.lastSuccessfulSync, file.resizes] = [
-          file.currentContent,
-          file.requestedSyncs,
-          [],
-        ];
+      for (const file of model.values()) {
+        file.syncedContent = file.currentContent;
+        file.lastSuccessfulSync = file.requestedSyncs;
+        file.resizes = [];
+      }
       committed = next;
     } else lose();
   }

@@ -25,7 +25,8 @@ function statesAfterPowerLoss(loses: Losses, act: (files: Files) => void): strin
   for (let seed = 0; seed < (loses === 'unsynced' ? 1 : 60); seed++) {
     const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
     const files = new Files(root, { logsNames: true });
-    const [opened, created] = [vi.spyOn(files, 'open'), vi.spyOn(files, 'create')];
+    const opened = vi.spyOn(files, 'open');
+    const created = vi.spyOn(files, 'create');
     writePages(files, 'a', 'o');
     files.makeDurable();
     act(files);

@@ -3,8 +3,10 @@ import { constants } from 'node:os';
 import { loadFfi } from '../node/ffi.ts';
 import { throwErrno } from './errno.ts';
 
-const [SEEK_DATA, SEEK_HOLE] = [3, 4];
-const [AT_FDCWD, AT_SYMLINK_FOLLOW] = [-100, 0x400];
+const SEEK_DATA = 3;
+const SEEK_HOLE = 4;
+const AT_FDCWD = -100;
+const AT_SYMLINK_FOLLOW = 0x400;
 
 interface NativeCalls {
   lseek(file: number, offset: number, whence: number): number;

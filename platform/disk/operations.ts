@@ -15,7 +15,8 @@ export function toFileOperation({ op, node, body }: Request, files: Files): File
   };
   const rename = (offset: number): FileOperation | undefined => {
     const [from, name] = body.texts(offset);
-    const [source, to] = [on('rename', from), files.folders.pathOf(body.u64(0), name)];
+    const source = on('rename', from);
+    const to = files.folders.pathOf(body.u64(0), name);
     return source && to !== undefined ? { ...source, to } : undefined;
   };
   switch (op) {

@@ -52,10 +52,8 @@ export function dataPages(file: number, { from, to }: Range): Pages {
 export function eraseRange(pages: Pages, range: Range): void {
   for (const [page, bytes] of pages) {
     if (!overlapsPage(page, range)) continue;
-    const [start, end] = [
-      Math.max(0, range.from - page * PAGE_BYTES),
-      Math.min(PAGE_BYTES, range.to - page * PAGE_BYTES),
-    ];
+    const start = Math.max(0, range.from - page * PAGE_BYTES);
+    const end = Math.min(PAGE_BYTES, range.to - page * PAGE_BYTES);
     if (end - start === PAGE_BYTES) pages.delete(page);
     else pages.set(page, Buffer.from(bytes).fill(0, start, end));
   }

@@ -179,7 +179,8 @@ export class FuseRequestHandler {
       case OPCODES.opendir:
         return openReply(this.#nextFolderHandle++);
       case OPCODES.readdir: {
-        const [handle, offset] = [body.u64(0), body.u64(8)];
+        const handle = body.u64(0);
+        const offset = body.u64(8);
         if (offset === 0) this.#listingsByHandle.set(handle, folders.list(node));
         return direntsReply(this.#listingsByHandle.get(handle) ?? [], offset, body.u32(16));
       }
@@ -198,7 +199,9 @@ export class FuseRequestHandler {
   }
 
   #write({ body }: Request): ReplyBody {
-    const [handle, offset, size] = [body.u64(0), body.u64(8), body.u32(16)];
+    const handle = body.u64(0);
+    const offset = body.u64(8);
+    const size = body.u32(16);
     // The kernel would not notice a short write of mapped pages.
     if ((body.u32(20) & WRITE_BACK_FLAG) !== 0) this.#diskHealth.checkSpace();
     const fitting = this.#diskHealth.takeSpace({ from: offset, to: offset + size });
@@ -213,7 +216,9 @@ export class FuseRequestHandler {
   }
 
   #allocate({ body }: Request): void {
-    const [handle, from, mode] = [body.u64(0), body.u64(8), body.u32(24)];
+    const handle = body.u64(0);
+    const from = body.u64(8);
+    const mode = body.u32(24);
     const to = from + body.u64(16);
     if (mode === 0) this.#files.extend(handle, to);
     else if (mode === (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE))

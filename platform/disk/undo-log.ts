@@ -198,7 +198,8 @@ export class UndoLog {
     const removedPages = dataPages(file, { from: erasedRange.from, to: Math.min(erasedRange.to, before) });
     return () => {
       const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removedPages });
-      [epoch.newSize, epoch.erasedRanges] = [size, [erasedRange]];
+      epoch.newSize = size;
+      epoch.erasedRanges = [erasedRange];
       this.changedAt = this.#journal.nextPosition;
       for (const pages of [this.#failedPages, this.#droppedPages])
         for (const page of pages.keys()) if (overlapsPage(page, erasedRange)) pages.delete(page);

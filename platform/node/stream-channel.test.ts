@@ -6,7 +6,8 @@ test.each([1, 3, 7, 1000])(
   'messages on a stream channel survive being split into chunks of %i bytes',
   (size) => {
     const messages = [{ rate: Infinity, groups: new Map([['a', [1]]]) }, undefined, 'é'.repeat(100)];
-    const [wire, input] = [new PassThrough(), new PassThrough()];
+    const wire = new PassThrough();
+    const input = new PassThrough();
     const sender = new StreamChannel(new PassThrough(), wire);
     for (const message of messages) sender.postMessage(message);
     const received: unknown[] = [];

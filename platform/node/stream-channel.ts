@@ -40,7 +40,8 @@ export class StreamChannel extends EventEmitter {
       messages.push(deserialize(bytes.subarray(HEADER_SIZE, this.#neededBytes)));
       bytes = bytes.subarray(this.#neededBytes);
     }
-    [this.#chunks, this.#length] = [[bytes], bytes.length];
+    this.#chunks = [bytes];
+    this.#length = bytes.length;
     for (const message of messages) this.emit('message', message);
   }
 }

@@ -7,7 +7,8 @@ import { copyTree } from './copy-tree.ts';
 test('copying a tree preserves contents, modes, links and holes', () => {
   const root = fs.mkdtempSync(join(tmpdir(), 'faultline-copy-'));
   onTestFinished(() => fs.rmSync(root, { recursive: true }));
-  const [from, to] = [join(root, 'from'), join(root, 'to')];
+  const from = join(root, 'from');
+  const to = join(root, 'to');
   fs.mkdirSync(join(from, 'wal'), { recursive: true, mode: 0o700 });
   const log = Buffer.alloc((8 << 20) + 5);
   log.write('entry', 3 << 20);

@@ -42,7 +42,8 @@ export function copyTree(from: string, to: string): void {
 export function copyWithHoles(source: string | Buffer, target: string | Buffer, size: number): void {
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   zeros ??= Buffer.alloc(CHUNK_BYTES);
-  const [input, output] = [openSync(source, 'r'), openSync(target, 'w')];
+  const input = openSync(source, 'r');
+  const output = openSync(target, 'w');
   try {
     for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK_BYTES, at)) > 0; at += length) {
       if (chunk.compare(zeros, 0, length, 0, length) === 0) continue;

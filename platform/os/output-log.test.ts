@@ -12,7 +12,8 @@ function followOutput(
   onLine: (line: string) => void,
 ): { file: string; log: string; follower: OutputLog } {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-output-'));
-  const [file, log] = [join(folder, 'output.log'), join(folder, 'node.log')];
+  const file = join(folder, 'output.log');
+  const log = join(folder, 'node.log');
   writeFileSync(file, output);
   const follower = new OutputLog(file, { from: 0, log, incarnation: 0 }, onLine);
   onTestFinished(() => {

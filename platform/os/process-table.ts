@@ -18,7 +18,8 @@ export function readProcessState(pid: number): string | undefined {
 /** Returns `loading` while `exec` maps a program, and `none` for a kernel thread or a process that has ended. */
 export function readProgramState(pid: number): 'none' | 'loading' | 'loaded' {
   const fields = statFields(`/proc/${pid}/stat`);
-  const [memorySize = '0', codeStart] = [fields?.[20], fields?.[23]];
+  const memorySize = fields?.[20] ?? '0';
+  const codeStart = fields?.[23];
   if (memorySize === '0') return 'none';
   return codeStart === '0' ? 'loading' : 'loaded';
 }

@@ -19,7 +19,9 @@ export function readOwnVdso(): Buffer {
 export function vdsoSymbols(): ReadonlyMap<string, number> {
   const elf = readOwnVdso();
   const word = (at: number): number => Number(elf.readBigUInt64LE(at));
-  const [sections, size, count] = [word(0x28), elf.readUInt16LE(0x3a), elf.readUInt16LE(0x3c)];
+  const sections = word(0x28);
+  const size = elf.readUInt16LE(0x3a);
+  const count = elf.readUInt16LE(0x3c);
   const symbols = new Map<string, number>();
   for (let section = sections; section < sections + size * count; section += size) {
     const isDynamicSymbols = elf.readUInt32LE(section + 4) === 11;
@@ -37,6 +39,7 @@ export function vdsoSymbols(): ReadonlyMap<string, number> {
 export function readVdso(pid: number): { readonly start: number; readonly size: number } | undefined {
   const line = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8'));
   if (line === null) return undefined;
-  const [start, end] = [parseInt(line[1]!, 16), parseInt(line[2]!, 16)];
+  const start = parseInt(line[1]!, 16);
+  const end = parseInt(line[2]!, 16);
   return { start, size: end - start };
 }

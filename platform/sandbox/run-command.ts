@@ -34,7 +34,8 @@ export async function runCommand(argv: readonly string[], options: CommandOption
     ...(input === undefined ? { stdin: 'ignore' as const } : { input }),
   });
   if (isTethered && command.pid !== undefined) {
-    const [leader, untether] = [command.pid, killGroupOnParentExit(command.pid)];
+    const leader = command.pid;
+    const untether = killGroupOnParentExit(command.pid);
     command.once('exit', () => {
       if (command.killed) killGroup(leader);
       untether();

@@ -88,7 +88,8 @@ function runInSandbox(
       env: sandboxEnvironment(),
       timeout: TRIAL_TIMEOUT_MS,
     });
-    let [output, errorOutput] = ['', ''];
+    let output = '';
+    let errorOutput = '';
     sandbox.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
     sandbox.stderr?.setEncoding('utf8').on('data', (text: string) => (errorOutput += text));
     sandbox.once('error', (error) => resolve({ output, errorOutput: error.message }));

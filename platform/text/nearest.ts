@@ -39,7 +39,8 @@ function editDistance(a: string, b: string): number {
       }
       row.push(cost);
     }
-    [beforeLast, last] = [last, row];
+    beforeLast = last;
+    last = row;
   }
   return last[b.length]!;
 }

@@ -26,7 +26,8 @@ const MAX_TEXT_LENGTH = 160;
 /** Shortens long text by replacing its middle with the number of omitted characters. */
 export function elideMiddle(text: string, longest: number = MAX_TEXT_LENGTH): string {
   if (text.length <= longest) return text;
-  const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
+  const head = text.slice(0, longest / 2);
+  const tail = text.slice(-longest / 2);
   const short = `${head} … ${formatWithCommas(text.length - longest)} characters … ${tail}`;
   return short.length < text.length ? short : text;
 }

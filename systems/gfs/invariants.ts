@@ -138,9 +138,13 @@ class CommittedSurvives implements Invariant {
         primary: node,
       };
       versions.set(begun, reached);
-      if (commit > reached.committedSerial) [reached.committedSerial, reached.committedBy] = [commit, node];
+      if (commit > reached.committedSerial) {
+        reached.committedSerial = commit;
+        reached.committedBy = node;
+      }
       if (leads && begun === version && last < reached.lowestLastSerial) {
-        [reached.lowestLastSerial, reached.primary] = [last, node];
+        reached.lowestLastSerial = last;
+        reached.primary = node;
       }
       const broken = findContradiction(handle, versions);
       if (broken) return broken;

@@ -131,7 +131,8 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   'append-visible-before-commit': {
     options: { lease: 500, deadAfter: 300 },
     findViolation: (cluster) => {
-      const [writer, reader] = [cluster.client(), cluster.client()];
+      const writer = cluster.client();
+      const reader = cluster.client();
       runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       runOperation(cluster, 'records', '/log', {}, reader);
       isolate(cluster, replicasOf(cluster, 1).primary);

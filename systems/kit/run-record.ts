@@ -26,7 +26,8 @@ export function encodeEntriesRecord(from: number, entries: readonly Json[]): Uin
 function areDeeplyEqual(a: readonly Json[], b: readonly Json[]): boolean {
   if (a.length !== b.length) return false;
   for (let at = 0; at < a.length; at++) {
-    const [one, other] = [a[at]!, b[at]!];
+    const one = a[at]!;
+    const other = b[at]!;
     if (one !== other && !(isList(one) && isList(other) && areDeeplyEqual(one, other))) return false;
   }
   return true;

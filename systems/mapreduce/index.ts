@@ -23,7 +23,8 @@ export const system: System = {
     if (module !== '') addModule(module, await load(module));
   },
   createNode(env, config) {
-    const [settings, switched] = [settingsFrom(config.options), bugsNamed(config.bugs)];
+    const settings = settingsFrom(config.options);
+    const switched = bugsNamed(config.bugs);
     const [coordinator] = [env.id, ...env.peers].sort();
     return coordinator === env.id
       ? new Coordinator(env, settings, switched)

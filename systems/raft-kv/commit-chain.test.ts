@@ -11,7 +11,8 @@ function chainOf(upTo: number, change: (index: number) => Entry = entry): Commit
 }
 
 test('equal Raft logs have equal hashes, and one different entry changes all later hashes', () => {
-  const [one, identicalChain] = [chainOf(40), chainOf(40)];
+  const one = chainOf(40);
+  const identicalChain = chainOf(40);
   expect(identicalChain.prefixSummaries).toEqual(one.prefixSummaries);
   for (const other of [7, 16, 17]) {
     const divergentChain = chainOf(40, (index) => (index === other ? entry(index, 2) : entry(index)));

@@ -65,7 +65,8 @@ export class Proposals {
    * still commit it.
    */
   abandon(): void {
-    const [pending, gathered] = [[...this.#callbacksByIndex.values()], this.#queuedCommands];
+    const pending = [...this.#callbacksByIndex.values()];
+    const gathered = this.#queuedCommands;
     if (pending.length > 0) this.#member.env.reached('fate-unknown');
     this.#callbacksByIndex.clear();
     this.#queuedCommands = [];

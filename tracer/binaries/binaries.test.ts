@@ -42,7 +42,8 @@ test.each([
   ['vprotd of XOP', '8fe878c2c107'],
   ['extrq', '660f78c00102'],
 ])('the instruction decoder finds the length of %s, and rejects it when it is cut short', (_, hex) => {
-  const [code, decoder] = [Buffer.from(hex, 'hex'), new Decoder()];
+  const code = Buffer.from(hex, 'hex');
+  const decoder = new Decoder();
   expect([decoder.decode(code, 0), decoder.length]).toEqual([true, code.length]);
   expect(decoder.decode(code.subarray(0, -1), 0)).toBe(false);
 });
@@ -131,7 +132,8 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
 
   test("a binary's breakpoint sites are cached by content, and recomputed if the entry is damaged or the file changes", async () => {
     const folder = await buildFixtures(BUILD_LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
-    const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
+    const path = join(folder, 'counter.so');
+    const cache = join(folder, 'cache');
     const binaries = new BinaryCache(cache);
     const first = binaries.load(path)!;
     const entry = join(cache, readdirSync(cache)[0]!);

@@ -23,7 +23,10 @@ export class Binary {
 
   constructor(file: ElfFile | Pick<Binary, 'id' | 'sites'>, cacheFolder = siteCacheFolder()) {
     if ('sites' in file) {
-      [this.id, this.sites, this.isGo, this.segments] = [file.id, file.sites, false, []];
+      this.id = file.id;
+      this.sites = file.sites;
+      this.isGo = false;
+      this.segments = [];
       return;
     }
     this.id = computeBinaryId(file, cacheFolder);
@@ -65,7 +68,8 @@ export class Binary {
   /** Returns the index of the first site at or after `address`. */
   firstSiteFrom(address: number): number {
     const { addresses } = this.sites;
-    let [low, high] = [0, addresses.length];
+    let low = 0;
+    let high = addresses.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (addresses[middle]! < address) low = middle + 1;

@@ -16,7 +16,8 @@ export interface Block {
 export function findBasicBlocks(instructions: readonly Instruction[], entry: number): Block[] {
   const targetsIn = (from: number, to?: number): ReadonlySet<number | undefined> =>
     new Set(instructions.slice(from, to).map(({ flow, target }) => (flow === 'call' ? undefined : target)));
-  const [growth, targets] = [targetsIn(0, entry), targetsIn(entry)];
+  const growth = targetsIn(0, entry);
+  const targets = targetsIn(entry);
   const blocks: Block[] = [];
   for (let first = entry, end = first + 1; first < instructions.length; first = end++) {
     const { address, isReached, isPadding } = instructions[first]!;

@@ -47,7 +47,8 @@ function findCallSites(file: ElfFile, segment: Segment): CallSite[] {
 function startOfMovedCode(instructions: readonly Instruction[], call: number): number | undefined {
   const end = instructions[call]!.address;
   // Tables, exception handlers and the function's cold part can lead anywhere.
-  const [first, last] = [instructions[0]!.address, instructions.at(-1)!.address];
+  const first = instructions[0]!.address;
+  const last = instructions.at(-1)!.address;
   const hasUnknownTargets = instructions.some(({ flow, target }) =>
     flow === 'jump' ? target === undefined : flow === 'branch' && (target! < first || target! > last),
   );

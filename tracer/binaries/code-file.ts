@@ -30,7 +30,9 @@ export class CodeFile {
 
   /** `path` is the file's name in the program, and `source` one at which other processes can read it. */
   constructor(elf: ElfFile, path: string, source: string) {
-    [this.elf, this.path, this.#source] = [elf, path, source];
+    this.elf = elf;
+    this.path = path;
+    this.#source = source;
     this.#goTable = GoTable.fromElf(elf);
     this.#functions = listFunctions(elf, this.#goTable);
     this.#stepFrame = createFrameStepper(elf);
@@ -66,7 +68,8 @@ export class CodeFile {
     const isOwnGo = this.#createGoClassifier();
     const framesOf = (at: number): CodeFrame[] => {
       if (stubSections(this.elf).some(({ start, size }) => start <= at && at < start + size)) return [];
-      const [func, address] = [this.#functionAt(at), `${basename(this.path)}+0x${at.toString(16)}`];
+      const func = this.#functionAt(at);
+      const address = `${basename(this.path)}+0x${at.toString(16)}`;
       const isGo = func !== undefined && isGoFunction(func);
       const positions = isGo
         ? this.#goTable!.positionsAt(func, at)

@@ -22,7 +22,7 @@ export class Cursor {
 
   /** Reads an unsigned LEB128 number. It also skips a signed one. */
   varint(): number {
-    for (let [value, scale] = [0, 1]; ; scale *= 128) {
+    for (let value = 0, scale = 1; ; scale *= 128) {
       const byte = this.byte();
       value += (byte & 127) * scale;
       if (byte < 128) return value;

@@ -26,7 +26,8 @@ function byDebugLink(file: ElfFile, path: string): string | undefined {
   const folder = section && orUndefined(() => dirname(realpathSync(path)));
   if (section === undefined || folder === undefined) return undefined;
   const link = file.bytesOf(section);
-  const [name, checksum] = [basename(stringAt(link, 0)), link.readUInt32LE(link.length - 4)];
+  const name = basename(stringAt(link, 0));
+  const checksum = link.readUInt32LE(link.length - 4);
   return [folder, join(folder, '.debug'), join(DEBUG_ROOT, folder)]
     .map((place) => join(place, name))
     .find((candidate) => orUndefined(() => crc32(readFileSync(candidate))) === checksum);

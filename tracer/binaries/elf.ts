@@ -7,10 +7,14 @@ const HEADER_SIZE = 64;
 /** The magic number, then 64 bits and little endian. */
 const ELF_IDENT = '7f454c460201';
 const ET_EXEC = 2;
-const [PT_LOAD, PT_GNU_EH_FRAME, PT_GNU_RELRO] = [1, 0x6474e550, 0x6474e552];
-const [PF_X, PF_W] = [1, 2];
+const PT_LOAD = 1;
+const PT_GNU_EH_FRAME = 0x6474e550;
+const PT_GNU_RELRO = 0x6474e552;
+const PF_X = 1;
+const PF_W = 2;
 const SHT_NOBITS = 8;
-const [STT_OBJECT, STT_FUNC] = [1, 2];
+const STT_OBJECT = 1;
+const STT_FUNC = 2;
 const SYMBOL_SIZE = 24;
 
 /** A range of link-time addresses, as `objdump` and `addr2line` show them. */
@@ -139,9 +143,11 @@ export class ElfFile {
   }
 
   #readSymbols(tableName: string, stringsName: string, types = [STT_FUNC]): FunctionRange[] {
-    const [table, strings] = [this.section(tableName), this.section(stringsName)];
+    const table = this.section(tableName);
+    const strings = this.section(stringsName);
     if (table === undefined || strings === undefined) return [];
-    const [bytes, names] = [this.bytesOf(table), this.bytesOf(strings)];
+    const bytes = this.bytesOf(table);
+    const names = this.bytesOf(strings);
     const functions: FunctionRange[] = [];
     for (let at = 0; at + SYMBOL_SIZE <= bytes.length; at += SYMBOL_SIZE) {
       const isDefined = bytes.readUInt16LE(at + 6) !== 0;
@@ -175,7 +181,8 @@ export class ElfFile {
 }
 
 function parseProgramHeader(entry: Buffer): Segment {
-  const [flags, start] = [entry.readUInt32LE(4), readUint64(entry, 16)];
+  const flags = entry.readUInt32LE(4);
+  const start = readUint64(entry, 16);
   return {
     type: entry.readUInt32LE(0),
     start,
@@ -198,7 +205,8 @@ export function stringAt(bytes: Buffer, at: number): string {
 
 /** Returns the index of the range that contains `address`, or -1. `ranges` must be sorted and must not overlap. */
 export function findRangeIndex(ranges: readonly Range[], address: number): number {
-  let [low, high] = [0, ranges.length];
+  let low = 0;
+  let high = ranges.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (ranges[middle]!.end <= address) low = middle + 1;

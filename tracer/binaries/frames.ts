@@ -4,7 +4,9 @@ import type { ElfFile, Range } from './elf.ts';
 
 /** The sizes of pointers, by the lowest three bits of their encoding (`DW_EH_PE_*`). */
 const POINTER_SIZES = [8, undefined, 2, 4, 8];
-const [ABSOLUTE, SIGNED, PC_RELATIVE] = [0, 8, 0x10];
+const ABSOLUTE = 0;
+const SIGNED = 8;
+const PC_RELATIVE = 0x10;
 /** A record with this length has a 64-bit length, which linkers do not produce. */
 const EXTENDED_LENGTH = 0xffffffff;
 
@@ -41,10 +43,8 @@ export function frameRanges(file: ElfFile): Frame[] {
       const common = commonRecords.get(record + 4 - toCommonRecord);
       if (common !== undefined) {
         const { encoding } = common;
-        const [start, size] = [
-          readEncodedPointer(cursor, encoding, address),
-          readEncodedPointer(cursor, encoding & 15, address),
-        ];
+        const start = readEncodedPointer(cursor, encoding, address);
+        const size = readEncodedPointer(cursor, encoding & 15, address);
         const rules = bytes.subarray(cursor.offset, record + 4 + length);
         // Only an augmentation can select another encoding.
         const hasAugmentation = encoding !== ABSOLUTE;
@@ -87,7 +87,8 @@ function readCommonRecord(cursor: Cursor): CommonRecord | undefined {
 
 /** `base` is the address of the cursor's buffer. Returns undefined for an encoding that linkers do not use. */
 function readEncodedPointer(cursor: Cursor, encoding: number, base: number): number | undefined {
-  const [size, relation] = [POINTER_SIZES[encoding & 7], encoding & 0xf0];
+  const size = POINTER_SIZES[encoding & 7];
+  const relation = encoding & 0xf0;
   if (size === undefined || (relation !== ABSOLUTE && relation !== PC_RELATIVE)) return undefined;
   const origin = relation === PC_RELATIVE ? base + cursor.offset : 0;
   return origin + cursor.integer(size, (encoding & SIGNED) !== 0);

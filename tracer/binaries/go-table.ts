@@ -22,7 +22,8 @@ const FUNC_OFFSETS = {
   dataCount: 39,
   tables: 40,
 } as const;
-const [INLINE_INDEX_TABLE, INLINE_TREE_DATA] = [2, 3];
+const INLINE_INDEX_TABLE = 2;
+const INLINE_TREE_DATA = 3;
 const INLINED_CALL = { size: 16, name: 4, caller: 8 } as const;
 const NO_OFFSET = 0xffffffff;
 
@@ -67,7 +68,9 @@ export class GoTable {
     const isRelative = format === FORMAT_BY_RELEASE.go118 || format === FORMAT_BY_RELEASE.go120;
     const part = (index: number): number =>
       format === FORMAT_BY_RELEASE.go12 ? 0 : readUint64(bytes, (isRelative ? 32 : 24) + index * 8);
-    [this.#file, this.#bytes, this.#format] = [file, bytes, format];
+    this.#file = file;
+    this.#bytes = bytes;
+    this.#format = format;
     this.#partOffsets = {
       names: part(0),
       units: part(1),
@@ -83,11 +86,7 @@ export class GoTable {
       ? this.#moduleData && readUint64(this.#moduleData, MODULE_OFFSETS.lowestAddress) - word(list)
       : 0;
     const functions: GoFunction[] = [];
-    for (
-      let [at, left] = [list, readUint64(bytes, 8)];
-      base !== undefined && left > 0;
-      at += 2 * size, left--
-    ) {
+    for (let at = list, left = readUint64(bytes, 8); base !== undefined && left > 0; at += 2 * size, left--) {
       const record = this.#partOffsets.functions + word(at + size) + size;
       const name = stringAt(bytes, this.#partOffsets.names + bytes.readInt32LE(record + FUNC_OFFSETS.name));
       functions.push({ name, record, start: base + word(at), end: base + word(at + 2 * size) });
@@ -100,10 +99,8 @@ export class GoTable {
     const tree = this.#inlineTree(func);
     const positions: SourcePosition[] = [];
     for (let offset = address - func.start; positions.length < 100;) {
-      const [file, line] = [
-        this.#valueAt(func, FUNC_OFFSETS.files, offset),
-        this.#valueAt(func, FUNC_OFFSETS.lines, offset),
-      ];
+      const file = this.#valueAt(func, FUNC_OFFSETS.files, offset);
+      const line = this.#valueAt(func, FUNC_OFFSETS.lines, offset);
       if (file < 0 || line < 0) break;
       const position = { file: this.#fileName(func, file), line };
       const call =
@@ -127,7 +124,8 @@ export class GoTable {
       end,
     }));
     const rows: LineRow[] = [];
-    let [offset, current] = [0, 0];
+    let offset = 0;
+    let current = 0;
     for (const [line, end] of this.#readValueTable(func, FUNC_OFFSETS.lines)) {
       while (offset < end && current < files.length) {
         const { file, end: fileEnd } = files[current]!;
@@ -166,7 +164,7 @@ export class GoTable {
     const start = this.#bytes.readUInt32LE(record + table);
     if (start === 0) return;
     const cursor = new Cursor(this.#bytes, this.#partOffsets.values + start);
-    for (let [value, end] = [-1, 0]; ;) {
+    for (let value = -1, end = 0; ;) {
       const change = cursor.varint();
       if (change === 0 && end > 0) return;
       value += change % 2 === 0 ? change / 2 : -(change + 1) / 2;

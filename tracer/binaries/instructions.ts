@@ -44,7 +44,8 @@ function markReachableInstructions(instructions: readonly Instruction[], { start
 }
 
 function findInstructionIndex(instructions: readonly Instruction[], address: number): number {
-  let [low, high] = [0, instructions.length - 1];
+  let low = 0;
+  let high = instructions.length - 1;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (instructions[middle]!.address < address) low = middle + 1;

@@ -49,7 +49,8 @@ export function findLambdaName(symbol: string): string | undefined {
 function nameAt(symbol: string, from: number): string[] | undefined {
   if (symbol[from] === 'Z') {
     // Something that is declared inside a function: that function with its parameters, `E`, and its own name.
-    const [outer, at] = [nameAt(symbol, from + 1), skipToClosingMarker(symbol, from + 1, 'Z')];
+    const outer = nameAt(symbol, from + 1);
+    const at = skipToClosingMarker(symbol, from + 1, 'Z');
     return (
       outer && [
         ...outer,
@@ -84,7 +85,8 @@ function skipToClosingMarker(symbol: string, from: number, opener: 'I' | 'Z'): n
   const open: string[] = [opener];
   let at = from;
   while (open.length > 0 && at < symbol.length) {
-    const [rest, innermost] = [symbol.slice(at), open.at(-1)!];
+    const rest = symbol.slice(at);
+    const innermost = open.at(-1)!;
     // A literal is `L`, a type, a value and `E`. Elsewhere, digits give the length of a name.
     const value = innermost === 'L' ? /^n?\d+(?=E)/.exec(rest) : null;
     const [token, length] = value ?? /^(\d+)|^[ST][\dA-Z]*_|^A\d*_|^[SDU][a-z]|^[CD]\d|^_Z|^./.exec(rest)!;

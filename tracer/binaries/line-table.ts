@@ -22,12 +22,15 @@ const LINE_OPCODES = {
   constPc: 8,
   fixedPc: 9,
 } as const;
-const [END_SEQUENCE, SET_ADDRESS] = [1, 2];
-const [PATH, DIRECTORY] = [1, 2];
+const END_SEQUENCE = 1;
+const SET_ADDRESS = 2;
+const PATH = 1;
+const DIRECTORY = 2;
 const DWARF_FORMS = { string: 0x08, strp: 0x0e, udata: 0x0f, lineStrp: 0x1f } as const;
 const FORM_SIZES: Readonly<Record<number, number>> = { 0x0b: 1, 0x05: 2, 0x06: 4, 0x07: 8, 0x1e: 16 };
 /** The start of a section that is compressed with zlib, and the size of its header. */
-const [COMPRESSED, COMPRESSION_HEADER] = ['0100000000000000', 24];
+const COMPRESSED = '0100000000000000';
+const COMPRESSION_HEADER = 24;
 
 /** Returns the rows by address. Stops at a unit that it cannot read. */
 export function lineRows(file: ElfFile): LineRow[] {
@@ -70,11 +73,17 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
   const instructionSize = cursor.byte();
   if (version >= 4) cursor.offset++; // operations per instruction
   const startsAsStatement = cursor.byte() !== 0;
-  const [lineBase, lineRange, firstSpecial] = [cursor.integer(1, true), cursor.byte(), cursor.byte()];
+  const lineBase = cursor.integer(1, true);
+  const lineRange = cursor.byte();
+  const firstSpecial = cursor.byte();
   const operandCounts = Array.from({ length: firstSpecial - 1 }, () => cursor.byte());
   const files = version === 5 ? readFileNameTable(cursor, section) : filesBeforeVersion5(cursor);
   cursor.offset = program;
-  let [address, file, line, isStatement, isLinked] = [0, 1, 1, startsAsStatement, false];
+  let address = 0;
+  let file = 1;
+  let line = 1;
+  let isStatement = startsAsStatement;
+  let isLinked = false;
   const add = (isCounted: boolean): void => {
     // The optimizer moves the instructions that start no statement, so they do not show that their line has run.
     if (isLinked) rows.push({ address, file: files[file] ?? '', line: isCounted && files[file] ? line : 0 });
@@ -92,7 +101,10 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
       if (kind === SET_ADDRESS) isLinked = (address = cursor.integer(8, true)) > 1;
       if (kind === END_SEQUENCE) {
         add(false);
-        [file, line, isStatement, isLinked] = [1, 1, startsAsStatement, false];
+        file = 1;
+        line = 1;
+        isStatement = startsAsStatement;
+        isLinked = false;
       }
       cursor.offset = next;
     } else if (op === LINE_OPCODES.copy) add(isStatement);
@@ -138,7 +150,8 @@ function readFileNameTable(cursor: Cursor, section: (name: string) => Buffer): s
 
 /** These versions count from 1, and leave out the working directory, so that paths may be relative. */
 function filesBeforeVersion5(cursor: Cursor): string[] {
-  const [folders, files] = [[''], ['']];
+  const folders = [''];
+  const files = [''];
   for (let name; (name = cursor.string()) !== '';) folders.push(name);
   for (let name; (name = cursor.string()) !== '';) {
     files.push(joinIfRelative(folders[cursor.varint()], name));
@@ -153,6 +166,7 @@ const joinIfRelative = (folder: string | undefined, path: string): string =>
 
 function signedVarint(cursor: Cursor): number {
   const start = cursor.offset;
-  const [value, range] = [cursor.varint(), 128 ** (cursor.offset - start)];
+  const value = cursor.varint();
+  const range = 128 ** (cursor.offset - start);
   return value < range / 2 ? value : value - range;
 }

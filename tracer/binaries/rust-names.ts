@@ -6,7 +6,8 @@ const MAX_NODES = 2000;
 
 /** Returns undefined for a symbol that it does not understand. */
 export function demangleRustNameParts(symbol: string): string[] | undefined {
-  let [at, nodes] = [2, 0];
+  let at = 2;
+  let nodes = 0;
   const take = (pattern: RegExp): string | undefined => {
     const [text] = pattern.exec(symbol.slice(at)) ?? [];
     at += text?.length ?? 0;
@@ -49,7 +50,8 @@ export function demangleRustNameParts(symbol: string): string[] | undefined {
         // A method is named after its type, or else after its trait or module.
         take(/^s[\da-zA-Z]*_(?=[NCB])/);
         const module = tag === 'Y' ? [] : node();
-        const [type, trait] = [node(), tag === 'M' ? module : node()];
+        const type = node();
+        const trait = tag === 'M' ? module : node();
         return type.length > 0 ? type : trait;
       }
       case 'R':

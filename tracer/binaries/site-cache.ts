@@ -30,7 +30,8 @@ const LARGE_FILE_BYTES = 16 * 1024 * 1024;
 /** Two changes within one tick of a file system's clock leave the same time, so a younger file has no identity yet. */
 const SETTLED_MS = 2000;
 /** An entry is a checksum, followed by its body. For sites, that is the three arrays. */
-const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 5 + arch.breakpoint.instruction.length];
+const CHECKSUM_SIZE = 4;
+const BYTES_PER_SITE = 5 + arch.breakpoint.instruction.length;
 
 let lockFile: ((fd: number) => void) | undefined;
 

@@ -7,7 +7,8 @@ import type { World } from '../world/world.ts';
 import type { HandlerFunction, Handler } from './handler.ts';
 
 /** From these lengths of a series on, each poll ends the step; and each poll sleeps. */
-const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
+const YIELDS_FROM = 3;
+const SLEEPS_FROM = 16_384;
 /** Before that, only one in this many sleeps, because a loop may be doing work, which takes no time otherwise. */
 const POLLS_PER_SLEEP = 16;
 

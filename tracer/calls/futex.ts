@@ -22,21 +22,26 @@ const FUTEX_OPERATION = {
   requeueToLock: 12,
   lockWithClock: 13,
 } as const;
-const [PRIVATE, CLOCK_REALTIME] = [128, 256];
+const PRIVATE = 128;
+const CLOCK_REALTIME = 256;
 const OPERATIONS_WITH_CLOCK: readonly number[] = [
   FUTEX_OPERATION.waitBits,
   FUTEX_OPERATION.waitToRequeue,
   FUTEX_OPERATION.lockWithClock,
 ];
 /** The bits of the word of a priority-inheriting mutex. */
-const [WAITERS, OWNER_DIED, OWNER] = [1 << 31, 1 << 30, (1 << 30) - 1];
+const WAITERS = 1 << 31;
+const OWNER_DIED = 1 << 30;
+const OWNER = (1 << 30) - 1;
 
 export const futexCalls: HandlerTable = { futex: stepHandler(futex) };
 
 function futex(thread: Thread, world: World): Outcome | Task {
   const { futexes, clock } = world;
   const { process, memory } = thread;
-  const [flags, value, timeout] = [thread.intArg(1), thread.intArg(2), thread.arg(3)];
+  const flags = thread.intArg(1);
+  const value = thread.intArg(2);
+  const timeout = thread.arg(3);
   const operation = flags & ~(PRIVATE | CLOCK_REALTIME);
   if ((flags & CLOCK_REALTIME) !== 0 && !OPERATIONS_WITH_CLOCK.includes(operation)) return -errno.ENOSYS;
   const at = (index: number): Futex => {
@@ -94,7 +99,8 @@ function futex(thread: Thread, world: World): Outcome | Task {
 
 /** Serves FUTEX_WAKE_OP. The kernel updates the second word, but has no waiters to wake. */
 function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second: Futex): number {
-  const [old, encoded] = [readFutexWord(thread, second), thread.intArg(5)];
+  const old = readFutexWord(thread, second);
+  const encoded = thread.intArg(5);
   const result = thread.execute();
   if (result < 0) return result;
   const operand = (encoded << 20) >> 20;

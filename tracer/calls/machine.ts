@@ -20,7 +20,8 @@ export const machineCalls: HandlerTable = {
     return storeOutputArgument(thread, 1, encodeTimespec(0));
   }),
   getrusage: quietHandler((thread, { cpu }) => {
-    const [who, { process }] = [thread.intArg(0), thread];
+    const who = thread.intArg(0);
+    const { process } = thread;
     if (who < RUSAGE.children || who > RUSAGE.thread) return -errno.EINVAL;
     const time =
       who === RUSAGE.children
@@ -52,12 +53,10 @@ export const machineCalls: HandlerTable = {
     return 0;
   }),
   sysinfo: quietHandler((thread, { clock }) => {
-    const [uptime, free, processes, unit] = [
-      Math.floor(clock.uptimeOf(thread.process.group)),
-      MEMORY_BYTES * 0.75,
-      100,
-      1,
-    ];
+    const uptime = Math.floor(clock.uptimeOf(thread.process.group));
+    const free = MEMORY_BYTES * 0.75;
+    const processes = 100;
+    const unit = 1;
     return storeOutputArgument(
       thread,
       0,

@@ -17,7 +17,8 @@ const MAX_DESCRIPTORS = 65_536;
 const FD_SETSIZE = 1024;
 const MASK_SIZE = 8;
 /** The kernel's results for a call that a signal has ended. Both become EINTR if a handler runs, and else repeat the call. */
-const [ERESTARTNOHAND, ERESTART_RESTARTBLOCK] = [514, 516];
+const ERESTARTNOHAND = 514;
+const ERESTART_RESTARTBLOCK = 516;
 
 export const pollCalls: HandlerTable = {
   epoll_wait: pollingHandler(3, (thread, world) =>
@@ -43,11 +44,9 @@ export const pollCalls: HandlerTable = {
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
   ppoll: stepHandler(function* (thread, world) {
-    const [descriptors, mask, deadline] = [
-      polledDescriptors(thread),
-      signalMaskArgument(thread, 3),
-      deadlineFromTimespec(thread, world, 2),
-    ];
+    const descriptors = polledDescriptors(thread);
+    const mask = signalMaskArgument(thread, 3);
+    const deadline = deadlineFromTimespec(thread, world, 2);
     if (descriptors === undefined || deadline <= world.clock.now) return PASS_THROUGH;
     yield* waitUntilReady({ descriptors, deadline, blockedSignals: signalMaskAt(thread, mask) });
     return pollWithoutWaiting(thread, world, deadline, 2, 1);

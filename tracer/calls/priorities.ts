@@ -6,7 +6,9 @@ import { DEFAULT_PRIORITY, RESET_ON_FORK, type Priority, type Thread } from '../
 import type { World } from '../world/world.ts';
 import { quietHandler, type HandlerTable } from './handler.ts';
 
-const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
+const PRIO_PROCESS = 0;
+const PRIO_PGRP = 1;
+const PRIO_USER = 2;
 const NICE_RANGE = { least: -20, most: 19 } as const;
 const REAL_TIME_POLICIES = [1, 2];
 const NON_REAL_TIME_POLICIES = [0, 3, 5];
@@ -67,10 +69,8 @@ export const priorityCalls: HandlerTable = {
   }),
   sched_setattr: quietHandler((thread, world) => {
     if (thread.arg(1) === 0 || thread.intArg(2) !== 0) return -errno.EINVAL;
-    const [target, attributes] = [
-      targetThread(thread, world),
-      thread.memory.load(thread.arg(1), SCHED_ATTR_LAYOUT.size),
-    ];
+    const target = targetThread(thread, world);
+    const attributes = thread.memory.load(thread.arg(1), SCHED_ATTR_LAYOUT.size);
     const size = attributes.readUInt32LE();
     if (size !== 0 && size < SCHED_ATTR_LAYOUT.size) return -errno.E2BIG;
     const nice = niceOf(attributes.readInt32LE(SCHED_ATTR_LAYOUT.nice));

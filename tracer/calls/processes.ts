@@ -40,7 +40,8 @@ export const processCalls: HandlerTable = {
 };
 
 function waitForStatus(thread: Thread, world: World): number | Task {
-  const [pid, options] = [thread.intArg(0), thread.intArg(2)];
+  const pid = thread.intArg(0);
+  const options = thread.intArg(2);
   const result = thread.execute({ 2: options | WAIT_FLAGS.noHang });
   if (result !== 0) return replaceChildUsage(thread, result, thread.arg(3), result);
   const change = takeChildStateChange(thread, world, pid, options);
@@ -52,7 +53,10 @@ function waitForStatus(thread: Thread, world: World): number | Task {
 }
 
 function waitForInfo(thread: Thread, world: World): number | Task {
-  const [{ memory }, type, id, options] = [thread, thread.intArg(0), thread.intArg(1), thread.intArg(3)];
+  const { memory } = thread;
+  const type = thread.intArg(0);
+  const id = thread.intArg(1);
+  const options = thread.intArg(3);
   const info =
     thread.arg(2) === 0 ? world.clock.placeInSharedPage(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
   const result = thread.execute({ 2: info, 3: options | WAIT_FLAGS.noHang });

@@ -36,7 +36,9 @@ const systemVQueueHandler = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
 /** `events` tell that the call would not block. */
 const posixQueueHandler = (events: number): Handler =>
   stepHandler(function* (thread, { clock }): Task {
-    const [queue, timeout, { group }] = [thread.descriptor(0), thread.arg(4), thread.process];
+    const queue = thread.descriptor(0);
+    const timeout = thread.arg(4);
+    const { group } = thread.process;
     const deadline = timeout === 0 ? Infinity : clock.deadlineAt(REALTIME, group, thread.memory, timeout);
     for (;;) {
       const result = thread.execute({ 4: clock.zeroTimeoutAddress });

@@ -29,11 +29,14 @@ const THREAD_GROUP_CALLS = ['tgkill', 'rt_tgsigqueueinfo'].map(syscallNumber);
 const SIGINFO_SIZE = 128;
 const ALL_PROCESSES_PID = -1;
 const SA_NOCLDSTOP = 1;
-const [SI_SIGIO, SI_TIMER, SI_KERNEL] = [-5, -2, 0x80];
+const SI_SIGIO = -5;
+const SI_TIMER = -2;
+const SI_KERNEL = 0x80;
 
 export const signalCalls: HandlerTable = {
   kill: stepHandler((thread, world) => {
-    const [pid, signal] = [thread.intArg(0), thread.intArg(1)];
+    const pid = thread.intArg(0);
+    const signal = thread.intArg(1);
     // The tracer must not get the signal. It is the parent of the first process, and part of `kill(-1)`.
     if (signal !== 0 && (pid === ALL_PROCESSES_PID || pid === process.pid))
       return world.refusals.refuse(thread, errno.EPERM);
@@ -214,7 +217,8 @@ export function* readSignals(
 /** Converts a `siginfo_t` to a `signalfd_siginfo`. */
 function toSignalfdInfo(info: Buffer): Buffer {
   const record = Buffer.alloc(SIGINFO_SIZE);
-  const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
+  const signal = info.readInt32LE();
+  const code = info.readInt32LE(8);
   const isSpecific = code > 0 && code < SI_KERNEL;
   info.copy(record, 0, 0, 12); // number, error and code
   if (code === SI_TIMER) {

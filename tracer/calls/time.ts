@@ -37,7 +37,8 @@ export const timeCalls: HandlerTable = {
   ),
   clock_nanosleep: stepHandler((thread, world) => {
     const { memory, process } = thread;
-    const [id, isAbsolute] = [thread.intArg(0), (thread.intArg(1) & TIMER_ABSTIME) !== 0];
+    const id = thread.intArg(0);
+    const isAbsolute = (thread.intArg(1) & TIMER_ABSTIME) !== 0;
     if (id === THREAD_CPU) return -errno.EOPNOTSUPP;
     const base = timeBaseOf(id, thread, world, 'timer');
     if (!isSystemClock(id))

@@ -50,7 +50,8 @@ class TimerDescriptor implements SubstituteDescriptor {
 export const timerCalls: HandlerTable = {
   alarm: quietHandler((thread, world) => {
     const timer = intervalTimerOf(thread, world, 0);
-    const [{ remaining }, seconds] = [timer, thread.intArg(0) >>> 0];
+    const { remaining } = timer;
+    const seconds = thread.intArg(0) >>> 0;
     if (seconds === 0) timer.disarm();
     else timer.arm(world.clock.now + seconds * SECOND);
     return remaining === 0 ? 0 : Math.max(1, Math.round(remaining / SECOND));
@@ -79,7 +80,8 @@ export const timerCalls: HandlerTable = {
     return 0;
   }),
   timerfd_create: quietHandler((thread, world) => {
-    const [{ descriptors }, clockId] = [thread.process, thread.intArg(0)];
+    const { descriptors } = thread.process;
+    const clockId = thread.intArg(0);
     if (!TIMERFD_CLOCKS.includes(clockId) || (thread.intArg(1) & ~DESCRIPTOR_FLAGS) !== 0)
       return -errno.EINVAL;
     const fd = thread.execute({ 0: 0 }, EVENTFD);
@@ -114,7 +116,9 @@ function posixTimerOf(thread: Thread): IntervalTimer {
 }
 
 function intervalTimerOf(thread: Thread, world: World, which: number): IntervalTimer {
-  const [{ process }, signal, id] = [thread, ITIMER_SIGNALS[which], -1 - which];
+  const { process } = thread;
+  const signal = ITIMER_SIGNALS[which];
+  const id = -1 - which;
   if (signal === undefined) throw new CallError(errno.EINVAL);
   const fire = (): void => {
     sys.kill(process.pid, signal);
@@ -132,7 +136,9 @@ function createTimer(thread: Thread, world: World): number {
   // Without a `sigevent`, the timer sends SIGALRM with its id.
   const event =
     thread.arg(1) === 0 ? encodeInts(id, 0, signals.SIGALRM, 0, 0) : memory.load(thread.arg(1), 20);
-  const [signal, notify, tid] = [event.readInt32LE(8), event.readInt32LE(12), event.readInt32LE(16)];
+  const signal = event.readInt32LE(8);
+  const notify = event.readInt32LE(12);
+  const tid = event.readInt32LE(16);
   const target = notify === SIGEV.threadId ? world.threads.findById(tid) : undefined;
   const isValid =
     notify === SIGEV.threadId
@@ -174,7 +180,8 @@ function replaceTimerSetting(
   { at, flags, unit }: { readonly at: number; readonly flags: number; readonly unit: number },
 ): number {
   const { memory, process } = thread;
-  const [address, old] = [thread.arg(at), encodeTimerSetting(timer, unit)];
+  const address = thread.arg(at);
+  const old = encodeTimerSetting(timer, unit);
   const [interval, value] =
     address === 0 ? [0, 0] : [memory.readDuration(address, unit), memory.readDuration(address + 16, unit)];
   const now = timer.base.now();

@@ -65,12 +65,12 @@ function idReader(kind: 'uid' | 'gid', index: 0 | 1): Handler {
 }
 
 function changeIds(thread: Thread): Outcome {
-  const [name, kind, user] = [
-    syscallName(thread.syscall),
-    kindOf(thread),
-    thread.process.emulatedUser ?? ROOT,
-  ];
-  const [old, first, second] = [user[kind], thread.intArg(0), thread.intArg(1)];
+  const name = syscallName(thread.syscall);
+  const kind = kindOf(thread);
+  const user = thread.process.emulatedUser ?? ROOT;
+  const old = user[kind];
+  const first = thread.intArg(0);
+  const second = thread.intArg(1);
   // Programs such as `setpriv` keep their capabilities, and change their group after their user.
   const isPrivileged = user.uid[EFFECTIVE] === 0 || kind === 'gid';
   const savesEffective = first !== UNCHANGED || (second !== UNCHANGED && second !== old[REAL]);

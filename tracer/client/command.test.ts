@@ -108,7 +108,8 @@ describe.runIf(available)('a command in lockstep', () => {
     { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -pthread -o spin two-phases.c'), 'spin');
-      const [first, rerun] = [await run([program]), await run([program])];
+      const first = await run([program]);
+      const rerun = await run([program]);
       expect([first.output, first.end]).toEqual(['done\n', { kind: 'exited', code: 0 }]);
       expect(rerun.hash).toBe(first.hash);
     },

@@ -24,10 +24,12 @@ export function compareRuns(
   folder: string,
   until = Infinity,
 ): Comparison | undefined {
-  const [recorded, now] = [readSummary(recordedFolder), readSummary(folder)];
+  const recorded = readSummary(recordedFolder);
+  const now = readSummary(folder);
   if (recorded === undefined || now === undefined) return undefined;
   const isExact = recorded.hash === now.hash && recorded.steps === now.steps;
-  const [before, after] = [join(recordedFolder, STEPS_FILE), join(folder, STEPS_FILE)];
+  const before = join(recordedFolder, STEPS_FILE);
+  const after = join(folder, STEPS_FILE);
   const difference =
     isExact || !existsSync(before)
       ? undefined

@@ -38,7 +38,8 @@ export function hashOfFile(path: string): string | undefined {
 }
 
 function hashOfContents(fd: number): string {
-  const [hash, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)];
+  const hash = createHash('sha256');
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let length = readSync(fd, buffer); length > 0; length = readSync(fd, buffer))
     hash.update(buffer.subarray(0, length));
   return hash.digest('hex');

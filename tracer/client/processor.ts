@@ -81,9 +81,11 @@ async function lockLeastClaimed(cpus: readonly number[]): Promise<LockedProcesso
 async function probeIdleShares(): ReturnType<IdleProbe> {
   const allowed = allowedProcessors();
   if (allowed.length === 1) return new Map();
-  const [start, before] = [performance.now(), readIdleTicks()];
+  const start = performance.now();
+  const before = readIdleTicks();
   await setTimeout(PROBE_MS);
-  const [ticks, after] = [(performance.now() - start) / TICK_MS, readIdleTicks()];
+  const ticks = (performance.now() - start) / TICK_MS;
+  const after = readIdleTicks();
   return new Map(allowed.map((cpu) => [cpu, ((after.get(cpu) ?? 0) - (before.get(cpu) ?? 0)) / ticks]));
 }
 

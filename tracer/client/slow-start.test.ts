@@ -8,7 +8,8 @@ test.runIf((await lockstepAvailability()).available)(
   { tags: ['deep'] },
   async () => {
     // About 0.7 s of CPU time: many times the limit, and a small part of what the driver gets.
-    const [argv, spinLimit] = [['awk', 'BEGIN { for (i = 0; i < 2e7; i++) sum += i }'], 0.1];
+    const argv = ['awk', 'BEGIN { for (i = 0; i < 2e7; i++) sum += i }'];
+    const spinLimit = 0.1;
     const { end, folder } = await trace(argv, { spinLimit });
     expect(end.kind).toBe('unsupported');
 

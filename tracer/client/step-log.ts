@@ -106,7 +106,8 @@ export interface StepDifference {
 
 /** Returns undefined if both logs have the same records. */
 export function firstDifferentStep(recordedSteps: StoredSteps, now: StoredSteps): StepDifference | undefined {
-  const [one, other] = [readFileSync(recordedSteps.file), readFileSync(now.file)];
+  const one = readFileSync(recordedSteps.file);
+  const other = readFileSync(now.file);
   if (one.equals(other)) return undefined;
   const index = Math.floor(firstDifferentByte(one, other) / RECORD_BYTES);
   return {

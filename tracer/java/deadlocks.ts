@@ -17,7 +17,8 @@ const STANDSTILL = 3 * SECOND;
  */
 const CYCLE_BESIDE_TIMERS = 120 * SECOND;
 /** The checks of a long run become rarer. */
-const [MIN_INTERVAL, INTERVAL_FRACTION] = [SECOND, 1 / 16];
+const MIN_INTERVAL = SECOND;
+const INTERVAL_FRACTION = 1 / 16;
 
 /** A finalizer runs the program's code in a thread of the JVM, and a program may name its own pool like such a thread. */
 const worksForProgram = (frame: Frame): boolean =>

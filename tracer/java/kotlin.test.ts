@@ -19,7 +19,8 @@ import {
 import { firstFailure, fixture, lineWith } from './testing/cases.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('kotlinc');
-const [CASES, INLINED] = ['kotlin/Cases.kt', 'kotlin/Inlined.kt'];
+const CASES = 'kotlin/Cases.kt';
+const INLINED = 'kotlin/Inlined.kt';
 const INCREMENT = 'cases.Shared$Companion.increment';
 
 describe.runIf(canRun)('Kotlin', { tags: ['deep'] }, () => {
@@ -55,7 +56,8 @@ describe.runIf(canRun)('Kotlin', { tags: ['deep'] }, () => {
     const { functions, files } = unpackCodeMap(readCoverage(folder)![0]!.map!);
     const pairs = functions.find(({ name }) => name === INCREMENT)!.lines!.flat();
     const lines = pairs.flatMap((file, at) => (at % 2 === 0 ? `${files[file]!}:${pairs[at + 1]!}` : []));
-    const [call, race] = [lineWith(CASES, 'add'), lineWith(INLINED, 'race')];
+    const call = lineWith(CASES, 'add');
+    const race = lineWith(INLINED, 'race');
     expect([...new Set(lines)]).toEqual([
       `cases/Cases.kt:${call}`,
       `library/Inlined.kt:${race}`,

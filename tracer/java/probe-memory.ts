@@ -31,7 +31,10 @@ const LAYOUT = {
   end: 128 * MB,
 } as const;
 const BASE = javaMachine.address;
-const [READ_WRITE_EXECUTE, PRIVATE_ANONYMOUS, NORESERVE, FIXED_NOREPLACE] = [7, 0x22, 0x4000, 0x100000];
+const READ_WRITE_EXECUTE = 7;
+const PRIVATE_ANONYMOUS = 0x22;
+const NORESERVE = 0x4000;
+const FIXED_NOREPLACE = 0x100000;
 /** The native method traps after this many calls, so that a loop can be preempted. */
 const CALL_BUDGET = 8192;
 

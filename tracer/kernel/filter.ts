@@ -11,12 +11,23 @@ import {
 import { CALL_CODE_ADDRESS } from './clock-page.ts';
 import { errno, signals } from './libc.ts';
 
-const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
-const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
+const LOAD = 0x20;
+const JUMP_IF_EQUAL = 0x15;
+const JUMP_IF_SET = 0x45;
+const RETURN = 0x06;
+const ALLOW = 0x7fff0000;
+const TRACE = 0x7ff00000;
+const FAIL = 0x00050000;
 /** Offsets in `seccomp_data`. */
-const [NUMBER, ARCHITECTURE, INSTRUCTION, ARGUMENTS] = [0, 4, 8, 16];
+const NUMBER = 0;
+const ARCHITECTURE = 4;
+const INSTRUCTION = 8;
+const ARGUMENTS = 16;
 const O_NONBLOCK = 0x800;
-const [MAP_SHARED, MAP_FIXED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x10, 0x20, 4];
+const MAP_SHARED = 1;
+const MAP_FIXED = 0x10;
+const MAP_ANONYMOUS = 0x20;
+const PROT_EXEC = 4;
 
 type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
 

@@ -6,7 +6,9 @@ import { libcFunction } from './libc.ts';
 import { encodeLongs, readLong } from './memory.ts';
 
 const MAPPING_LINE = /^([\da-f]{1,12})-([\da-f]+) (\S{4}) ([\da-f]+) \S+ \d+ *(.*)$/gm;
-const [OPENAT2, RESOLVE_IN_ROOT, O_CLOEXEC] = [syscallNumber('openat2'), 0x10, 0x80000];
+const OPENAT2 = syscallNumber('openat2');
+const RESOLVE_IN_ROOT = 0x10;
+const O_CLOEXEC = 0x80000;
 const openat2 = libcFunction('long syscall(long, long, const char *, void *, long)');
 
 export interface Mapping {

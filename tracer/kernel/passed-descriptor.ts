@@ -5,10 +5,16 @@ import { errno, memoryView, sys, throwIfError } from './libc.ts';
 import { encodeInts, encodeLongs, type Memory } from './memory.ts';
 import type { Tracee } from './tracee.ts';
 
-const [SOCKET, SENDMSG, CLOSE] = [syscallNumber('socket'), syscallNumber('sendmsg'), syscallNumber('close')];
-const [AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC] = [1, 2, 0x80000];
-const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
-const [MSG_DONTWAIT, MSG_CMSG_CLOEXEC] = [0x40, 0x40000000];
+const SOCKET = syscallNumber('socket');
+const SENDMSG = syscallNumber('sendmsg');
+const CLOSE = syscallNumber('close');
+const AF_UNIX = 1;
+const SOCK_DGRAM = 2;
+const SOCK_CLOEXEC = 0x80000;
+const SOL_SOCKET = 1;
+const SCM_RIGHTS = 1;
+const MSG_DONTWAIT = 0x40;
+const MSG_CMSG_CLOEXEC = 0x40000000;
 /** The offsets of a `msghdr`, a control message with one descriptor, and an address that the kernel has chosen. */
 const LAYOUT = { control: 56, descriptor: 72, address: 80, size: 88 } as const;
 const CONTROL_LENGTH = 20;

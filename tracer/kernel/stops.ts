@@ -110,7 +110,8 @@ export class ThreadStopWaiter {
   #createWatchdog(tid: number): () => ThreadActivity {
     const start = readThreadActivity(tid).cpu;
     const limit = this.#stallLimitSeconds * this.patience;
-    let [asleep, busy] = [0, BUSY_THRESHOLD_NS];
+    let asleep = 0;
+    let busy = BUSY_THRESHOLD_NS;
     return () => {
       const { cpu, isAsleep } = readThreadActivity(tid);
       if (cpu - start > limit * SECOND) throw new StalledThreadError(true);

@@ -17,7 +17,9 @@ const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 export const REGISTER = arch.registers;
 const ARGUMENT_REGISTERS = arch.argumentRegisters;
-const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
+const CLONE = syscallNumber('clone');
+const CLONE3 = syscallNumber('clone3');
+const VFORK = syscallNumber('vfork');
 const READ = syscallNumber('read');
 const GETPID = syscallNumber('getpid');
 const CLONE_FLAGS = { sharesMemory: 0x100, setsParentTid: 0x100000, setsChildTid: 0x1000000 } as const;
@@ -273,7 +275,8 @@ export class Tracee {
 
   /** Lets `work` make system calls in a thread that stands before or after one of its own, and leaves it as it was. */
   withSideCalls<Result>(work: (call: (syscall: number, ...args: number[]) => number) => Result): Result {
-    const [cached, { position }] = [this.#registers.slice(), this];
+    const cached = this.#registers.slice();
+    const { position } = this;
     this.loadRegisters();
     const actual = this.#registers.slice();
     const instruction = this.register(REGISTER.pc) - SYSCALL_LENGTH;
@@ -304,12 +307,16 @@ export class Tracee {
 
   /** Makes the thread appear to stand at another call, until the returned function is called. */
   replaceCall(syscall: number, changes: ArgumentChanges): () => void {
-    const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isCallReplaced];
+    const registers = this.#registers.slice();
+    const original = this.syscall;
+    const wasReplaced = this.#isCallReplaced;
     this.#setArguments(changes);
-    [this.syscall, this.#isCallReplaced] = [syscall, true];
+    this.syscall = syscall;
+    this.#isCallReplaced = true;
     return () => {
       this.#registers.set(registers);
-      [this.syscall, this.#isCallReplaced] = [original, wasReplaced];
+      this.syscall = original;
+      this.#isCallReplaced = wasReplaced;
     };
   }
 

@@ -21,7 +21,8 @@ const MAP = {
   hugePages: 0x40000,
   fixedIfFree: 0x100000,
 } as const;
-const [MMAP_CALL, MREMAP_CALL] = [syscallNumber('mmap'), syscallNumber('mremap')];
+const MMAP_CALL = syscallNumber('mmap');
+const MREMAP_CALL = syscallNumber('mremap');
 
 /**
  * Call when a thread has stopped before a system call. Returns true if it has stopped only for this, so that it must
@@ -34,11 +35,9 @@ export function placeMapping(thread: Thread): boolean {
 }
 
 function placeNew(thread: Thread): void {
-  const [hint, length, flags] = [
-    alignDown(thread.arg(0), PAGE_BYTES),
-    alignUp(thread.arg(1), PAGE_BYTES),
-    thread.intArg(3),
-  ];
+  const hint = alignDown(thread.arg(0), PAGE_BYTES);
+  const length = alignUp(thread.arg(1), PAGE_BYTES);
+  const flags = thread.intArg(3);
   if ((flags & (MAP.fixed | MAP.fixedIfFree | MAP.low | MAP.hugePages)) !== 0 || length <= 0) return;
   const mappings = mappingsOf(thread.tid);
   if (hint !== 0 && isFree(mappings, hint, length)) return;
@@ -56,11 +55,9 @@ function placeNew(thread: Thread): void {
 }
 
 function placeGrown(thread: Thread): void {
-  const [address, old, length] = [
-    thread.arg(0),
-    alignUp(thread.arg(1), PAGE_BYTES),
-    alignUp(thread.arg(2), PAGE_BYTES),
-  ];
+  const address = thread.arg(0);
+  const old = alignUp(thread.arg(1), PAGE_BYTES);
+  const length = alignUp(thread.arg(2), PAGE_BYTES);
   if (thread.intArg(3) !== MREMAP.mayMove || length <= old) return;
   const mappings = mappingsOf(thread.tid);
   const gap = isFree(mappings, address + old, length - old) ? undefined : highestGap(mappings, length);

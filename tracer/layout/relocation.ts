@@ -35,7 +35,9 @@ const POINTER_KEYS: readonly number[] = [
   AT.name,
   AT.vdso,
 ];
-const [PR_SET_MM, PR_SET_MM_MAP, MM_MAP_SIZE] = [35, 14, 104];
+const PR_SET_MM = 35;
+const PR_SET_MM_MAP = 14;
+const MM_MAP_SIZE = 104;
 const PROGRAM_HEADER = { size: 56, alignment: 48, load: 1 } as const;
 /** Indices in the result of `statFields`: the bounds of code and data, and of the arguments and the environment. */
 const STAT = { program: [23, 24, 42, 43], strings: [45, 46, 47, 48] } as const;
@@ -63,11 +65,9 @@ export function relocate(thread: Thread, clock: Clock, auxiliary: ReadonlyMap<nu
     thread.inject(instruction, syscallNumber(name), args);
   const { blocks, stack, heap } = planLayout(thread, auxiliary);
   const fields = statFields(`/proc/${tid}/stat`).map(Number);
-  const [sp, strings, platform] = [
-    thread.register(REGISTER.sp),
-    fields[STAT.strings[0]]!,
-    auxiliary.get(AT.platform)!,
-  ];
+  const sp = thread.register(REGISTER.sp);
+  const strings = fields[STAT.strings[0]]!;
+  const platform = auxiliary.get(AT.platform)!;
   // The kernel also leaves a random gap between the strings and the tables below them.
   const tablesEnd = platform + memory.readString(platform).length + 1;
   const gap = alignDown(strings, 16) - tablesEnd;
@@ -124,7 +124,8 @@ function planLayout(
     mappings: readonly Mapping[],
     targetOf: (length: number, start: number) => number,
   ): Block => {
-    const [start, end] = [mappings[0]!.start, mappings.at(-1)!.end];
+    const start = mappings[0]!.start;
+    const end = mappings.at(-1)!.end;
     return { mappings, start, end, target: targetOf(end - start, start) };
   };
   // The part of a file's data that starts as zeros follows it without a name.

@@ -14,7 +14,9 @@ import type { FolderAlias } from '../client/protocol.ts';
 import { throwIfError, sys } from '../kernel/libc.ts';
 
 const RECURSIVE_BIND = 0x1000 | 0x4000;
-const [MOVE, UNBINDABLE, PRIVATE] = [0x2000, 1 << 17, 1 << 18];
+const MOVE = 0x2000;
+const UNBINDABLE = 1 << 17;
+const PRIVATE = 1 << 18;
 /** An existing folder on which the copy of a folder is assembled. */
 const STAGING_FOLDER = '/dev/pts';
 
@@ -37,7 +39,8 @@ function makeMountPoint(path: string): void {
   // Otherwise the copy of `/dev` would contain the new folder itself.
   sys.mount(null, STAGING_FOLDER, null, UNBINDABLE, null);
   for (const entry of entries) {
-    const [from, to] = [join(covered, entry.name), join(STAGING_FOLDER, entry.name)];
+    const from = join(covered, entry.name);
+    const to = join(STAGING_FOLDER, entry.name);
     if (entry.isDirectory()) mkdirSync(to);
     else if (!entry.isSymbolicLink()) writeFileSync(to, '');
     else if (existsSync(from)) symlinkSync(readlinkSync(from), to);

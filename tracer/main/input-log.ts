@@ -11,7 +11,9 @@ import type { Process, Thread } from '../world/thread.ts';
 const [OPEN, OPENAT, MMAP, EXECVE, EXECVEAT] = ['open', 'openat', 'mmap', 'execve', 'execveat'].map(
   syscallNumber,
 );
-const [PROT_EXEC, AT_FDCWD, WRITE_ACCESS] = [4, -100, 3];
+const PROT_EXEC = 4;
+const AT_FDCWD = -100;
+const WRITE_ACCESS = 3;
 /** Files of the machine, and libraries, which count only if they are loaded. */
 const IGNORED_PATH = /^\/(proc|sys|dev|etc|run|var|lib\w*|usr(?!\/src))\/|\.so[.\d]*$/;
 /** Python reads this cache instead of the source, and another checkout has other bytes in it. */
@@ -60,7 +62,8 @@ export class InputLog implements Observer {
   }
 
   #addLinkTarget(kind: Input['kind'], link: string): void {
-    const [path, view] = [readlinkSync(link), this.#view];
+    const path = readlinkSync(link);
+    const view = this.#view;
     // What the command has built is no input.
     if (view !== undefined && toBytePath(path).startsWith(`${view.store}/`)) return;
     const shown = view?.shownTargetOf(link);

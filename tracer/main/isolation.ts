@@ -133,7 +133,8 @@ function mountPrivateTmp(visiblePaths: readonly string[]): void {
     .filter(({ name }, index) => index < MAX_TMP_ENTRIES || isNeeded(name));
   mountEmptyTmpfs(TMP);
   for (const entry of entries) {
-    const [from, to] = [join(original, entry.name), join(TMP, entry.name)];
+    const from = join(original, entry.name);
+    const to = join(TMP, entry.name);
     if (entry.isDirectory()) mkdirSync(to);
     else if (entry.isFile()) writeFileSync(to, '');
     else if (entry.isSymbolicLink() && existsSync(from)) symlinkSync(readlinkSync(from), to);

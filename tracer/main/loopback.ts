@@ -19,9 +19,12 @@ const TCP_SETTINGS = {
 /** RTAX_INITCWND and RTAX_INITRWND, in segments, and RTAX_QUICKACK. */
 const ROUTE_METRICS = { 11: 4000, 14: 4000, 15: 1 };
 const SOCK_RAW = 3;
-const [RTM_SETLINK, RTM_NEWROUTE] = [19, 24];
-const [REQUEST, CREATE_OR_REPLACE] = [1, 0x500];
-const [LOOPBACK_INDEX, IFF_UP] = [1, 1];
+const RTM_SETLINK = 19;
+const RTM_NEWROUTE = 24;
+const REQUEST = 1;
+const CREATE_OR_REPLACE = 0x500;
+const LOOPBACK_INDEX = 1;
+const IFF_UP = 1;
 const RTA = { destination: 1, device: 4, source: 7, metrics: 8 } as const;
 
 export function startLoopback(): void {
@@ -43,7 +46,11 @@ export function startLoopback(): void {
 }
 
 function localRoute(address: readonly number[], prefixLength: number): Buffer {
-  const [family, localTable, byKernel, hostScope, localType] = [2, 255, 2, 254, 2];
+  const family = 2;
+  const localTable = 255;
+  const byKernel = 2;
+  const hostScope = 254;
+  const localType = 2;
   return netlinkMessage(
     { type: RTM_NEWROUTE, flags: REQUEST | CREATE_OR_REPLACE },
     Buffer.of(family, prefixLength, 0, 0, localTable, byKernel, hostScope, localType, 0, 0, 0, 0),

@@ -13,10 +13,12 @@ import type { World } from '../world/world.ts';
 const PTRACE_SEIZE = 0x4206;
 /** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
 const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
-const [AF_UNIX, STREAM_CLOSED_ON_EXEC] = [1, 0x80001];
+const AF_UNIX = 1;
+const STREAM_CLOSED_ON_EXEC = 0x80001;
 const PR_SET_NO_NEW_PRIVS = 38;
 /** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
-const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
+const SET_MODE_FILTER = 1;
+const SPEC_ALLOW = 4;
 
 export interface RootOptions {
   readonly argv: readonly string[];

@@ -211,7 +211,8 @@ export class Run {
   /** Returns the end of the run if it could not start. */
   #start(awaitsPlan = true): TracerEnd | undefined {
     const world = this.#world;
-    const [argv, { isDriver }] = [this.#argv, this.#options];
+    const argv = this.#argv;
+    const { isDriver } = this.#options;
     const group = world.threads.group(isDriver ? DRIVER_GROUP : 'the command', isDriver);
     const channel = { NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' };
     try {

@@ -71,7 +71,8 @@ export class ScriptLog implements Observer {
       const lastEndings = new Map(steps.map((step) => [step.end?.argv, step.end?.ending]));
       const isHarmless = ({ end }: Entry): boolean => {
         if (end === undefined || end.ending === 0 || lastEndings.get(end.argv) === 0) return true;
-        const [name, words] = [nameOf(end.argv), end.argv.split(/[\0 ]/).filter(Boolean)];
+        const name = nameOf(end.argv);
+        const words = end.argv.split(/[\0 ]/).filter(Boolean);
         const args = words.slice(words.findIndex((word) => basename(word) === name) + 1);
         return ignoresFailure(shell.script ?? '', name, args);
       };
@@ -154,8 +155,11 @@ function nameOf(argv: string): string {
 
 /** Returns the number of complete lines before each offset in a file. */
 function countLinesBefore(file: string, offsets: readonly number[]): ReadonlyMap<number, number> {
-  const [fd, buffer, counts] = [openSync(file, 'r'), Buffer.alloc(1 << 16), new Map<number, number>()];
-  let [position, count] = [0, 0];
+  const fd = openSync(file, 'r');
+  const buffer = Buffer.alloc(1 << 16);
+  const counts = new Map<number, number>();
+  let position = 0;
+  let count = 0;
   for (const offset of Float64Array.from(offsets).sort()) {
     for (
       let length;

@@ -7,9 +7,11 @@ import { spawnShell } from '../kernel/spawn.ts';
 
 /** Waits for the command, while no other thread runs. `folder` is for temporary files. */
 export function runUntraced(argv: readonly string[], input: string, folder: string): SetupResult {
-  const [inputFile, outputFile] = [join(folder, 'setup-input'), join(folder, 'setup-output')];
+  const inputFile = join(folder, 'setup-input');
+  const outputFile = join(folder, 'setup-output');
   writeFileSync(inputFile, input);
-  const [stdin, stdout] = [openSync(inputFile, 'r'), openSync(outputFile, 'w')];
+  const stdin = openSync(inputFile, 'r');
+  const stdout = openSync(outputFile, 'w');
   const script = argv.length === 1 && argv[0] === 'sh' ? input : 'exec "$@"';
   const pid = spawnShell(script, argv, process.env, [stdin, stdout, stdout]);
   const status = new Int32Array(1);

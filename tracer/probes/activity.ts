@@ -110,7 +110,8 @@ function findGoSites(binary: Binary, file: ElfFile, functions: readonly Function
     if (GO_HARNESS.test(func.name ?? '')) continue;
     for (let site = binary.firstSiteFrom(func.start); (addresses[site + 1] ?? Infinity) < func.end; site++) {
       if ((flags[site]! & SITE_FLAGS.sync) === 0) continue;
-      const [start, end] = [addresses[site]!, addresses[site + 1]!];
+      const start = addresses[site]!;
+      const end = addresses[site + 1]!;
       const [call] =
         arch.code.decode(file.bytesAt(start), start, end - start, file.hasFixedLoadAddress) ?? [];
       if (targets.has(call?.target)) sites.set(site, 'event');

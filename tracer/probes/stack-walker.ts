@@ -95,7 +95,8 @@ export class StackWalker {
 
 /** `ElfFile.read` rejects other formats and damaged files, but closes its own descriptor. */
 function readCodeFile(fd: number, path: string): CodeFile | undefined {
-  const [source, header] = [`/proc/${process.pid}/fd/${fd}`, Buffer.alloc(ELF_HEADER_BYTES)];
+  const source = `/proc/${process.pid}/fd/${fd}`;
+  const header = Buffer.alloc(ELF_HEADER_BYTES);
   return ElfFile.read(source, () => {
     readSync(fd, header, 0, header.length, 0);
     return new CodeFile(new ElfFile(fd, header), path, source);

@@ -8,7 +8,9 @@ import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
 const MMAP = syscallNumber('mmap');
-const [PROT_EXEC, MAP_SHARED, MAP_ANONYMOUS] = [4, 1, 0x20];
+const PROT_EXEC = 4;
+const MAP_SHARED = 1;
+const MAP_ANONYMOUS = 0x20;
 const MAX_INSTRUCTION_BYTES = 16;
 
 /** Call after `exec`. */
@@ -27,7 +29,8 @@ export function trapInLibrary(thread: Thread): void {
   if ((thread.intArg(2) & PROT_EXEC) === 0 || (thread.intArg(3) & (MAP_SHARED | MAP_ANONYMOUS)) !== 0) return;
   const offsets = unrepeatableOffsets(`/proc/${thread.tid}/fd/${thread.intArg(4)}`);
   if (offsets.length === 0) return;
-  const [length, offset] = [thread.arg(1), thread.arg(5)];
+  const length = thread.arg(1);
+  const offset = thread.arg(5);
   if (thread.position === 'before') thread.finishSyscall(thread.execute());
   const start = thread.result;
   if (start > 0) setTraps(thread, { start, end: start + length, offset }, offsets);

@@ -4,15 +4,14 @@ import type { Thread } from '../world/thread.ts';
 import { GoMonitors } from './go-monitor.ts';
 
 /** In ns. */
-const [SHORT, LONG] = [20_000, 10_000_000];
+const SHORT = 20_000;
+const LONG = 10_000_000;
 
 /** Returns a function that parks a thread of one process in a call, and returns the thread. */
 function createThreadParker(isGo?: () => boolean): (number: number, call: string, until: number) => Thread {
   const monitors = new GoMonitors({ now: 0 }, isGo);
-  const [shared, threads] = [
-    { process: {}, tid: process.pid, position: 'before' },
-    new Map<number, Thread>(),
-  ];
+  const shared = { process: {}, tid: process.pid, position: 'before' };
+  const threads = new Map<number, Thread>();
   return (number, call, until) => {
     const park = (wait: object, deadline: number): unknown => Object.assign(thread, { wait, deadline });
     const thread = threads.get(number) ?? ({ ...shared, number, park } as unknown as Thread);

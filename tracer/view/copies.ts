@@ -121,7 +121,8 @@ export class Copies {
   onMove({ status, subfolder }: Entry, { folder, name }: Place): void {
     Object.assign(this.byCopy.get(status?.key ?? '') ?? {}, { folder, name });
     if (subfolder === undefined) return;
-    [subfolder.parent, subfolder.name] = [folder, name];
+    subfolder.parent = folder;
+    subfolder.name = name;
     folder.subfolders.set(name, subfolder);
   }
 

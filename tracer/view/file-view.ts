@@ -125,7 +125,8 @@ export class FileView {
 
   /** Returns the text that a link in `/proc` has for the command, if the kernel has another. */
   shownTargetOf(link: BytePath): BytePath | undefined {
-    const [status, target] = [statusOf(link, true), linkTargetOf(link) ?? ''];
+    const status = statusOf(link, true);
+    const target = linkTargetOf(link) ?? '';
     const folder = status?.kind === 'folder' ? this.tree.foldersByKey.get(status.key) : undefined;
     if (folder !== undefined) return folder.path + (folder.isRemoved ? ' (deleted)' : '');
     const place = this.tree.originals.get(status?.key ?? '');
@@ -164,7 +165,8 @@ export class FileView {
 
   #walk(start: Folder, path: BytePath, follows: boolean, walk: Walk): Resolved {
     const pending = path.split('/').filter(Boolean).reverse();
-    let [folder, dots]: [Folder, string | undefined] = [start, '.'];
+    let folder: Folder = start;
+    let dots: string | undefined = '.';
     for (let name; (name = pending.pop()) !== undefined;) {
       dots = name === '.' || name === '..' ? name : undefined;
       if (name === '..') folder = folder.parent ?? folder;

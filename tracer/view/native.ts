@@ -17,7 +17,8 @@ const KIND_BY_TYPE = new Map(
 );
 
 const statBuffer = Buffer.alloc(STAT_SIZE);
-const [nameBuffer, valueBuffer] = [Buffer.alloc(65_536), Buffer.alloc(65_536)];
+const nameBuffer = Buffer.alloc(65_536);
+const valueBuffer = Buffer.alloc(65_536);
 
 export interface Status extends LocatedFile {
   /** The key under which `FileStatus` knows the file. */
@@ -39,7 +40,8 @@ export const cString = (path: BytePath): Buffer => bytesOf(`${path}\0`);
 export function tryStatus(source: BytePath, follows = false): Status | number {
   const result = sys.fstatat(AT_FDCWD, cString(source), statBuffer, follows ? 0 : AT_SYMLINK_NOFOLLOW);
   if (result < 0) return result;
-  const [mode, device] = [statBuffer.readUInt32LE(STAT.mode), readLong(statBuffer, STAT.device)];
+  const mode = statBuffer.readUInt32LE(STAT.mode);
+  const device = readLong(statBuffer, STAT.device);
   const number = statBuffer.readBigUInt64LE(STAT.inode);
   return {
     source,

@@ -49,7 +49,8 @@ function changesOf({ copies, tree }: FileView): FileChange[] {
     addEntries(path, separateCopy);
   }
   return [...new Set([...copies.before.keys(), ...after.keys()])].sort().flatMap((path) => {
-    const [old, now] = [copies.before.get(path), after.get(path)];
+    const old = copies.before.get(path);
+    const now = after.get(path);
     const origin = copies.byCopy.get(now?.key ?? '')?.original;
     const change = {
       path,

@@ -33,7 +33,8 @@ describe.runIf(available)('the view of files', () => {
       const root = join(createProject(), 'projects');
       const command = randomOperations(root, seed + 1000, 60);
       createRandomTree(root, seed, 60);
-      const [transcript, expected] = [runPlainly(command), describeTree(root)];
+      const transcript = runPlainly(command);
+      const expected = describeTree(root);
       createRandomTree(root, seed, 60);
       const before = describeTree(root);
       const { output } = await trace(command, { cwd: root });

@@ -8,7 +8,8 @@ import type { TimeBase } from './timers.ts';
 /** While a timer waits for CPU time, clock readings take this many times as long, so that a computing loop reaches it. */
 const TIMER_SCALE = 100;
 /** Bits of a negative clock id. The rest is the complement of a process or thread id. */
-const [PER_THREAD, DEVICE_CLOCK] = [4, 3];
+const PER_THREAD = 4;
+const DEVICE_CLOCK = 3;
 
 export class CpuTime {
   readonly #clock: Clock;

@@ -5,7 +5,8 @@
 import { constants, existsSync, fstatSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { errno, POLLIN, sys } from '../kernel/libc.ts';
 
-const [F_GETFL, F_SETFL] = [3, 4];
+const F_GETFL = 3;
+const F_SETFL = 4;
 const ACCESS_MODE = 3;
 const PIDFD_THREAD = constants.O_EXCL;
 const F_DUPFD_CLOEXEC = 1030;

@@ -86,7 +86,8 @@ function isSameFutex(one: Futex, other: Futex): boolean {
   if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
   if (one.isPrivate || other.isPrivate || one.address % PAGE_BYTES !== other.address % PAGE_BYTES)
     return false;
-  const [a, b] = [sharedRangeOf(one), sharedRangeOf(other)];
+  const a = sharedRangeOf(one);
+  const b = sharedRangeOf(other);
   return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
 }
 

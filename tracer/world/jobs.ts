@@ -9,7 +9,10 @@ import type { Process, Thread } from './thread.ts';
 import { PROCESS_CHANGED, type Threads } from './threads.ts';
 
 const TERMINAL_STOP_SIGNALS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
-const [SI_USER, CLD_STOPPED, CLD_CONTINUED, SI_KERNEL] = [0, 5, 6, 0x80];
+const SI_USER = 0;
+const CLD_STOPPED = 5;
+const CLD_CONTINUED = 6;
+const SI_KERNEL = 0x80;
 /** SI_USER, SI_MESGQ and SI_TKILL, for which the kernel fills in the sender's id. */
 const CODES_WITH_SENDER = [SI_USER, -3, -6];
 
@@ -67,13 +70,16 @@ export class JobControl {
   /** Edits the `siginfo_t` of a signal that `receiver` takes, if the tracer has sent it or if it has real times. */
   rewriteSignalInfo(receiver: Process, info: Buffer): void {
     this.#rewriteCause(receiver, info);
-    const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
+    const signal = info.readInt32LE();
+    const code = info.readInt32LE(8);
     if (CODES_WITH_SENDER.includes(code) || (signal === signals.SIGCHLD && code > 0))
       info.writeInt32LE(this.#threads.ids.shown(info.readInt32LE(16)), 16);
   }
 
   #rewriteCause(receiver: Process, info: Buffer): void {
-    const [signal, code, sender] = [info.readInt32LE(), info.readInt32LE(8), info.readInt32LE(16)];
+    const signal = info.readInt32LE();
+    const code = info.readInt32LE(8);
+    const sender = info.readInt32LE(16);
     if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
       encodeInts(SI_KERNEL, 0, 0, 0).copy(info, 8);
     if (signal !== signals.SIGCHLD) return;
@@ -112,7 +118,8 @@ export class JobControl {
 
   /** Signals from a terminal do not stop a process group in which no parent could continue it. */
   #isOrphaned({ pid }: Process): boolean {
-    const [group, session] = [sys.getpgid(pid), sys.getsid(pid)];
+    const group = sys.getpgid(pid);
+    const session = sys.getsid(pid);
     return ![...this.#threads.processes.values()].some(
       (member) =>
         sys.getpgid(member.pid) === group &&

@@ -9,7 +9,8 @@ import type { Group } from './thread.ts';
 /** With less free space than this, a write may fail. */
 const LOW_SPACE_BYTES = 256 * 1024 ** 2;
 /** The free space is read again after this many bytes, counting each write as at least a page. */
-const [CHECK_INTERVAL_BYTES, PAGE_SIZE] = [4 * 1024 ** 2, 4096];
+const CHECK_INTERVAL_BYTES = 4 * 1024 ** 2;
+const PAGE_SIZE = 4096;
 
 const bytesUntilCheck = new WeakMap<Descriptor, number>();
 

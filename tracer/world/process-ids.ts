@@ -8,7 +8,9 @@ import { childrenOf, statFields } from '../kernel/stops.ts';
 /** Above the kernel's limit, so that a call that is given this id finds no process. */
 const NO_PROCESS = 0x3fffffff;
 /** The sandbox's init process, the tracer, and the process that watches the harness. */
-const [INIT_ID, TRACER_ID, WATCHER_ID] = [1, 2, 3];
+const INIT_ID = 1;
+const TRACER_ID = 2;
+const WATCHER_ID = 3;
 
 export interface IdNumbering {
   /** Whether the kernel's ids are the same in every run. */

@@ -12,7 +12,8 @@ const MAX_LOCKS = 2048;
 
 export function prepareRobustLocks(threads: Iterable<Thread>): void {
   for (const { id, tid, memory } of threads) {
-    const [pointer, length] = [Buffer.alloc(8), Buffer.alloc(8)];
+    const pointer = Buffer.alloc(8);
+    const length = Buffer.alloc(8);
     if (id === tid || sys.getRobustList(tid, pointer, length) < 0) continue;
     const head = readLong(pointer);
     // The lowest bit of an entry's address marks a lock with priority inheritance.

@@ -40,7 +40,8 @@ class NamesGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const count = this.#paths.length;
-    const [from, distance] = [this.#random.int(count), this.#random.int(Math.max(1, count - 1))];
+    const from = this.#random.int(count);
+    const distance = this.#random.int(Math.max(1, count - 1));
     const path = this.#paths[from]!;
     if (f === 'list') return { f };
     if (f !== 'rename' && f !== 'snapshot') return { f, value: path };

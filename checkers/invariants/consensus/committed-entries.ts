@@ -61,7 +61,8 @@ export class CommittedEntries implements GroupRule {
     const span = terms[place]!;
     if (entry.index < span.firstEntry.index) span.firstEntry = entry;
     if (entry.index > span.lastEntry.index) span.lastEntry = entry;
-    const [older, newer] = [terms[place - 1]?.lastEntry, terms[place + 1]?.firstEntry];
+    const older = terms[place - 1]?.lastEntry;
+    const newer = terms[place + 1]?.firstEntry;
     if (older !== undefined && older.index >= entry.index) return conflictBetween(older, entry);
     return newer !== undefined && newer.index <= entry.index ? conflictBetween(newer, entry) : undefined;
   }

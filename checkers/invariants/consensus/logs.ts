@@ -10,7 +10,8 @@ export function lastPosition({ status: { logEnd, snapshot } }: Observation): Exa
 }
 
 function shrinkage(before: Observation, now: Observation, condition: string): Broken | undefined {
-  const [from, to] = [lastPosition(before)!, lastPosition(now)!];
+  const from = lastPosition(before)!;
+  const to = lastPosition(now)!;
   if (to >= from) return undefined;
   const what = `the log of ${now.node} shrank from ${from} to ${to} ${condition}`;
   return violationWithFields(what, ['logEnd', 'lastTerm', 'snapshot'], before, now);

@@ -75,7 +75,8 @@ export class OrderRule implements GroupRule {
 
   #riseBetween({ status: before }: Observation, observation: Observation): Peak | undefined {
     const { status } = observation;
-    const [from = 0, to = 0] = [before[this.#order.field], status[this.#order.field]];
+    const from = before[this.#order.field] ?? 0;
+    const to = status[this.#order.field] ?? 0;
     if (from <= 0 || to <= from) return undefined;
     const isLeader = before.role === this.#leaderRole && status.role === this.#leaderRole;
     return { observation, isReachedAsLeader: isLeader && before.term === status.term };
@@ -85,7 +86,8 @@ export class OrderRule implements GroupRule {
     if (peak === undefined) return undefined;
     const { field, bounds, boundNoun, mayBeLate } = this.#order;
     const boundOf = ({ status }: Observation) => maxOf(...bounds.map((name) => status[name]));
-    const [value, bound = 0] = [peak.observation.status[field]!, boundOf(now)];
+    const value = peak.observation.status[field]!;
+    const bound = boundOf(now) ?? 0;
     if (bound <= 0 || value <= bound) return undefined;
     const hasMoved = bound !== (boundOf(peak.observation) ?? bound);
     if (!peak.isReachedAsLeader && !hasMoved && mayBeLate(now.status)) return undefined;

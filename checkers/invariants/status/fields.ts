@@ -24,7 +24,8 @@ export type ConventionalField = NumberField | PeerField | (typeof TEXT_FIELDS)[n
 export function conventionalFieldsOf(
   json: Json | undefined,
 ): Pick<ProgramStatus, ConventionalField | 'exact'> {
-  const [fields, exact]: [Record<string, unknown>, Record<string, Json>] = [{}, {}];
+  const fields: Record<string, unknown> = {};
+  const exact: Record<string, Json> = {};
   const take = (name: string, isValid: (rounded: unknown) => boolean): void => {
     const value = getOwnProperty(json, name);
     if (value === undefined) return;

@@ -32,7 +32,7 @@ export function snapshotAt(snapshot: Snapshot, revision: number): Snapshot {
 }
 
 export function sameSnapshots(a: Snapshot | undefined, b: Snapshot | undefined): boolean {
-  for (; a !== b; [a, b] = [a.previous, b.previous]) {
+  for (; a !== b; a = a.previous, b = b.previous) {
     if (a === undefined || b === undefined || a.hash !== b.hash || a.entries.length !== b.entries.length)
       return false;
     const { entries } = b;

@@ -289,10 +289,12 @@ test(
 );
 
 test('a replay of many interleaved keys accepts all but the one with a stale read', () => {
-  const [keys, staleKey] = [600, 'k513'];
+  const keys = 600;
+  const staleKey = 'k513';
   const recording = new Recording(kv(), { replay: true });
   for (let id = 0; id < 20 * keys; id++) {
-    const [key, round] = [`k${id % keys}`, Math.floor(id / keys)];
+    const key = `k${id % keys}`;
+    const round = Math.floor(id / keys);
     const common = { id, process: 0, call: 2 * id, return: 2 * id + 1 };
     const seen = id - (key === staleKey && round === 19 ? 3 : 1) * keys;
     recording.add(

@@ -74,7 +74,8 @@ export class LogPatternChecker implements Checker {
   finish(): CheckResult {
     const problems: LogPatternDetails['problems'][number][] = [];
     const lost = new LostOutputTracker();
-    let [logs, lines] = [0, 0];
+    let logs = 0;
+    let lines = 0;
     let previous: string | undefined;
     for (const log of this.#readLogs()) {
       const { node, file } = log;

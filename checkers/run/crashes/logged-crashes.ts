@@ -5,7 +5,8 @@ import { quotedCauseOf, type Exit } from './exits.ts';
 import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
 
-const [MIN_PREFIX_LENGTH, COMPARED_LENGTH] = [20, 100];
+const MIN_PREFIX_LENGTH = 20;
+const COMPARED_LENGTH = 100;
 /** The most lines that Python prints for one frame. */
 const PYTHON_FRAME_LINES = 10;
 
@@ -22,7 +23,8 @@ export interface LoggedCrashes {
 
 export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
   const crashes: LoggedCrash[] = [];
-  const [withOutput, incomplete] = [new Set<string>(), new Set<string>()];
+  const withOutput = new Set<string>();
+  const incomplete = new Set<string>();
   const search = ({ node, file, lines }: LogLines): void => {
     function* output(): Generator<string> {
       try {

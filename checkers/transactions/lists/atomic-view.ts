@@ -79,7 +79,8 @@ interface ClassifiedReads {
 function classifyReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
   const { recording } = labels;
   const { writers, outcomes, length, isRegisterHistory, repeatedWrites, keys } = recording;
-  const [found, readsMissingOwnWrites]: [LaterRead[], ReadAnomaly[]] = [[], []];
+  const found: LaterRead[] = [];
+  const readsMissingOwnWrites: ReadAnomaly[] = [];
   let hasAmbiguous = false;
   for (let reader = 0; reader < length; reader++) {
     if (outcomes.at(reader) !== OK) continue;

@@ -151,7 +151,8 @@ class ReadAnalyzer {
         last.set(key, element);
         if (before === undefined) continue;
         this.#isIntermediate[before] = 1;
-        const [first, second] = [places[before]!, places[element]!];
+        const first = places[before]!;
+        const second = places[element]!;
         if (second >= 0 && (first < 0 || first > second)) {
           this.#misreads.push({ name: 'incompatible order', reader: one, key, element, other: -1 });
         }

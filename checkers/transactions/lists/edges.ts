@@ -30,7 +30,8 @@ export function addWriteOrderEdges(
 ): void {
   for (const { elements, unreadWriters } of lines) {
     for (let place = 1; place < elements.length; place++) {
-      const [before, after] = [writers.at(elements[place - 1]!), writers.at(elements[place]!)];
+      const before = writers.at(elements[place - 1]!);
+      const after = writers.at(elements[place]!);
       if (before >= 0 && after >= 0) graph.add(before, after, WRITE_WRITE, elements[place]);
     }
     const last = elements.length === 0 ? -1 : writers.at(elements.at(-1)!);

@@ -206,7 +206,8 @@ function copyWithUniqueElements(
   const stepsOf = (one: number, isCompletion: boolean): Json => {
     const steps: Json[] = [];
     for (let step = firstSteps.at(one); stepKeys.at(step) >= 0; step++) {
-      const [key, value] = [stepKeys.at(step), stepValues.at(step)];
+      const key = stepKeys.at(step);
+      const value = stepValues.at(step);
       if (value < 0)
         steps.push(['r', keys[key]!.name, isCompletion ? listOf(key, reads.at(-1 - value)) : null]);
       else if (assignment.get(original.canonicalElement(value)) !== null)

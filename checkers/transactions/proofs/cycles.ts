@@ -84,7 +84,8 @@ export function describeStep(
 ): StepDescription {
   const { from, to, kind, element, key } = step;
   const { begins, ends } = labels.recording;
-  const [one, other] = [labels.label(from), labels.label(to)];
+  const one = labels.label(from);
+  const other = labels.label(to);
   switch (kind) {
     case WRITE_WRITE:
       return {
@@ -126,10 +127,13 @@ function describeAppendOrder(
   const later = labels.writtenElements(to, key).find((element) => position(element) > position(earlier))!;
   const isRead = position(later) < Infinity;
   const { reader } = labels.findRead(key, ({ elements }) => {
-    const [first, second] = [elements.indexOf(earlier), elements.lastIndexOf(later)];
+    const first = elements.indexOf(earlier);
+    const second = elements.lastIndexOf(later);
     return first >= 0 && (isRead ? second > first : second < 0);
   })!;
-  const [one, other, at] = [labels.label(from), labels.label(to), labels.keyName(key)];
+  const one = labels.label(from);
+  const other = labels.label(to);
+  const at = labels.keyName(key);
   return `${labels.label(reader)} read ${at} with ${one}'s ${labels.mentionElement(earlier)} ${isRead ? 'before' : 'and without'} ${other}'s ${labels.mentionElement(later)}, so ${one} appended to ${at} before ${other}.`;
 }
 

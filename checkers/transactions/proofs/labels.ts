@@ -81,7 +81,8 @@ export class ProofLabels {
     const { firstSteps, stepKeys, stepValues } = this.recording;
     const accesses: KeyAccess[] = [];
     for (let step = firstSteps.at(transaction); stepKeys.at(step) >= 0; step++) {
-      const [key, value] = [stepKeys.at(step), stepValues.at(step)];
+      const key = stepKeys.at(step);
+      const value = stepValues.at(step);
       if (onKey !== undefined && key !== onKey) continue;
       accesses.push(
         value < 0

@@ -22,7 +22,8 @@ export function findLostElements(labels: ProofLabels, key: number): LostElements
   for (let reader = recording.length - 1; reader >= 0 && lastRead === undefined; reader--)
     lastRead = labels.reads(reader, key).at(-1);
   if (lastRead === undefined) return undefined;
-  const [present, readStart] = [new Set(lastRead.elements), recording.begins.at(lastRead.reader)];
+  const present = new Set(lastRead.elements);
+  const readStart = recording.begins.at(lastRead.reader);
   const elements: number[] = [];
   for (let element = 0; element < recording.values.length; element++) {
     const writer = recording.writers.at(element);

@@ -60,7 +60,9 @@ const DESCRIBE_BY_ANOMALY: {
   }),
 
   'intermediate read'(labels, { reader, key, element, other }) {
-    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.keyName(key)];
+    const readerLabel = labels.label(reader);
+    const writer = labels.label(other);
+    const at = labels.keyName(key);
     const writes = labels.writtenElements(other, key);
     const next = labels.mentionElement(writes[writes.indexOf(element) + 1]!);
     const sentence = labels.recording.isRegisterHistory
@@ -83,7 +85,8 @@ const DESCRIBE_BY_ANOMALY: {
       .accesses(reader)
       .flatMap((access) => (access.isRead ? access.elements : []))
       .find((one) => one !== element && writers.at(one) === other)!;
-    const [readerLabel, writer] = [labels.label(reader), labels.label(other)];
+    const readerLabel = labels.label(reader);
+    const writer = labels.label(other);
     return {
       adya: 'G-single',
       sentences: [
@@ -95,7 +98,9 @@ const DESCRIBE_BY_ANOMALY: {
 
   'non-monotonic view'(labels, { reader, key, element, other, seen = element }) {
     const { elementKeys, isRegisterHistory } = labels.recording;
-    const [readerLabel, writer, at] = [labels.label(reader), labels.label(other), labels.keyName(key)];
+    const readerLabel = labels.label(reader);
+    const writer = labels.label(other);
+    const at = labels.keyName(key);
     const source = `${writer} ${chooseVerbForWrite(labels)}${seen === element ? '' : ' too'}`;
     return {
       adya: 'OTV',
@@ -109,10 +114,8 @@ const DESCRIBE_BY_ANOMALY: {
   },
 
   'lost update'(labels, { reader, key, element, other }) {
-    const [bothReadText, at] = [
-      `${labels.label(other)} and ${labels.label(reader)} both read`,
-      labels.keyName(key),
-    ];
+    const bothReadText = `${labels.label(other)} and ${labels.label(reader)} both read`;
+    const at = labels.keyName(key);
     const sentence = labels.recording.isRegisterHistory
       ? `${bothReadText} ${element < 0 ? 'null' : labels.mentionElement(element)} from ${at}, and both wrote to it.`
       : `${bothReadText} the same ${at}, and both appended to it.`;
@@ -133,7 +136,8 @@ function describeReorderedAppends(
   const earlier = writes[writes.indexOf(element) - 1]!;
   const appended = `${labels.label(writer)} appended ${labels.mentionElement(earlier)} and then ${labels.mentionElement(element)} to ${labels.keyName(key)}.`;
   const { reader, elements } = labels.findRead(key, (read) => {
-    const [first, second] = [read.elements.lastIndexOf(earlier), read.elements.indexOf(element)];
+    const first = read.elements.lastIndexOf(earlier);
+    const second = read.elements.indexOf(element);
     return second >= 0 && (first < 0 || first > second);
   })!;
   const preposition = elements.includes(earlier) ? 'before' : 'without';
@@ -148,7 +152,8 @@ function describeDivergentReads(labels: ProofLabels, { reader, key }: ReadAnomal
   const ordered = ({ elements }: ListRead): readonly number[] =>
     elements.filter((element) => writers.at(element) < 0 || outcomes.at(writers.at(element)) !== FAILED);
   const forkOf = (one: ListRead, other: ListRead): readonly [number, number] | undefined => {
-    const [a, b] = [ordered(one), ordered(other)];
+    const a = ordered(one);
+    const b = ordered(other);
     const at = a.findIndex((element, place) => place < b.length && element !== b[place]);
     return at < 0 ? undefined : [a[at]!, b[at]!];
   };

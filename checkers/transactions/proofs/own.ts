@@ -29,7 +29,8 @@ function describeRegisterAnomaly(
   key: number,
   isOwnWrite: boolean,
 ): UnnamedAnomalyText | undefined {
-  const [readerLabel, at] = [labels.label(reader), labels.keyName(key)];
+  const readerLabel = labels.label(reader);
+  const at = labels.keyName(key);
   const text = (element: number | undefined): string =>
     element === undefined ? 'null' : labels.mentionElement(element);
   let lastAccess: { readonly isRead: boolean; readonly element: number | undefined } | undefined;
@@ -54,7 +55,8 @@ function describeListAnomaly(
   key: number,
   isOwnWrite: boolean,
 ): UnnamedAnomalyText | undefined {
-  const [readerLabel, at] = [labels.label(reader), labels.keyName(key)];
+  const readerLabel = labels.label(reader);
+  const at = labels.keyName(key);
   const ownElements: number[] = [];
   /** The previous read, plus the transaction's appends since then. */
   let expected: number[] | undefined;
@@ -94,7 +96,8 @@ function describeChangeBetweenReads(
   if (expected.length === list.length && expected.every((element, at) => element === list[at]))
     return undefined;
   const readTwiceText = `${labels.label(reader)} read ${labels.keyName(key)} twice, and`;
-  const [before, after] = [new Set(expected), new Set(list)];
+  const before = new Set(expected);
+  const after = new Set(list);
   const appeared = list.find((element) => !before.has(element));
   const element = appeared ?? expected.find((one) => !after.has(one));
   if (element === undefined)

@@ -19,7 +19,8 @@ export function describePredicateProof(labels: ProofLabels, proof: Proof): Anoma
   const described = steps.map((step) => {
     if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
       return describeStep(labels, proof.dependencies, step);
-    const [one, other] = [labels.label(step.from), labels.label(step.to)];
+    const one = labels.label(step.from);
+    const other = labels.label(step.to);
     const [group, row] = parseRowKey(labels.keyName(step.key));
     return step.kind === WRITE_READ
       ? {

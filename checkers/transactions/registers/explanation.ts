@@ -109,8 +109,10 @@ function buildProofSentences(
     return new CycleExplainer(recording, proof.constraints, transactionNamer).explain(proof.edges);
   if (proof.kind !== 'cases') return [];
   const { versions, one, other, proofs } = proof;
-  const [first, second] = [versions.allVersions[one]!, versions.allVersions[other]!];
-  const [a, b] = [transactionNamer(first.writer), transactionNamer(second.writer)];
+  const first = versions.allVersions[one]!;
+  const second = versions.allVersions[other]!;
+  const a = transactionNamer(first.writer);
+  const b = transactionNamer(second.writer);
   const key = recording.keys[first.key]!.name;
   return [
     `Suppose ${b} wrote to ${key} before ${a}.`,
@@ -173,7 +175,8 @@ class CycleExplainer {
     const { begins, ends } = this.#recording;
     const { graph, versions } = this.#constraints;
     const version = graph.edgeElementAt(place);
-    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(to)];
+    const one = this.#transactionNamer(from);
+    const other = this.#transactionNamer(to);
     if (kind === WRITE_READ)
       this.#addSentence(
         `${other} read ${this.#describeVersion(version)}, which ${one} wrote, so ${other} came after ${one}.`,
@@ -199,7 +202,8 @@ class CycleExplainer {
     const earlier = writtenVersions[from]!.find((version) => allVersions[version]!.key === key)!;
     const reason = findOrderingReason(this.#constraints, place, earlier, later);
     if (reason.kind !== 'assumed') this.#explainPath(reason.path);
-    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(writer)];
+    const one = this.#transactionNamer(from);
+    const other = this.#transactionNamer(writer);
     const orderText = `${one} wrote to ${this.#keyNameOf(later)} before ${other}`;
     if (reason.kind === 'seen') {
       const readerLabel = this.#transactionNamer(reason.reader);
@@ -220,7 +224,8 @@ class CycleExplainer {
   #explainMissedWrite(from: number, to: number, read: number, later: number, place: number): void {
     const { allVersions } = this.#constraints.versions;
     const { writer } = allVersions[read]!;
-    const [one, other] = [this.#transactionNamer(from), this.#transactionNamer(to)];
+    const one = this.#transactionNamer(from);
+    const other = this.#transactionNamer(to);
     if (writer < 0) {
       this.#addSentence(
         `${one} read ${this.#describeVersion(read)}, to which ${other} wrote, so ${one} came before ${other}.`,

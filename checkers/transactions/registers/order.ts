@@ -137,7 +137,8 @@ class Scheduler {
   /** Whether, by the history's real times, a waiting writer had committed before the next ready writer began. */
   #isOverdue(): boolean {
     const { history, nodesPerTransaction } = this.#constraints;
-    const [waiting, next] = [this.#blockedNodes.peek(), this.#writers.peek()];
+    const waiting = this.#blockedNodes.peek();
+    const next = this.#writers.peek();
     if (!history.isTimed || waiting === undefined || next === undefined) return false;
     return this.#ranks[waiting]! < history.recording.begins.at(next >> (nodesPerTransaction - 1));
   }

@@ -73,7 +73,8 @@ class ProofVerifier {
     for (const [at, place] of path.entries()) {
       this.#budget.spend(100);
       this.#usedEdges.add(place);
-      const [from, to] = [findEdgeSource(graph.edgeOffsets(), place), graph.edgeTargetAt(place)];
+      const from = findEdgeSource(graph.edgeOffsets(), place);
+      const to = graph.edgeTargetAt(place);
       assertProofStep(at === 0 || graph.edgeTargetAt(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
       const entered = constraints.transactionOf(to);
@@ -86,8 +87,10 @@ class ProofVerifier {
     const constraints = this.#constraints;
     const { graph, versions, order, history } = constraints;
     const { outcomes, processes } = history.recording;
-    const [from, to] = [findEdgeSource(graph.edgeOffsets(), place), graph.edgeTargetAt(place)];
-    const [one, other] = [constraints.transactionOf(from), constraints.transactionOf(to)];
+    const from = findEdgeSource(graph.edgeOffsets(), place);
+    const to = graph.edgeTargetAt(place);
+    const one = constraints.transactionOf(from);
+    const other = constraints.transactionOf(to);
     const version = graph.edgeElementAt(place);
     const isCommitToBegin =
       (one < 0 || from === constraints.transactionCommitNode(one)) &&

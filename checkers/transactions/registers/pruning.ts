@@ -125,12 +125,10 @@ function orderPairs(constraints: Constraints, pairs: Int32List, answers: Uint8Ar
   const successors = new Int32Array(constraints.versions.allVersions.length);
   let ordered = 0;
   for (let at = 0; at < pairs.length; at += 4) {
-    const [one, other, distance, query] = [
-      pairs.at(at),
-      pairs.at(at + 1),
-      pairs.at(at + 2),
-      pairs.at(at + 3),
-    ];
+    const one = pairs.at(at);
+    const other = pairs.at(at + 1);
+    const distance = pairs.at(at + 2);
+    const query = pairs.at(at + 3);
     if (query !== ALREADY_ORDERED && answers[query] === 0 && answers[query + 1] === 0) continue;
     const isImplied = distance > 0 && ((successors[one]! >> distance) & 1) === 1;
     if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;

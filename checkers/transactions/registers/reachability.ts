@@ -69,7 +69,9 @@ export class Reachability {
    * it, or 0. The result is valid until the next call.
    */
   computeSessionClock(session: readonly number[]): Int32Array {
-    const [rows, targets, labels] = [this.#edgeOffsets, this.#targets, this.#labels];
+    const rows = this.#edgeOffsets;
+    const targets = this.#targets;
+    const labels = this.#labels;
     const { positions } = this.#ordering;
     this.#budget.spend(labels.length + targets.length);
     labels.fill(0);
@@ -112,7 +114,9 @@ export class Reachability {
     { first, next }: QueryGroups,
     answers: Uint8Array,
   ): void {
-    const [rows, targets, labels] = [this.#edgeOffsets, this.#targets, this.#labels];
+    const rows = this.#edgeOffsets;
+    const targets = this.#targets;
+    const labels = this.#labels;
     this.#budget.spend(end - start + rows[end]! - rows[start]!);
     labels.fill(0, start, end + 1);
     for (const [bit, source] of sources.entries()) labels[source] = 1 << bit;

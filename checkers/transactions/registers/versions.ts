@@ -89,7 +89,8 @@ class VersionIndexer {
   index(): Versions {
     const writtenVersions = this.#indexWrites();
     const read = this.#indexReads(writtenVersions);
-    const [allVersions, misreads] = [this.#allVersions, this.#misreads];
+    const allVersions = this.#allVersions;
+    const misreads = this.#misreads;
     for (const { key, element, updaters } of allVersions) {
       if (updaters.length < 2) continue;
       misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });

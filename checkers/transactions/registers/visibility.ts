@@ -101,7 +101,9 @@ function indexReadsByKey(constraints: Constraints, { positions }: NodeOrder, bud
   const { allVersions, byKey } = constraints.versions;
   budget.spend(10 * allVersions.length);
   const rows = new Int32Array(byKey.length + 1);
-  const [versions, writtenAt, readAt] = [new Int32List(), new Int32List(), new Int32List()];
+  const versions = new Int32List();
+  const writtenAt = new Int32List();
+  const readAt = new Int32List();
   const observe = (version: number, writer: number, node: number): void => {
     versions.push(version);
     writtenAt.push(writer < 0 ? -1 : positions[writer]!);
@@ -171,7 +173,8 @@ function deduceFromViolations(
   const { allVersions, byKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.writerCommitNode(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
-  const [observed, seen] = [new Int32List(), new Int32List()];
+  const observed = new Int32List();
+  const seen = new Int32List();
   for (const [key, unsorted] of byKey.entries()) {
     budget.spend(20 * unsorted.length);
     const writes = unsorted.toSorted((a, b) => positionOf(a) - positionOf(b));

@@ -101,7 +101,8 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
   const sums = new Map<string, MarkCoverage>();
   for (const mark of marks) {
     const existing = sums.get(mark.mark);
-    const [hits, seeds] = [mark.hits + (existing?.hits ?? 0), mark.seeds + (existing?.seeds ?? 0)];
+    const hits = mark.hits + (existing?.hits ?? 0);
+    const seeds = mark.seeds + (existing?.seeds ?? 0);
     sums.set(mark.mark, { ...mark, hits, seeds });
   }
   return [...sums.values()].sort(rarestFirst);

@@ -56,7 +56,8 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
   const summary = readSummary(path);
   const traces = readFileOperations(folder);
   const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
-  const [disruptions, takeovers] = [findDisruptions(history), findTakeovers(samples)];
+  const disruptions = findDisruptions(history);
+  const takeovers = findTakeovers(samples);
   return {
     features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
     ...findOperationSequences(traces, time),
@@ -92,10 +93,8 @@ function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
   const changes = new Set<string>();
   for (const { process, f, node, value } of history) {
     if (process !== 'host' || f !== 'node.status') continue;
-    const [before, role] = [
-      roles.get(node),
-      String(getOwnProperty(value, 'role') ?? getOwnProperty(value, 'state')),
-    ];
+    const before = roles.get(node);
+    const role = String(getOwnProperty(value, 'role') ?? getOwnProperty(value, 'state'));
     roles.set(node, role);
     // Include the other nodes' roles, which distinguish, for example, a second leader from an ordinary election.
     if (before !== undefined && before !== role)

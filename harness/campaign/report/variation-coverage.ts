@@ -167,7 +167,8 @@ function rangeBuckets(
   { name, valueIn, format = String, isInteger = false }: VariedField,
   choice: { readonly min: OptionValue; readonly max: OptionValue },
 ): readonly ValueBucket[] {
-  const [min, max] = [Number(choice.min), Number(choice.max)];
+  const min = Number(choice.min);
+  const max = Number(choice.max);
   // For a range from 0, `magnitude` generates nonzero values from `max / 1000` up.
   const positiveMin = min > 0 ? min : max / 1000;
   if (!(max > positiveMin) || max === Infinity) return [];

@@ -20,7 +20,8 @@ export function candidateMoments({ operations, sequences, writes = [] }: RunObse
   // Also try a common file operation right after a rare one, for example a sync during the transfer of a snapshot.
   const inContext = new Map<string, readonly [number, Moment]>();
   for (const sequence of sequences) {
-    const [last, earlier] = [sequence.at(-1)!, sequence.slice(0, -1)];
+    const last = sequence.at(-1)!;
+    const earlier = sequence.slice(0, -1);
     const minCount = Math.min(...earlier.map(count));
     const rarest = earlier.findLastIndex((text) => count(text) === minCount);
     const key = `${earlier[rarest]}\n${last}`;

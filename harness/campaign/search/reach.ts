@@ -98,7 +98,8 @@ function alternativeValues(spec: OptionSpec, now: OptionValue): readonly OptionV
     case 'text':
       return [];
     default: {
-      const [min, max] = [Math.max(spec.min, 1), spec.max];
+      const min = Math.max(spec.min, 1);
+      const max = spec.max;
       const values = [Math.max(min, Math.round(Number(now) / 20)), Math.min(max, Number(now) * 10)];
       return values.filter((value) => value !== now);
     }

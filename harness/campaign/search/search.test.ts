@@ -175,8 +175,10 @@ describe('at-file-operation', () => {
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
-    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
-    const [earlier, latest] = [freshCandidate(space, 1), freshCandidate(space, 2)];
+    const mutator = new FileOperationMutator();
+    const space = buildTestSpace();
+    const earlier = freshCandidate(space, 1);
+    const latest = freshCandidate(space, 2);
     for (const candidate of [earlier, latest])
       mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });
     const parentWith = (hasRoom: ProposalRequest['hasRoom']) =>
@@ -187,7 +189,8 @@ describe('at-file-operation', () => {
   });
 
   test('one seed aims at several rare sequences, and those that its first power loss prevented are tried again', () => {
-    const [mutator, space] = [new FileOperationMutator(), buildTestSpace()];
+    const mutator = new FileOperationMutator();
+    const space = buildTestSpace();
     const parent = freshCandidate(space, 1);
     const inherited = parent.plan.nemesis.length;
     const { observed } = observeFileOperations(

@@ -45,7 +45,9 @@ export class MutatorWeights {
   weightOf(mutator: Mutator): number {
     const total = (field: keyof MutatorYield): number =>
       [...this.#recentYields.values()].reduce((sum, recent) => sum + recent[field], 0);
-    const [seeds, gain, cost] = [total('seeds'), total('gain'), total('cost')];
+    const seeds = total('seeds');
+    const gain = total('gain');
+    const cost = total('cost');
     if (!(gain > 0 && cost > 0)) return mutator.weight;
     const mutatorYield = this.#recentYields.get(mutator)!;
     const prior = PRIOR_SEEDS / seeds;

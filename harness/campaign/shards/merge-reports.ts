@@ -159,7 +159,8 @@ function freePlace(target: string, source: string | undefined): string {
 }
 
 function hasContentsOf(path: string, source: string): boolean {
-  const [own, other] = [lstatSync(path, { throwIfNoEntry: false }), lstatSync(source)];
+  const own = lstatSync(path, { throwIfNoEntry: false });
+  const other = lstatSync(source);
   if (other.isDirectory())
     return readdirSync(source).every((name) => hasContentsOf(join(path, name), join(source, name)));
   return !other.isFile() || (own?.isFile() === true && readFileSync(path).equals(readFileSync(source)));

@@ -36,7 +36,8 @@ export function mergeShards(foundRecords: readonly FoundRecord[]): MergeResult {
       ({ record }, at) => record.shard === records[at + 1]?.record.shard,
     );
     if (duplicateIndex >= 0) {
-      const [one, other] = [records[duplicateIndex]!, records[duplicateIndex + 1]!];
+      const one = records[duplicateIndex]!;
+      const other = records[duplicateIndex + 1]!;
       return {
         problem: `shard ${one.record.shard}/${campaign.of} is given twice, by ${one.file} and ${other.file}; leave one of them out`,
       };

@@ -174,10 +174,8 @@ function periodicTiming(minDuration: number, { time }: RunDimensions, random: Ra
     random,
   );
   // Add jitter, so that lanes do not stay synchronized.
-  const [shortest, maxInterval] = [
-    Math.max(2, Math.floor(interval * 0.7)),
-    Math.max(3, Math.ceil(interval * 1.3)),
-  ];
+  const shortest = Math.max(2, Math.floor(interval * 0.7));
+  const maxInterval = Math.max(3, Math.ceil(interval * 1.3));
   return {
     every: { min: formatRoundedDuration(shortest), max: formatRoundedDuration(maxInterval) },
     for: formatRoundedDuration(

@@ -45,7 +45,8 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
   checkPinnedChoices(pinnedChoices, variants);
   if (!hasChoices(plan)) return root;
   const swarm = new Swarm(plan, options);
-  const [allVariants, omittedVariants]: [string[], string[]] = [[], []];
+  const allVariants: string[] = [];
+  const omittedVariants: string[] = [];
   for (const [dimension, choices] of Object.entries(variants))
     for (const choice of Object.keys(choices)) {
       if ((pinnedChoices[dimension] ?? choice) !== choice) continue;
@@ -180,7 +181,8 @@ class Swarm {
   /** Returns whether a setting changes a field that the user set. */
   #overridesUserSetting(path: string, value: unknown): boolean {
     if (!this.#options.fixedPaths?.includes(path)) return false;
-    const [before, after] = [this.#resolveSettings([]), this.#resolveSettings([formatOverride(path, value)])];
+    const before = this.#resolveSettings([]);
+    const after = this.#resolveSettings([formatOverride(path, value)]);
     return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
   }
 

@@ -181,10 +181,8 @@ describe('the settings that explore varies', () => {
   });
 
   test('changing the explored range of one setting does not change the values sampled for the others', () => {
-    const [a, b] = [
-      drawPlans(SMALL_PLAN, 50),
-      drawPlans(`${SMALL_PLAN}explore: { keys: 7, clients: [1, 2] }\n`, 50),
-    ];
+    const a = drawPlans(SMALL_PLAN, 50);
+    const b = drawPlans(`${SMALL_PLAN}explore: { keys: 7, clients: [1, 2] }\n`, 50);
     expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
       a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
     );

@@ -50,7 +50,8 @@ export function drawVariation(space: SearchSpace, seed: number): Variation {
   const nodes = drawInteger(space.nodes, seed, 'nodes');
   const time = drawInteger(space.time, seed, 'time');
   const opTimeout = drawNumber(space.opTimeout, seed, 'opTimeout');
-  const [{ faults }, scene] = [space, { nodes, time, opTimeout }];
+  const { faults } = space;
+  const scene = { nodes, time, opTimeout };
   return {
     nodes,
     clients: drawInteger(space.clients, seed, 'clients'),
@@ -171,7 +172,8 @@ function drawSim({ sim }: SearchSpace, seed: number): SimSettings {
   const span = ({ min, max }: Span, part: string): Span => {
     const random = randomStream(seed, 'explore', 'sim', part);
     const draw = (): number => clamp(roundToThreeDigits(logUniform(min, max, random)), min, max);
-    const [a, b] = [draw(), draw()];
+    const a = draw();
+    const b = draw();
     return { min: Math.min(a, b), max: Math.max(a, b) };
   };
   const share = (choice: Choice<number>, part: string): number =>

@@ -55,7 +55,8 @@ export function groupByCause<Details extends Run>(
 ): readonly SharedCause<Details>[] {
   const groups = new Map<string | Cause, SharedCause<Details>>();
   for (const { finding, runs } of examples) {
-    const [run, signature] = [runs[0]!, signatureOf(finding)];
+    const run = runs[0]!;
+    const signature = signatureOf(finding);
     const explanation = explanationOf(run);
     const causes = [explanation.cause, ...(explanation.furtherCauses ?? [])];
     const cause = causes.find((one) => one && explains(one, signature));
@@ -136,7 +137,8 @@ function nameOf(cause: Cause): string | undefined {
 
 /** Different races may use the same accessors, so the innermost function that spans both steps of a thread counts too. */
 function interruptedFunction(steps: readonly RaceStep[]): string | undefined {
-  const [first, last] = [steps[0], steps.at(-1)];
+  const first = steps[0];
+  const last = steps.at(-1);
   if (first === undefined || first.actor !== last?.actor) return undefined;
   return first.stack.find((frame) => last.stack.some((other) => other.function === frame.function))?.function;
 }

@@ -15,7 +15,8 @@ const LIMITS = [3000, 12_000, 48_000, 192_000] as const;
 /** A first run may pay for a new tracer or for the sites of a library, so this much of a test's total is free. */
 const WARM_UP_MS = 1000;
 /** The seeds of a quiet test, and of one that is always skipped or unknown. A test may skip itself on one processor. */
-const [QUIET_SEEDS, FRUITLESS_SEEDS] = [2, 4];
+const QUIET_SEEDS = 2;
+const FRUITLESS_SEEDS = 4;
 
 /**
  * Returns what a test may cost per round. One that costs n times as much gets every nth seed. That is twice the median, or
@@ -54,7 +55,9 @@ export class TestBudget {
 
   /** `startCost` returns what the runner needs to start, which is not held against the test. */
   constructor(selection: Selection | undefined, startCost: () => number, test?: ListedTest) {
-    [this.selection, this.#startCost, this.test] = [selection, startCost, test];
+    this.selection = selection;
+    this.#startCost = startCost;
+    this.test = test;
   }
 
   /** Whether a run has started a thread or waited for an event. */

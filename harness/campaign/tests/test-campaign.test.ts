@@ -29,7 +29,8 @@ async function campaignOf(
   statusOf: StatusOf,
   { signal = new AbortController().signal, timeout = 1, input, ...settings }: Setup = {},
 ) {
-  const [order, started]: [string[], string[]] = [[], []];
+  const order: string[] = [];
+  const started: string[] = [];
   const runTest = async (testCase: TestCase, runSignal: AbortSignal): Promise<SeedRun> => {
     started.push(`${testCase.test}${testCase.seed}`);
     const status = await statusOf(testCase);

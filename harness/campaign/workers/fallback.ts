@@ -32,7 +32,8 @@ export function withFallback(
       hasWorked ||= reason === undefined;
       if (reason === undefined) return outcome;
       failures++;
-      [fallbackReason, unfinished] = [reason, outcome];
+      fallbackReason = reason;
+      unfinished = outcome;
     }
     const outcome = await run(planOnFallbackHost(plan, host), signal);
     if (outcome.kind === 'crashed') {

@@ -78,7 +78,8 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: S
     .option('--fail-fast', 'stop at the first failure')
     .option('--jobs <count>', help.jobs, parseCountArgument, defaults.jobs);
   for (const name of SETTING_NAMES) {
-    const [option, text] = [SETTING_OPTIONS[name].option(help), settingText(name, defaults)];
+    const option = SETTING_OPTIONS[name].option(help);
+    const text = settingText(name, defaults);
     command.addOption(text === undefined ? option : option.default(defaults[name], text));
   }
   return addShardOption(

@@ -71,7 +71,8 @@ describe('a campaign that is killed at three random moments and resumed', { tags
         ...options,
         ...subject,
       ];
-      const [whole, killed] = [`${command}-whole`, `${command}-killed`];
+      const whole = `${command}-whole`;
+      const killed = `${command}-killed`;
       // The environment of a command affects its schedule, so every campaign is a child process.
       const start = (args: string[]) =>
         execa(process.execPath, [CLI_PATH, ...args], { cwd: folder, reject: false });

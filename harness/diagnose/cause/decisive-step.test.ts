@@ -11,7 +11,8 @@ test.each([
 ])(
   'if %d of the schedules fail by chance, the decisive step is usually found within %d runs',
   async (chance, meanRuns) => {
-    let [runs, found] = [0, 0];
+    let runs = 0;
+    let found = 0;
     for (let decisive = 399; decisive < stepTimes.length; decisive += 400) {
       const fails = ({ reschedules }: Trial): Promise<boolean> =>
         Promise.resolve(

@@ -23,11 +23,16 @@ export async function findDecisiveStep(
   /** How many schedules have failed that were drawn anew from each block on. */
   const failures = new Array<number>(Math.ceil(stepTimes.length / RESOLUTION) + 1).fill(0);
   /** `open` is the last block from which a schedule has passed. */
-  let [open, passes, seed] = [-1, 0, 0];
+  let open = -1;
+  let passes = 0;
+  let seed = 0;
   const sample = async (block: number): Promise<void> => {
     const after = stepTimes[block * RESOLUTION - 1] ?? 0;
     if (await trials.fails({ reschedules: { after, seed: ++seed } })) failures[block]!++;
-    else [open, passes] = [block, passes + 1];
+    else {
+      open = block;
+      passes = passes + 1;
+    }
   };
   while (open < 0 && seed < SCHEDULES.start) await sample(0);
   if (open < 0) return undefined;
@@ -45,7 +50,8 @@ export async function findDecisiveStep(
 
 /** If a block is the decisive one, all failures before it were chance, each with the probability `chance`. */
 function cumulativeOdds(failures: readonly number[], chance: number): readonly number[] {
-  let [sum, odds] = [0, 1];
+  let sum = 0;
+  let odds = 1;
   return failures.map((count) => {
     sum += odds;
     odds *= chance ** count;

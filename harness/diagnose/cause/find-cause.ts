@@ -15,7 +15,9 @@ import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './tr
 /** Values of `Pause.quiet`: enough for a thread to wake another, and then for short sleeps. */
 const QUIET_TIMES = [0.4, 12] as const;
 /** How many holds are examined, how many suspects of each kind, and how many reused descriptors. */
-const [MAX_HOLDS, MAX_SUSPECTS, MAX_REUSES] = [4, 8, 20];
+const MAX_HOLDS = 4;
+const MAX_SUSPECTS = 8;
+const MAX_REUSES = 20;
 const MAX_FILES = 3;
 /** Holds that remain at more sites than this only keep the schedule as it was, and do not point to the race. */
 const MAX_TELLING_SITES = 32;
@@ -218,10 +220,8 @@ async function findRaceAtStep(
   step: number,
 ): Promise<RaceCause | undefined> {
   const { stepTimes } = failing;
-  const [from, until] = [
-    stepTimes[step - STEPS.before] ?? 0,
-    stepTimes[step + STEPS.after] ?? stepTimes.at(-1)!,
-  ];
+  const from = stepTimes[step - STEPS.before] ?? 0;
+  const until = stepTimes[step + STEPS.after] ?? stepTimes.at(-1)!;
   const { operations } = await trials.run({ window: { from, until }, listsFrom: from });
   const leads = suspectOperations(operations, step, MAX_SUSPECTS).map((suspect): Lead => async (quiet) => {
     // Each point costs time in every run, so the window starts anew at the suspect's step.

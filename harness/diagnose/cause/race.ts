@@ -36,10 +36,8 @@ export async function explainSwap(
   listsFrom: number,
   suspected?: SharedObject,
 ): Promise<RaceCause | undefined> {
-  const [failing, passing] = [
-    { ...swap.failing, listsFrom },
-    { ...swap.passing, listsFrom },
-  ];
+  const failing = { ...swap.failing, listsFrom };
+  const passing = { ...swap.passing, listsFrom };
   const { operations: log, pauses, outcome } = await trials.run(failing);
   if (outcome !== 'failed' || pauses.length < 2) return undefined;
   const at = (list: readonly Operation[], point?: number): Operation[] =>
@@ -61,10 +59,10 @@ export async function explainSwap(
   if (proof === undefined) return undefined;
 
   const onFile = suspected?.kind === 'path' ? callsOnFile(log, pair, suspected) : undefined;
-  const [withLock, withoutLock] = [
-    relatedOperations(log, early, late, true),
-    onFile ? { data: suspected, operations: onFile } : relatedOperations(log, early, late, false),
-  ];
+  const withLock = relatedOperations(log, early, late, true);
+  const withoutLock = onFile
+    ? { data: suspected, operations: onFile }
+    : relatedOperations(log, early, late, false);
   const next = new Map([
     [early, nextOperation(log, early)],
     [late, nextOperation(lateLog, late)],
@@ -90,7 +88,8 @@ export async function explainSwap(
   const nameOf = (object: SharedObject): string => objectName(object, places);
 
   const stepOf = (operation: Operation): RaceStep => {
-    const [place, isSwapped] = [places.get(operation), pair.includes(operation)];
+    const place = places.get(operation);
+    const isSwapped = pair.includes(operation);
     const stack = ownStack(place);
     // Without a shared object, what matters may be any instruction up to the thread's next point.
     const isVague =

@@ -24,8 +24,10 @@ export function relatedOperations(
   late: Operation,
   isLock: boolean,
 ): Related {
-  const [earlyAt, lateAt] = [log.indexOf(early), log.includes(late) ? log.indexOf(late) : log.length];
-  const [isEarlySide, isLateSide] = [isBy(early.actor), isBy(late.actor)];
+  const earlyAt = log.indexOf(early);
+  const lateAt = log.includes(late) ? log.indexOf(late) : log.length;
+  const isEarlySide = isBy(early.actor);
+  const isLateSide = isBy(late.actor);
   const lateBefore = log.slice(0, earlyAt).filter(isLateSide);
   const earlyAfter = log.slice(earlyAt + 1, lateAt).filter(isEarlySide);
   const earlySince = (operation: Operation): Operation[] =>

@@ -47,7 +47,10 @@ export function findReuses(calls: readonly Operation[], limit: number): Reuse[] 
       if (isSuspect && earlier !== opening && !isBy(opening.actor)(operation))
         reuses.push({ opening, staleUse: operation, object });
       state.lastUsed.set(actorKey(operation.actor), opening);
-      if (nameOf(operation) === 'close') [state.opening, state.wasClosed] = [undefined, true];
+      if (nameOf(operation) === 'close') {
+        state.opening = undefined;
+        state.wasClosed = true;
+      }
     }
   }
   const distance = ({ opening, staleUse }: Reuse): number => staleUse.step - opening.step;

@@ -2,7 +2,8 @@
 import type { TimerRecord } from '../../../tracer/index.ts';
 import { actorKey, isBy } from './operations.ts';
 
-const [MAX_TIMERS, MAX_TIMERS_OF_KIND] = [8, 4];
+const MAX_TIMERS = 8;
+const MAX_TIMERS_OF_KIND = 4;
 
 export type Suspect = TimerRecord & { readonly withPeers?: boolean };
 

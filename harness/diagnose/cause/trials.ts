@@ -51,7 +51,10 @@ export class Trials {
 
   /** The seed must show `finding` with `holds`. */
   constructor(recording: SeedRecording, finding: Finding, holds: readonly Hold[], limits: TrialLimits) {
-    [this.#recording, this.#finding, this.#holds, this.#limits] = [recording, finding, holds, limits];
+    this.#recording = recording;
+    this.#finding = finding;
+    this.#holds = holds;
+    this.#limits = limits;
     this.isOnlyFinding = recording.findings.length === 1;
     this.signature = signatureOf(finding);
   }

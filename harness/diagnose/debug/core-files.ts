@@ -62,7 +62,8 @@ function checkTarget(target: string, recordingFolder: string): void {
 }
 
 function copyDump(dump: Dump, folder: string, core: string): Dump {
-  const [copies, symbols] = [dump.copies && `${core}-files`, dump.symbols && `${core}.symbols`];
+  const copies = dump.copies && `${core}-files`;
+  const symbols = dump.symbols && `${core}.symbols`;
   copyFileSync(join(folder, dump.core!), core, constants.COPYFILE_EXCL);
   if (copies) cpSync(join(folder, dump.copies!), copies, { recursive: true, verbatimSymlinks: true });
   if (symbols) copyFileSync(join(folder, dump.symbols!), symbols, constants.COPYFILE_EXCL);

@@ -76,7 +76,9 @@ export class ReverseExecutor {
   }
 
   async #hitsBefore(traps: Traps): Promise<KnownHits> {
-    const [{ stop }, knownHits, key] = [this.#session, this.#knownHits, JSON.stringify(traps)];
+    const { stop } = this.#session;
+    const knownHits = this.#knownHits;
+    const key = JSON.stringify(traps);
     if (
       knownHits?.stop === stop &&
       knownHits.traps === key &&

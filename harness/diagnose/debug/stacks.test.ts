@@ -90,7 +90,8 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     const argv = ['sh', '-c', './failures crash; date'];
     const { hash, folder } = await trace(argv, { cwd, tools: { dumps: true } });
     expect(hash).toBe((await trace(argv, { cwd })).hash);
-    const [elfutils, bin] = [findExecutable('eu-stack', process.env['PATH']!), join(cwd, 'bin')];
+    const elfutils = findExecutable('eu-stack', process.env['PATH']!);
+    const bin = join(cwd, 'bin');
     vi.stubEnv('PATH', bin);
     try {
       expect((await unwindDumps(folder))[0]!.problem).toContain('apt-get install gdb');

@@ -90,7 +90,8 @@ function requestedLocation(
   recording: AnyRecording,
   { at, step, op }: StopPointOptions,
 ): StopLocation | undefined {
-  const [folder, summary] = [recording.folder, recording.summary!];
+  const folder = recording.folder;
+  const summary = recording.summary!;
   if (op !== undefined) {
     const place = findOperationLocation(folder, ({ index }) => index === op);
     if (place === undefined) throw new SetupError(`the run has no op ${op}`);

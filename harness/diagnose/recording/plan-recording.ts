@@ -74,7 +74,8 @@ const HOLD_LIST_ACCESSORS: HoldListAccessors<Plan> = {
 
 export function planRecording(stored: StoredPlanRun): PlanRecording {
   const { run, plan, verdict } = stored;
-  const [trial, context] = [selectTrialRunner(plan), new RerunContext(run.path)];
+  const trial = selectTrialRunner(plan);
+  const context = new RerunContext(run.path);
   let ops: readonly Op[] | undefined;
   const history = (): readonly Op[] => (ops ??= [...readHistory(run.history)]);
 

@@ -18,7 +18,8 @@ export interface Scratch {
 export function createScratch(): Scratch {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-debug-'));
   const remove = removeAtExit(folder);
-  const [runs, sockets] = [join(folder, 'runs'), join(folder, 'sockets')];
+  const runs = join(folder, 'runs');
+  const sockets = join(folder, 'sockets');
   chmodSync(folder, 0o711);
   mkdirSync(runs, 0o711);
   mkdirSync(sockets, 0o700);

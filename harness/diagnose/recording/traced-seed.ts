@@ -213,7 +213,8 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
         ),
       ),
     async events(from, to) {
-      const [before, after] = [await outputUntil(from), await outputUntil(to)];
+      const before = await outputUntil(from);
+      const after = await outputUntil(to);
       const lines = after
         .slice(before.lastIndexOf('\n') + 1)
         .split('\n')

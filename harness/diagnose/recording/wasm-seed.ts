@@ -59,7 +59,8 @@ export function wasmSeedRecording(
   const { argv, cwd, settings } = seed.command;
   const packageFolder = resolve(cwd, goTest.package);
   const recordedCase: SeedCase = { holds: undefined, branches: settings.branches };
-  let [module, sources] = [recordedModule, seed.command.sources];
+  let module = recordedModule;
+  let sources = seed.command.sources;
   let instances: Promise<Instances> | undefined;
 
   async function execute(

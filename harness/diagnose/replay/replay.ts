@@ -79,7 +79,8 @@ export function isUnexplained(
 }
 
 function replayPlan(recording: PlanRecording, request: ReplayRequest): Promise<Replay> {
-  const [{ plan }, { host, bin, times }] = [recording, request];
+  const { plan } = recording;
+  const { host, bin, times } = request;
   // A plan's own `schedule` is already exact. Generated faults are taken from the recording.
   const schedule = plan.schedule === undefined ? recording.schedule : undefined;
   const isSameRun =

@@ -89,7 +89,8 @@ function renameNodes(givenFault: Fault, nameOf: (end: string) => string | undefi
   const { effect } = fault;
   if ('links' in effect) {
     const links = effect.links.flatMap(({ from, to }): Link[] => {
-      const [newFrom, newTo] = [nameOf(from), nameOf(to)];
+      const newFrom = nameOf(from);
+      const newTo = nameOf(to);
       return newFrom === undefined || newTo === undefined ? [] : [{ from: newFrom, to: newTo }];
     });
     return links.length === 0 ? [] : [replaceFaultEffect(fault, { ...effect, links })];

@@ -29,7 +29,9 @@ export async function confirmInRealTime(
     : plan.host;
   const real = revalidate({ ...plan, host }, catalogue).plan;
   if (real === undefined || selectTrialRunner(real).isDeterministic) return undefined;
-  let [runs, reproducedCount, unknown] = [0, 0, 0];
+  let runs = 0;
+  let reproducedCount = 0;
+  let unknown = 0;
   while (runs < times && !signal.aborted) {
     if (runs === 0) onStart?.();
     const run = await selectTrialRunner(real).run(real, {

@@ -37,7 +37,8 @@ const expectExplicitPlanMatches = async (nemesis: string): Promise<number> => {
     const run = await simulate(plan);
     const explicit = explicitPlan({ plan, run });
     expect(isExplicit(explicit)).toBe(true);
-    const [before, after] = [clientOps(run.history), clientOps((await simulate(explicit)).history)];
+    const before = clientOps(run.history);
+    const after = clientOps((await simulate(explicit)).history);
     expect(after.map(({ time: _, ...op }) => op)).toEqual(before.map(({ time: _, ...op }) => op));
     // Allow a small difference: listed times are whole nanoseconds, and generated times are not.
     for (const [index, { time }] of after.entries()) {

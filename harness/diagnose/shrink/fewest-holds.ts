@@ -47,7 +47,8 @@ async function removeLines(
   if (holds.length <= MAX_SINGLE_HOLD_TRIALS || (await fails([]))) return holds;
   // Removing holds from the end moves no other, so the last that must stay is probably at the race.
   const last = await findBoundary(0, holds.length, (count) => fails(holds.slice(0, count)));
-  const [needed, decisive] = [holds.slice(0, last + 1), holds[last]!];
+  const needed = holds.slice(0, last + 1);
+  const decisive = holds[last]!;
   const onLines = (lines: readonly string[]): readonly Hold[] =>
     needed.filter((hold) => lines.includes(lineOf(hold)));
   for (const list of [[decisive], onLines([lineOf(decisive)])]) if (await fails(list)) return list;

@@ -192,7 +192,8 @@ test('shrinking the same plan twice gives the same result, and the reported size
     });
     return [smallestRun.plan, progress];
   };
-  const [first, second] = [await shrinkOnce(), await shrinkOnce()];
+  const first = await shrinkOnce();
+  const second = await shrinkOnce();
   expect(first).toEqual(second);
   const ops = first[1].map(({ size }) => size.ops);
   expect(ops).toEqual([...ops].sort((a, b) => b - a));

@@ -55,7 +55,9 @@ export async function shrinkSeed(
   const located = { ...recordedCase, holds: recordedCase.holds && { ...recordedCase.holds, locates: true } };
   const original = await untilExact(recording, () => recording.experiment(located, { signal }), recurs);
   if (!recurs(original)) return undefined;
-  let [best, runs, isMinimal] = [holdsOf(original), 0, true];
+  let best = holdsOf(original);
+  let runs = 0;
+  let isMinimal = true;
   const lines = new Map(original.held.map((held) => [held.hold, formatHoldLocation(held)]));
   const trial: HoldTrial = async (list) => {
     if (performance.now() > deadline) throw new OutOfTimeError();

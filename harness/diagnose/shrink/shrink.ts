@@ -214,7 +214,10 @@ async function firstFailure(
         finding: similarFinding ?? findings[0],
       };
     // Another violation may have stopped the run before the finding occurred.
-    if (plan.onViolation === 'stop') [plan, left] = [{ ...plan, onViolation: 'continue' }, left + 1];
+    if (plan.onViolation === 'stop') {
+      plan = { ...plan, onViolation: 'continue' };
+      left = left + 1;
+    }
   }
   return other;
 }

@@ -70,7 +70,8 @@ class OutputLines {
     const bytes = Buffer.alloc(Math.max(0, growth.size - offset));
     readSync(this.#fd, bytes, 0, bytes.length, offset);
     const lines = (this.#partialLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
-    [this.#lastEntry, this.#partialLine] = [growth, lines.pop()!];
+    this.#lastEntry = growth;
+    this.#partialLine = lines.pop()!;
     return lines.map((line) => this.#createLogEvent(line));
   }
 

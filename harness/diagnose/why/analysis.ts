@@ -30,7 +30,8 @@ export async function analyze<Case extends BranchableCase>(
   const original = isDeterministic ? await shortenFailure(experiments, replayed) : replayed;
   const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
-  let [isExact, rises]: [boolean, readonly Interval[]] = [isDeterministic, []];
+  let isExact = isDeterministic;
+  let rises: readonly Interval[] = [];
   const whileExact = async (phase: string, share: number, work: () => Promise<unknown>): Promise<void> => {
     experiments.beginPhase(phase, share);
     try {

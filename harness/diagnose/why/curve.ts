@@ -24,7 +24,8 @@ export class FailureCurve<Case extends BranchableCase> {
   readonly #undecidedCounts = new Map<number, number>();
 
   constructor(experiments: Experiments<Case>, original: Failure<Case>) {
-    [this.#experiments, this.#originalFailure] = [experiments, original];
+    this.#experiments = experiments;
+    this.#originalFailure = original;
   }
 
   /** The points with runs, in order of time. */

@@ -36,7 +36,9 @@ export class Experiments<Case extends BranchableCase> {
   #seed = 0;
 
   constructor(target: Target<Case>, options: ExperimentOptions) {
-    [this.target, this.signal, this.#options] = [target, options.signal, options];
+    this.target = target;
+    this.signal = options.signal;
+    this.#options = options;
     this.#deadline = this.#phaseGroupDeadline = options.budget;
   }
 

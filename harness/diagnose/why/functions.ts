@@ -19,7 +19,8 @@ export async function failingFunctions<Case extends BranchableCase>(
   const failing = experiments.shouldStop ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || !failing.functions?.length) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
-  let [failureOnlyFunctions, neighbours] = [failing.functions, 0];
+  let failureOnlyFunctions = failing.functions;
+  let neighbours = 0;
   let attempts = 0;
   const nextNeighbour = (): Case => {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.

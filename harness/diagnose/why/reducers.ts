@@ -13,12 +13,16 @@ export async function minimizeFactors<Case>(
   factors: readonly Factor<Case>[],
   attempt: CandidateRunner<Case>,
 ): Promise<Reduction<Case>> {
-  let [failure, present] = [from, factors];
+  let failure = from;
+  let present = factors;
   await ddmin(factors, async (keptFactors) => {
     const dropped = present.filter((factor) => !keptFactors.includes(factor));
     const candidate = dropped.reduce((rest, factor) => factor.remove(rest), failure.case);
     const smaller = await attempt(candidate, Math.min(...dropped.map(({ at = 0 }) => at)));
-    if (smaller !== undefined) [failure, present] = [smaller, keptFactors];
+    if (smaller !== undefined) {
+      failure = smaller;
+      present = keptFactors;
+    }
     return smaller !== undefined;
   });
   return {

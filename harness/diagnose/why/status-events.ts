@@ -20,7 +20,8 @@ export async function eventsWithStatusChanges(
   const latest = new Map<string | undefined, Op>();
   const changes = history().flatMap((op): WhyEvent[] => {
     if (op.f !== 'node.status' || getOwnProperty(op.value, 'isPrinted') !== true) return [];
-    const [at, before] = [op.time / 1e6, latest.get(op.node)];
+    const at = op.time / 1e6;
+    const before = latest.get(op.node);
     latest.set(op.node, op);
     if (before === undefined || at < Math.min(from, all[0]?.at ?? from) || at > to) return [];
     const text = describeChanges(changedFields(before, op));

@@ -66,7 +66,8 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const plan: Plan = isDeterministic ? recording.plan : { ...recording.plan, onViolation: 'continue' };
   const system = await loadPlanSystem(plan.system);
   const history = recording.history();
-  const [end, hasStopped] = [endTimeOf(history), !hasReachedFinalReads(history)];
+  const end = endTimeOf(history);
+  const hasStopped = !hasReachedFinalReads(history);
   const isCheap = selectTrialRunner(plan).cost === 'thread';
   const broken = findBrokenInterval(recording, finding);
   const checked = { checks: recording.verdict?.checks ?? [], history };

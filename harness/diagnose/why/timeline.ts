@@ -39,11 +39,9 @@ export class TimelineSearch<Case extends BranchableCase> {
         ? [proof.from, proof.operations.at(-1)!.from, proof.until]
         : [];
     this.#suspectTimes = suspects.map(floorToMicrosecond);
-    [this.#experiments, this.#curve, this.#runCounts] = [
-      experiments,
-      curve,
-      isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly,
-    ];
+    this.#experiments = experiments;
+    this.#curve = curve;
+    this.#runCounts = isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
     this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
     this.#endTime = floorToMicrosecond(end) + 0.001;
     this.#faultBoundaryTimes = faultTimes.flatMap((at) => [
@@ -78,7 +76,8 @@ export class TimelineSearch<Case extends BranchableCase> {
   }
 
   async #bisect(): Promise<void> {
-    const [experiments, curve] = [this.#experiments, this.#curve];
+    const experiments = this.#experiments;
+    const curve = this.#curve;
     while (!experiments.shouldStop) {
       const low = curve.points.findLast(hasPassingRun);
       if (low === undefined) return;

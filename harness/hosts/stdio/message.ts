@@ -52,7 +52,8 @@ const STRING_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
 export function splitObjects(line: string): readonly string[] {
   if (!line.startsWith('{')) return [line];
   const parts: string[] = [];
-  let [start, depth] = [0, 0];
+  let start = 0;
+  let depth = 0;
   for (const { 0: token, index } of line.matchAll(STRING_OR_BRACE)) {
     if (token === '{') depth++;
     if (token !== '}' || --depth !== 0) continue;

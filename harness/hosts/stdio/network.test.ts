@@ -59,7 +59,8 @@ describe('the network between nodes', () => {
   });
 
   test('the same seed loses the same messages on a link, whatever other links carry', () => {
-    const [one, other] = [setUpNetwork({ loss: 0.5 }), setUpNetwork({ loss: 0.5 })];
+    const one = setUpNetwork({ loss: 0.5 });
+    const other = setUpNetwork({ loss: 0.5 });
     for (let n = 0; n < 100; n++) {
       one.say(n);
       other.say(n, 'cat');

@@ -65,12 +65,10 @@ export class DirectedLink {
   /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
   scheduleDeliveries(now: number): readonly ScheduledDelivery[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
-    const [lost, isDuplicated, isReordered] = [
-      this.#drawChance(loss),
-      // Never duplicate a client request: requests must be delivered at most once.
-      this.from !== CLIENTS && this.#drawChance(duplicate),
-      this.#drawChance(reorder),
-    ];
+    const lost = this.#drawChance(loss);
+    // Never duplicate a client request: requests must be delivered at most once.
+    const isDuplicated = this.from !== CLIENTS && this.#drawChance(duplicate);
+    const isReordered = this.#drawChance(reorder);
     if (lost || isDuplicated || isReordered) this.mangledCount++;
     if (lost) return [];
     const dueTime = this.deliveryTime(now);

@@ -15,7 +15,9 @@ let receivedBytes: Buffer;
 let sockets: Socket[];
 
 beforeEach(async () => {
-  [foreignConnections, sockets, receivedBytes] = [[], [], Buffer.alloc(0)];
+  foreignConnections = [];
+  sockets = [];
+  receivedBytes = Buffer.alloc(0);
   proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, secret }, (node) => foreignConnections.push(node));
   await proxy.waitUntilReady();
   server = createServer((socket) => {

@@ -81,7 +81,9 @@ export class MessageRecorder {
   }
 
   #rotateBuffers(): void {
-    [this.#olderBuffer, this.#newerBuffer] = [this.#newerBuffer, this.#olderBuffer];
+    const reused = this.#olderBuffer;
+    this.#olderBuffer = this.#newerBuffer;
+    this.#newerBuffer = reused;
     this.#newerBuffer.end = 0;
     if (this.#newerBuffer.bytes.length === 0) this.#newerBuffer.bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   }
@@ -107,7 +109,8 @@ export function* decodeMessages({
         const parsedBody = frameBody(text);
         if (parsedBody === undefined) continue;
         const client = `c${parsedBody.process}`;
-        const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
+        const src = from === CLIENTS ? client : from;
+        const dest = to === CLIENTS ? client : to;
         const body = bytes === undefined ? parsedBody.body : replaceBytesWithLength(parsedBody.body, bytes);
         yield {
           fate,

@@ -47,10 +47,8 @@ function findSocketInode(
   read: (file: string) => TableSnapshot | undefined,
 ): string | undefined {
   const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
-  const [remoteKey, localKey] = [
-    toKernelAddress(remoteAddress, remotePort),
-    toKernelAddress(localAddress, localPort),
-  ];
+  const remoteKey = toKernelAddress(remoteAddress, remotePort);
+  const localKey = toKernelAddress(localAddress, localPort);
   for (const { file, prefix } of PROC_TABLES) {
     const inode = read(file)?.inodes.get(`${prefix}${remoteKey} ${prefix}${localKey}`);
     if (inode !== undefined) return inode === '0' ? undefined : `socket:[${inode}]`;

@@ -44,10 +44,12 @@ function findOverlap(
     .filter(({ firstCompleted, lastInvoked }) => firstCompleted.end < lastInvoked.op)
     .sort((a, b) => Number(b.lastInvoked === failingOperation) - Number(a.lastInvoked === failingOperation));
   for (const all of whole) {
-    const [from, until] = [all.firstCompleted.end, all.lastInvoked.op];
+    const from = all.firstCompleted.end;
+    const until = all.lastInvoked.op;
     const other = lives.find(({ value, firstCompleted, lastInvoked }) => {
       if (isSameValue(value, all.value)) return false;
-      const [one, two] = [firstCompleted.end, lastInvoked.op];
+      const one = firstCompleted.end;
+      const two = lastInvoked.op;
       return one < two ? one < until && from < two : from < two && one < until;
     });
     if (other !== undefined) return describeOverlap(all, other);
@@ -56,7 +58,8 @@ function findOverlap(
 }
 
 function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
-  const [value, second] = [displayValue(all.value), displayValue(other.value)];
+  const value = displayValue(all.value);
+  const second = displayValue(other.value);
   const isWhole = other.firstCompleted.end < other.lastInvoked.op;
   const timeText = isWhole
     ? `from the end of ${describeOperation(other.firstCompleted)} to the beginning of ${describeOperation(other.lastInvoked)}`

@@ -25,7 +25,8 @@ export function explainImpossibleOrigin(
 ): ViolationText | undefined {
   const inTime = attempts.filter(({ op }) => op < failingOperation.end);
   if (inTime.some(mayTakeEffect)) return undefined;
-  const [failed, lateAttempt] = [inTime[0], attempts.find(mayTakeEffect)];
+  const failed = inTime[0];
+  const lateAttempt = attempts.find(mayTakeEffect);
   if (failed !== undefined) {
     const element = displayValue(failed.value);
     const lead =

@@ -87,7 +87,8 @@ export class ViolationContext {
   }
 
   #recordRole({ node = '', time, value }: Op): void {
-    const [role, term] = [getOwnProperty(value, 'role'), getOwnProperty(value, 'term')];
+    const role = getOwnProperty(value, 'role');
+    const term = getOwnProperty(value, 'term');
     if (typeof role !== 'string' || typeof term !== 'number') return;
     const beliefs = this.#reportedRoles.get(node) ?? [];
     beliefs.push({ time, role, term });

@@ -21,7 +21,8 @@ export function workloadEntryOf(workload: Workload): WorkloadEntry {
 
 /** Returns the workload defined in a raw `workload` section, or undefined if there is no valid definition. */
 export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
-  const [model, rawFunctions] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
+  const model = ownProperty(workload, 'model');
+  const rawFunctions = ownProperty(workload, 'functions');
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
   if (rawFunctions === undefined) return { model, functions: defaultFunctions(model) };
   const read = z.safeParse(customFunctionsSchema, rawFunctions);

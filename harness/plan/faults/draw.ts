@@ -47,7 +47,8 @@ export function drawChoice<T extends OptionValue>(
   round: (value: number) => number,
 ): T | number {
   if (!isRange(choice)) return pick(choice, random);
-  const [min, max] = [Number(choice.min), Number(choice.max)];
+  const min = Number(choice.min);
+  const max = Number(choice.max);
   return clamp(round(logUniform(min, max, random)), min, max);
 }
 

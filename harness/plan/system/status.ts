@@ -112,7 +112,8 @@ export function statusFromJson(
           : singleValueAt(json, path, node);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
-  const [reported, leads] = [read('role'), read('leads')];
+  const reported = read('role');
+  const leads = read('leads');
   const [leadsText, id] = [leads, read('id')].map(nonEmptyText);
   const hasIds = id !== undefined || statusHasField(fields, 'id');
   const leader = resolveLeader(leadsText, hasIds ? (id ?? '') : undefined, context);

@@ -88,11 +88,9 @@ function checkBuiltInSystem(system: unknown, { attach, nodes, options }: SystemE
 }
 
 function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
-  const [login, client, tls] = [
-    ownProperty(system, 'login'),
-    ownProperty(system, 'client'),
-    ownProperty(system, 'tls'),
-  ];
+  const login = ownProperty(system, 'login');
+  const client = ownProperty(system, 'client');
+  const tls = ownProperty(system, 'tls');
   const has = (field: string): boolean => ownProperty(login, field) !== undefined;
   const at = (field: string): Path => ['system', 'login', field];
   return [

@@ -12,10 +12,8 @@ export function checkBurst(workload: unknown): Diagnostic[] {
     return diagnosticsFor('`burst` would have no effect: the operations are listed', 'remove this field');
   if (ownProperty(workload, 'rate') === 'max' || ownProperty(burst, 'rate') === 'max')
     return diagnosticsFor('bursts need finite rates', 'give both rates as numbers, such as 500/s');
-  const [length, interval] = [
-    parseDurationMs(ownProperty(burst, 'for')),
-    parseDurationMs(ownProperty(burst, 'every')),
-  ];
+  const length = parseDurationMs(ownProperty(burst, 'for'));
+  const interval = parseDurationMs(ownProperty(burst, 'every'));
   return length !== undefined && interval !== undefined && length >= interval
     ? diagnosticsFor('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
     : [];

@@ -72,7 +72,8 @@ function checkRanges(explore: unknown): Diagnostic[] {
 }
 
 function checkRange(path: Path, choice: unknown): Diagnostic[] {
-  const [min, max] = [numericValueOf(ownProperty(choice, 'min')), numericValueOf(ownProperty(choice, 'max'))];
+  const min = numericValueOf(ownProperty(choice, 'min'));
+  const max = numericValueOf(ownProperty(choice, 'max'));
   if (min === Infinity || max === Infinity) {
     const hint = 'use a list instead: [500/s, max]';
     return [

@@ -43,8 +43,10 @@ import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.t
 import type { OptionSpec } from '../../../systems/contract.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
-  const [system, workload] = [ownProperty(data, 'system'), ownProperty(data, 'workload')];
-  const [systemName, workloadName] = [ownProperty(system, 'name'), ownProperty(workload, 'name')];
+  const system = ownProperty(data, 'system');
+  const workload = ownProperty(data, 'workload');
+  const systemName = ownProperty(system, 'name');
+  const workloadName = ownProperty(workload, 'name');
   const knownSystem = createSystemEntry(system, lookUpNearest(catalogue.systems, systemName));
   const described = inlineWorkloadOf(workload);
   const knownWorkload = described

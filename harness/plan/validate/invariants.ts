@@ -67,7 +67,8 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
 }
 
 function checkGroups(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
-  const [groups, topology] = [ownProperty(system, 'replicaGroups'), rawTopology(system, systemEntry)];
+  const groups = ownProperty(system, 'replicaGroups');
+  const topology = rawTopology(system, systemEntry);
   if (!Array.isArray(groups) || topology === undefined) return [];
   const names = [...new Set([...Object.keys(topology.kinds), ...topology.nodes])];
   const listed = new Set<string>();

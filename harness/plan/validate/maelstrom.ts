@@ -27,7 +27,8 @@ export function checkMaelstrom(data: unknown): Diagnostic[] {
     const expected = 'the command that starts a node, such as `./node` or `python3 node.py`';
     return [{ path: ['system', 'command'], at: 'name', message: 'missing field `command`', expected }];
   }
-  const [names, nodes] = [ownProperty(system, 'names'), ownProperty(system, 'nodes')];
+  const names = ownProperty(system, 'names');
+  const nodes = ownProperty(system, 'nodes');
   const foreign = [...Object.keys(programFields), 'bin'].filter(
     (field) => !MAELSTROM_FIELDS.includes(field) && ownProperty(system, field) !== undefined,
   );

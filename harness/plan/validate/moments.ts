@@ -96,7 +96,8 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     const message = `host ${inBackticks(setting.host)} cannot stop a thread ${momentText}`;
     mistakes.push(diagnosticFor(first!, message, `this works for programs on: ${threadHoldingHost}`));
   }
-  const [role, { roles = [], isSilent }] = [ownProperty(moment, 'to'), setting];
+  const role = ownProperty(moment, 'to');
+  const { roles = [], isSilent } = setting;
   if ((operation === 'role-change' || operation === 'term-change') && isSilent === true)
     mistakes.push(diagnosticFor('after', 'the nodes report no status', 'add `system.status`'));
   else if (

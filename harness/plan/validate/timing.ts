@@ -114,10 +114,8 @@ export function parseDurationMs(value: unknown): number | undefined {
 
 /** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
 export function checkFitsInRun(path: Path, entry: unknown, time: unknown): Diagnostic[] {
-  const [at, lasts] = [
-    parseSpan(ownProperty(entry, 'at'))?.min,
-    parseSpan(ownProperty(entry, 'for') ?? 0)?.min,
-  ];
+  const at = parseSpan(ownProperty(entry, 'at'))?.min;
+  const lasts = parseSpan(ownProperty(entry, 'for') ?? 0)?.min;
   const end = parseSpan(time ?? DEFAULTS.time)?.min;
   if (at === undefined || end === undefined) return [];
   const diagnosticsFor = (field: string, message: string): Diagnostic[] => [

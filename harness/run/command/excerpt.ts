@@ -24,7 +24,10 @@ export function excerptOf(
   const place = finding.place?.replace(/.*\//, '');
   const test = /^(\S+) failed\b/.exec(finding.summary)?.[1];
   let lastTest = -Infinity;
-  let [best, lastPlace, lastMessage, total] = [{ score: 0, number: 0 }, -Infinity, -Infinity, 0];
+  let best = { score: 0, number: 0 };
+  let lastPlace = -Infinity;
+  let lastMessage = -Infinity;
+  let total = 0;
   for (const { text, number } of outputLines(run)) {
     if (place !== undefined && /^(?!\d)/.test(text.split(place)[1] ?? '0')) lastPlace = number;
     if (message !== '' && squeeze(text).includes(message)) lastMessage = number;

@@ -26,7 +26,7 @@ export async function failsOnlyInIsolation(
   if (isSound(failure)) return false;
   // With a hundred subtests, a race may break another one in each seed.
   const neverPassed = new Set(failure.findings.map(testOf));
-  for (let [offset, cpuMs] = [1, 0]; offset <= CONTROL_SEEDS && cpuMs < MAX_CONTROL_MS; offset++) {
+  for (let offset = 1, cpuMs = 0; offset <= CONTROL_SEEDS && cpuMs < MAX_CONTROL_MS; offset++) {
     const control = await runControl(offset);
     const failed = new Set(control.findings.map(testOf));
     for (const name of control.passedSubtests) if (!failed.has(name)) neverPassed.delete(name);

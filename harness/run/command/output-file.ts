@@ -10,7 +10,8 @@ export function followOutput(file: string, onText: (text: string) => void): () =
   const fd = openSync(file, 'a+');
   const decoder = new TextDecoder();
   const buffer = Buffer.alloc(CHUNK_BYTES);
-  let [offset, partial] = [0, ''];
+  let offset = 0;
+  let partial = '';
   const read = (limit: number): void => {
     for (const size = Math.min(fstatSync(fd).size, limit); offset < size;) {
       const length = readSync(fd, buffer, 0, Math.min(CHUNK_BYTES, size - offset), offset);

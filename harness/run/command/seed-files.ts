@@ -101,7 +101,8 @@ export class SeedFiles {
   /** Declares the run in `folder` to be the result of its seed. */
   addResult(folder: string, run: WholeRun): void {
     const { seed, hasPassed } = run;
-    const [store, kept] = [this.#runs.get(folder)?.store, this.#kept];
+    const store = this.#runs.get(folder)?.store;
+    const kept = this.#kept;
     if (store === undefined) return;
     kept.first ??= { ...run, store };
     const replaced = kept.firstPassed;
@@ -152,11 +153,9 @@ export class SeedFiles {
 
   #prepare(differences: readonly Difference[]): Omit<ViewOptions, 'store'> {
     const folder = this.#scratch.createStore();
-    const [substitutes, times, unlisted] = [
-      new Map<string, string | null>(),
-      new Map(),
-      this.#ownFolders.map(toBytePath),
-    ];
+    const substitutes = new Map<string, string | null>();
+    const times = new Map();
+    const unlisted = this.#ownFolders.map(toBytePath);
     const { recording, project, substitutes: given = [] } = this.#options;
     const temporary = recording && readSurroundings(recording)?.temporaryFolder;
     const isAroundProject =

@@ -47,11 +47,9 @@ const requestsOf = (history: readonly Op[]): readonly string[] =>
 async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
   const oneBranchPlan = addBranch(plan, { at: first, seed: 7 });
   const twoBranchPlan = addBranch(oneBranchPlan, { at: second, seed: 8 });
-  const [original, child, grandchild] = [
-    await historyOf(plan),
-    await historyOf(oneBranchPlan),
-    await historyOf(twoBranchPlan),
-  ];
+  const original = await historyOf(plan);
+  const child = await historyOf(oneBranchPlan);
+  const grandchild = await historyOf(twoBranchPlan);
   expect(faultStarts(opsBetween(original, 0, first))).not.toEqual([]);
   expect(opsBetween(child, 0, first)).toEqual(opsBetween(original, 0, first));
   expect(requestsOf(opsBetween(child, first)).slice(0, 10)).not.toEqual(
@@ -77,10 +75,8 @@ test.runIf(canTraceRedis)(
 
 test('a run that branches from another with `faults: false` starts no fault after the branch point', async () => {
   const plan = planOf(SIMULATED_PLAN);
-  const [original, calm] = [
-    await historyOf(plan),
-    await historyOf(addBranch(plan, { at: 1200, seed: 7, faults: false })),
-  ];
+  const original = await historyOf(plan);
+  const calm = await historyOf(addBranch(plan, { at: 1200, seed: 7, faults: false }));
   expect(faultStarts(opsBetween(original, 1200))).not.toEqual([]);
   expect(faultStarts(calm)).toEqual(faultStarts(opsBetween(original, 0, 1200)));
 });

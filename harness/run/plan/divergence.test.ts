@@ -26,10 +26,8 @@ test('comparing the traces of two identical runs finds no divergence', async () 
 });
 
 test("a divergence between two runs' traces reports the first differing line and the lines before it", async () => {
-  const [a, b] = [
-    writeLinesToFile('a', [...COMMON_LINES, 'x', 'same again']),
-    writeLinesToFile('b', [...COMMON_LINES, 'y', 'same again']),
-  ];
+  const a = writeLinesToFile('a', [...COMMON_LINES, 'x', 'same again']);
+  const b = writeLinesToFile('b', [...COMMON_LINES, 'y', 'same again']);
   expect(await firstDivergence(a, b)).toEqual({
     line: 21,
     first: 'x',
@@ -62,7 +60,9 @@ test('a simulation with one different random number diverges there, and the numb
     await simulate(resolved.plan, { trace: (line) => lines.push(line) });
     return lines;
   };
-  const [one, rerun, other] = [await traced(), await traced(), await traced('seeds.disks=9')];
+  const one = await traced();
+  const rerun = await traced();
+  const other = await traced('seeds.disks=9');
   expect(rerun).toEqual(one);
   const divergence = await firstDivergence(writeLinesToFile('one', one), writeLinesToFile('other', other));
   expect(divergence?.first).toMatch(/^draw n\d: fsync = /);

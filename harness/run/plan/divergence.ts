@@ -21,11 +21,13 @@ const CONTEXT_LINES = 5;
 
 /** Compares two trace files line by line. Returns undefined if they are equal. */
 export async function firstDivergence(one: string, other: string): Promise<Divergence | undefined> {
-  const [a, b] = [readLines(one), readLines(other)];
+  const a = readLines(one);
+  const b = readLines(other);
   const before: string[] = [];
   try {
     for (let line = 1; ; line++) {
-      const [first, second] = [await nextLine(a), await nextLine(b)];
+      const first = await nextLine(a);
+      const second = await nextLine(b);
       if (first !== second) return { line, first, second, before };
       if (first === undefined) return undefined;
       before.push(first);

@@ -339,7 +339,8 @@ function makeLoad(
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }
-  const [succeededFunctions, written] = [new Set<string>(), new Set<string>()];
+  const succeededFunctions = new Set<string>();
+  const written = new Set<string>();
   const load = new Load({
     system,
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },

@@ -84,7 +84,8 @@ test('any plan that loads can be saved, run and replayed', async () => {
       const reloaded = resolvePlan(written, 'plan.yaml', {}, componentCatalogue);
       if ('problems' in reloaded) throw new Error(`${JSON.stringify(reloaded.problems)}\n${written}`);
       expect(reloaded.plan).toEqual(first.plan);
-      const [run, replayed] = [await simulate(first.plan), await simulate(reloaded.plan)];
+      const run = await simulate(first.plan);
+      const replayed = await simulate(reloaded.plan);
       expect(replayed.history).toEqual(run.history);
     }),
     { numRuns: caseCount(15) }, // counts only valid plans; invalid ones are generated again

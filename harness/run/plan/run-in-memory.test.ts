@@ -30,11 +30,9 @@ function resolveTestPlan(...set: string[]): Plan {
 const formatJsonLines = (ops: readonly unknown[]): string => ops.map((op) => JSON.stringify(op)).join('\n');
 
 test('the same plan and seed give the same run, and another seed a different one', async () => {
-  const [first, rerun, other] = [
-    await simulate(resolveTestPlan()),
-    await simulate(resolveTestPlan()),
-    await simulate(resolveTestPlan('seed=2')),
-  ];
+  const first = await simulate(resolveTestPlan());
+  const rerun = await simulate(resolveTestPlan());
+  const other = await simulate(resolveTestPlan('seed=2'));
   expect(formatJsonLines(rerun.history)).toBe(formatJsonLines(first.history));
   expect(rerun.schedule).toEqual(first.schedule);
   expect(rerun.marks).toEqual(first.marks);
@@ -78,10 +76,8 @@ test('a fault on the moment `after: reply` starts at the virtual time of the rep
 
 test('changing only the network seed leaves the operations and the faults unchanged', async () => {
   const quiet = 'nemesis=[{ fault: crash, target: n2, every: 2s, for: 500ms }]';
-  const [one, other] = [
-    await simulate(resolveTestPlan(quiet)),
-    await simulate(resolveTestPlan(quiet, 'seeds.network=7')),
-  ];
+  const one = await simulate(resolveTestPlan(quiet));
+  const other = await simulate(resolveTestPlan(quiet, 'seeds.network=7'));
   const requestsOf = ({ history }: typeof one): unknown[] =>
     history.flatMap(({ type, f, key, process }) =>
       type === 'invoke' && typeof process === 'number' ? [[f, key]] : [],

@@ -26,7 +26,9 @@ export function startupFaults(
   return async (phase, host, work) => {
     const entries = plan.startup?.[phase] ?? [];
     if (entries.length === 0) return work();
-    const [start, firstLane, endController] = [timeline.now(), lanes, new AbortController()];
+    const start = timeline.now();
+    const firstLane = lanes;
+    const endController = new AbortController();
     lanes += entries.length;
     const faults = runNemesis({
       entries,

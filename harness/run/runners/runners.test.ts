@@ -46,7 +46,8 @@ function judge(
   { code, command = 'sh', report, edit = (text) => text, recording }: Sample = {},
 ) {
   const runner = name.split('-', 1)[0] as keyof typeof FOLDERS;
-  const [project, folder] = [mkdtempSync(join(scratch, 'project-')), mkdtempSync(join(scratch, 'seed-'))];
+  const project = mkdtempSync(join(scratch, 'project-'));
+  const folder = mkdtempSync(join(scratch, 'seed-'));
   const read = (file: string): string => edit(fixture(file)).replaceAll('/project', project);
   for (const [, path, text] of read('sources').matchAll(/^-- (\S+) --\n((?:(?!-- ).*\n)*)/gm)) {
     mkdirSync(dirname(join(project, path!)), { recursive: true });

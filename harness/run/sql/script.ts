@@ -36,7 +36,8 @@ const COMMENT_PATTERN = /^(?:--|\/\*|(?:#|\/\/|[—–-]).)/;
 /** Throws `ScriptMistake`. */
 export function parseScript(source: string): readonly ScriptStep[] {
   const steps: ScriptStep[] = [];
-  let [text, ended] = ['', [] as string[]];
+  let text = '';
+  let ended = [] as string[];
   const flush = (session?: string, expected?: string): void => {
     steps.push(
       ...ended.map((one, at) => ({
@@ -52,7 +53,8 @@ export function parseScript(source: string): readonly ScriptStep[] {
     text = '';
   };
   const problems: ScriptProblem[] = [];
-  let [line, lastStatementLine] = [1, 0];
+  let line = 1;
+  let lastStatementLine = 0;
   for (const [written] of source
     .replace(/^\uFEFF/, '')
     .replaceAll(/\r\n?/g, '\n')

@@ -21,7 +21,8 @@ export function saveCodeCoverage(reachedCode: ReachedCode, parent: () => string)
     .flatMap((binary) => coveredBinary(binary) ?? [])
     .filter(({ functions }) => functions.some(({ isEntered }) => isEntered));
   if (binaries.length === 0) return undefined;
-  const [folder, lcov] = [join(parent(), 'coverage'), formatLcov(binaries)];
+  const folder = join(parent(), 'coverage');
+  const lcov = formatLcov(binaries);
   makeFolder(folder);
   replaceFile(join(folder, COVERAGE_FILE_NAMES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
   replaceFile(join(folder, COVERAGE_FILE_NAMES.neverEntered), neverEnteredText(binaries));

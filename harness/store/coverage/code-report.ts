@@ -96,7 +96,8 @@ function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, Cov
     func === undefined ? -1 : func.reachedBlocks + Number(func.isEntered);
   for (const { path, functions } of binaries) {
     for (const func of functions) {
-      const [name, key] = [func.package ?? basename(path), func.name ?? func];
+      const name = func.package ?? basename(path);
+      const key = func.name ?? func;
       const packageFunctions = packages.get(name) ?? new Map<unknown, CoveredFunction>();
       packages.set(name, packageFunctions);
       if (rank(func) > rank(packageFunctions.get(key))) packageFunctions.set(key, func);

@@ -22,7 +22,9 @@ const map = packCodeMap({ functions, files: [] }).toString('base64');
 
 /** Each seed enters `read_settings` at 100 ms and `catch_up` at 300 ms. The result passes through a shard's file. */
 function summaryAfter(firstFaults: readonly number[]) {
-  const [shard, merged, blocks] = [new ReachedCode(), new ReachedCode(), [100, 300]];
+  const shard = new ReachedCode();
+  const merged = new ReachedCode();
+  const blocks = [100, 300];
   const entered = blocks.map((address) => ({ address, time: address, isOwn: true }));
   for (const time of firstFaults)
     shard.add([{ id: 'a', path: 'a', map, blocks, times: blocks, functions: entered }], time);

@@ -14,7 +14,8 @@ const PROGRAM_STARTS = ['#!', '\x7fELF'];
 export function isProgramFile(path: string, file: string): boolean {
   if (PROGRAM_PATH.test(path)) return true;
   try {
-    const [fd, head] = [openSync(file, 'r'), Buffer.alloc(4)];
+    const fd = openSync(file, 'r');
+    const head = Buffer.alloc(4);
     readSync(fd, head);
     closeSync(fd);
     return PROGRAM_STARTS.some((start) => head.toString('latin1').startsWith(start));

@@ -76,7 +76,8 @@ export function recordFiles(
   const describe = ({ path: bytes, file, wasRead, entries }: Observation, path: string): RecordedFile => {
     const wasWritten = written.has(bytes) || undefined;
     if (file === undefined) return { wasWritten };
-    const [{ kind, mode, size, modified }, source] = [file, fromBytePath(file.source)];
+    const { kind, mode, size, modified } = file;
+    const source = fromBytePath(file.source);
     const common = { kind, mode, modified, wasWritten };
     if (kind === 'link') return { ...common, target: targetOf(source) };
     if (kind !== 'file')
@@ -89,7 +90,8 @@ export function recordFiles(
     // Without a hash or a size, a replay leaves the file as it is.
     return { ...common, size: wasRead && !sha256 ? undefined : size, sha256, isProgram };
   };
-  const [project, outside]: [[string, RecordedFile][], [string, RecordedFile][]] = [[], []];
+  const project: [string, RecordedFile][] = [];
+  const outside: [string, RecordedFile][] = [];
   for (const observation of readObservations(store).slice(0, LIMITS.paths)) {
     const path = fromBytePath(observation.path);
     if (

@@ -37,8 +37,11 @@ function seedStatus({ status }: Pick<StoredSeed, 'status'>): Status {
 
 export function seedPageHtml(seed: StoredSeed, links: Links): string {
   const { folder, findings, reason, outputFile } = seed;
-  const [status, why, stacks] = [seedStatus(seed), readWhy(folder), readStackLines(folder)];
-  const [chart, cause] = [whyChart(why), readCause(folder)];
+  const status = seedStatus(seed);
+  const why = readWhy(folder);
+  const stacks = readStackLines(folder);
+  const chart = whyChart(why);
+  const cause = readCause(folder);
   return pageHtml({
     kind: `${seed.isShrunk ? 'Shrunk seed' : 'Seed'} of ${seed.madeBy}`,
     title: seed.title,

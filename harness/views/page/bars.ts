@@ -92,7 +92,8 @@ export function removeCoveredLabels(picture: SVGElement): void {
   const rowOf = (part: Element): number => Math.floor(number(part, 'y') / ROW_HEIGHT);
   const labels = [...picture.querySelectorAll('.bar:not(.involved) text')];
   for (const backing of picture.querySelectorAll('.backing')) {
-    const [left, right] = [number(backing, 'x'), number(backing, 'x') + number(backing, 'width')];
+    const left = number(backing, 'x');
+    const right = number(backing, 'x') + number(backing, 'width');
     for (const label of labels.filter((otherLabel) => rowOf(otherLabel) === rowOf(backing))) {
       const x = number(label, 'x');
       if (x < right && x + label.textContent.length * CHAR_WIDTH > left) label.remove();

@@ -85,7 +85,8 @@ export class CounterexampleView {
   /** Unless the axis is to scale, events are evenly spaced, which separates operations that are microseconds apart. */
   #timeAxis(width: number): TimeAxis {
     const times = this.#eventTimes;
-    const [from, until] = [times[0]!, times.at(-1)!];
+    const from = times[0]!;
+    const until = times.at(-1)!;
     const fraction = (ms: number): number => {
       if (this.#toScaleCheckbox.checked || from === until) return (ms - from) / Math.max(1e-6, until - from);
       const next = Math.max(
@@ -143,7 +144,8 @@ export class CounterexampleView {
     const { operations, blocked } = this.#counterexample;
     const siblings = operations.filter((other) => other.process === process);
     const index = siblings.indexOf(operation);
-    const [before, after] = [siblings[index - 1], siblings[index + 1]];
+    const before = siblings[index - 1];
+    const after = siblings[index + 1];
     const place = orderedIds.indexOf(id);
     const kind = id === blocked ? 'blocked' : place >= 0 ? 'placed' : 'waiting';
     return drawOperationBar(operation, {

@@ -54,7 +54,8 @@ export function formatNumber(value: number): string {
 export function lineChart(id: string, options: ChartOptions): void {
   const { x, lines, describe, onSelect, selectable = x.length } = options;
   const figure = byId(id);
-  const [band, frame] = [element('div'), element('div')];
+  const band = element('div');
+  const frame = element('div');
   const readout = element('p', { class: 'note readout', 'aria-live': 'polite' }, USAGE_HINT);
   if (lines.length > 1) figure.firstElementChild!.append(legend(lines));
   figure.append(band, frame, readout);

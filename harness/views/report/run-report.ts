@@ -94,7 +94,8 @@ async function readRunHistory(
   const operationFinder = new OperationFinder(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );
-  const [series, descriptions] = [new Series(), new FaultDescriptions()];
+  const series = new Series();
+  const descriptions = new FaultDescriptions();
   const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {

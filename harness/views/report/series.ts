@@ -84,7 +84,8 @@ export class Series {
     this.#bucketWidthMs *= 2;
     const joinedBuckets: OpenBucket[] = [];
     for (let at = 0; at < this.#buckets.length; at += 2) {
-      const [a, b] = [this.#buckets[at]!, this.#buckets[at + 1]];
+      const a = this.#buckets[at]!;
+      const b = this.#buckets[at + 1];
       if (b !== undefined) mergeBuckets(a, b);
       joinedBuckets.push(a);
     }

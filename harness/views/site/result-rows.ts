@@ -35,7 +35,9 @@ export function runRow(location: RunLocation, links: Links): ResultRow {
   if (!('verdict' in read))
     return { ...row, ...missingResultFields(read.isMissing ? undefined : read.problem) };
   const { verdict } = read;
-  const [host, size, findings] = [verdict.host, verdict.ops, findingsOf(verdict)];
+  const host = verdict.host;
+  const size = verdict.ops;
+  const findings = findingsOf(verdict);
   return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
 }
 

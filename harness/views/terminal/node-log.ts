@@ -18,7 +18,8 @@ export function nodeLogLines(run: RunVerdict, folder: string): readonly string[]
   const blockedOperation = findBlockedOperation(run.checks as readonly CheckResult[]);
   if (blockedOperation?.node == null || blockedOperation.completed === null) return [];
   const epoch = logEpochOf(folder, run);
-  const [from, until] = [blockedOperation.invoked / 1e6, blockedOperation.completed / 1e6];
+  const from = blockedOperation.invoked / 1e6;
+  const until = blockedOperation.completed / 1e6;
   const logs = readLogsInInterval(join(folder, 'nodes'), from - MARGIN_MS, until + MARGIN_MS, epoch);
   const lines = Object.hasOwn(logs, blockedOperation.node) ? logs[blockedOperation.node]! : [];
   if (lines.length === 0) return [];

@@ -106,7 +106,8 @@ export function failedSeedLines(
   repeat: string,
   { isSingleSeed, holdsFrom }: { readonly isSingleSeed?: boolean; readonly holdsFrom?: string },
 ): readonly string[] {
-  const [folder, { dumps, shrunk, repeats }] = [dirname(output!), examined];
+  const folder = dirname(output!);
+  const { dumps, shrunk, repeats } = examined;
   // Only a single seed's holds have their functions and lines without shrinking.
   const unshrunk = isSingleSeed === true ? holdLines(readHolds(folder)?.held ?? [], false) : [];
   const canShrink = status === 'failed' && holds > 0 && shrunk?.isMinimal !== true && holdsFrom === undefined;

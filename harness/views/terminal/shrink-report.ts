@@ -97,7 +97,8 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
     ];
   }
   if (workload.operations.length + schedule.length > MAX_LISTED_EVENTS) {
-    const [ops, faults] = [plural(workload.operations.length, 'operation'), plural(schedule.length, 'fault')];
+    const ops = plural(workload.operations.length, 'operation');
+    const faults = plural(schedule.length, 'fault');
     return [`the ${ops} and ${faults} are listed in plan.yaml in the run folder`];
   }
   const happenings = [

@@ -155,7 +155,8 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
       : `runs that failed: ${formatFailureRatio(factor.with)} with it, ${formatFailureRatio(factor.without)} without`;
   const line = (label: string, factor: WhyFactor): string =>
     `${label}  ${safeText(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
-  const [unnecessary, undecided] = [having('unnecessary'), having('undecided')];
+  const unnecessary = having('unnecessary');
+  const undecided = having('undecided');
   const isPartOfRun = ({ kind }: WhyFactor): boolean => kind !== 'setting';
   const isReduced =
     unnecessary.some(isPartOfRun) &&
@@ -237,7 +238,8 @@ export function nextStepLines(
   const place = broken ?? (timeline?.interval ? undefined : proof);
   const interval = place ? { from: { at: place.from }, to: { at: place.until } } : timeline?.interval;
   if (!interval) return [];
-  const [{ from, to }, run] = [interval, shellWord(path)];
+  const { from, to } = interval;
+  const run = shellWord(path);
   const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
   // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
   const moment =

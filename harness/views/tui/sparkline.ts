@@ -15,7 +15,8 @@ export function sparkline(columns: readonly SparklineColumn[], max: number, heig
   return Array.from({ length: height }, (_, row) => {
     const levelsBelow = (height - 1 - row) * 8;
     const spans: Span[] = [];
-    let [text, style]: [string, Style] = ['', 'plain'];
+    let text = '';
+    let style: Style = 'plain';
     for (const [at, column] of columns.entries()) {
       const level = levels[at];
       const isEmpty = level === undefined && row === height - 1;

@@ -30,8 +30,13 @@ function toInteger(value: bigint): Edn {
 }
 
 function reduceRatio(numerator: bigint, denominator: bigint): Edn {
-  let [a, b] = [numerator < 0n ? -numerator : numerator, denominator];
-  while (b > 0n) [a, b] = [b, a % b];
+  let a = numerator < 0n ? -numerator : numerator;
+  let b = denominator;
+  while (b > 0n) {
+    const remainder = a % b;
+    a = b;
+    b = remainder;
+  }
   return denominator === a
     ? toInteger(numerator / a)
     : { kind: 'exact', type: 'ratio', text: `${numerator / a}/${denominator / a}` };

@@ -35,29 +35,35 @@ const LOOKAHEAD_BYTES = 16;
 const fourCharCode = (text: string): number => Buffer.from(text).readInt32LE();
 
 // The first and the last four bytes of each member's name, with its quotes and colon.
-const [INDEX, INDEX_END] = [fourCharCode('"ind'), fourCharCode('ex":')];
-const [TIME, TIME_END] = [fourCharCode('"tim'), fourCharCode('me":')];
-const [PROCESS, PROCESS_MIDDLE, PROCESS_END] = [
-  fourCharCode('"pro'),
-  fourCharCode('cess'),
-  fourCharCode('ss":'),
-];
-const [TYPE, TYPE_END] = [fourCharCode('"typ'), fourCharCode('pe":')];
+const INDEX = fourCharCode('"ind');
+const INDEX_END = fourCharCode('ex":');
+const TIME = fourCharCode('"tim');
+const TIME_END = fourCharCode('me":');
+const PROCESS = fourCharCode('"pro');
+const PROCESS_MIDDLE = fourCharCode('cess');
+const PROCESS_END = fourCharCode('ss":');
+const TYPE = fourCharCode('"typ');
+const TYPE_END = fourCharCode('pe":');
 const F_FIELD_CODE = fourCharCode('"f":');
-const [KEY, KEY_END] = [fourCharCode('"key'), fourCharCode('ey":')];
-const [VALUE, VALUE_END] = [fourCharCode('"val'), fourCharCode('ue":')];
-const [NODE, NODE_END] = [fourCharCode('"nod'), fourCharCode('de":')];
-const [ERROR, ERROR_END] = [fourCharCode('"err'), fourCharCode('or":')];
-const [INVOKE, INVOKE_END] = [fourCharCode('"inv'), fourCharCode('oke"')];
+const KEY = fourCharCode('"key');
+const KEY_END = fourCharCode('ey":');
+const VALUE = fourCharCode('"val');
+const VALUE_END = fourCharCode('ue":');
+const NODE = fourCharCode('"nod');
+const NODE_END = fourCharCode('de":');
+const ERROR = fourCharCode('"err');
+const ERROR_END = fourCharCode('or":');
+const INVOKE = fourCharCode('"inv');
+const INVOKE_END = fourCharCode('oke"');
 const OK_STRING_CODE = fourCharCode('"ok"');
-const [FAIL, FAIL_END] = [fourCharCode('"fai'), fourCharCode('ail"')];
-const [INFO, INFO_END] = [fourCharCode('"inf'), fourCharCode('nfo"')];
-const [NULL, TRUE, FALSE, FALSE_END] = [
-  fourCharCode('null'),
-  fourCharCode('true'),
-  fourCharCode('fals'),
-  fourCharCode('alse'),
-];
+const FAIL = fourCharCode('"fai');
+const FAIL_END = fourCharCode('ail"');
+const INFO = fourCharCode('"inf');
+const INFO_END = fourCharCode('nfo"');
+const NULL = fourCharCode('null');
+const TRUE = fourCharCode('true');
+const FALSE = fourCharCode('fals');
+const FALSE_END = fourCharCode('alse');
 
 /**
  * The fast parser for one line. Returns undefined for unsupported input instead of throwing, because exceptions are

@@ -21,7 +21,8 @@ export async function mount(...args: readonly string[]): Promise<void> {
 
 /** Creates `folder/dev` and `folder/proc`. */
 export async function createSystemMounts(folder: string): Promise<void> {
-  const [dev, proc] = [join(folder, 'dev'), join(folder, 'proc')];
+  const dev = join(folder, 'dev');
+  const proc = join(folder, 'proc');
   for (const path of [proc, join(dev, 'pts'), join(dev, 'shm'), join(folder, SDK_FOLDER)])
     mkdirSync(path, { recursive: true });
   for (const [name, target] of Object.entries(DEVICE_LINKS)) symlinkSync(target, join(dev, name));

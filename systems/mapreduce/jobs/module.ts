@@ -10,7 +10,9 @@ const loadedJobs = new Map<string, Job>();
 export function addModule(path: string, module: unknown): void {
   const exported = (name: string): unknown =>
     typeof module === 'object' && module !== null ? (module as Record<string, unknown>)[name] : undefined;
-  const [map, reduce, combine] = [exported('map'), exported('reduce'), exported('combine')];
+  const map = exported('map');
+  const reduce = exported('reduce');
+  const combine = exported('combine');
   if (!isMap(map)) throw new Error(`${path} exports no function \`map(line, split, number, emit)\``);
   if (!isReduce(reduce)) throw new Error(`${path} exports no function \`reduce(key, values, emit)\``);
   if (combine !== undefined && !isCombine(combine))

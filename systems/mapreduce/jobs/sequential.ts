@@ -19,7 +19,9 @@ export function sequentialRun(spec: JobSpec, read: (file: string) => string | un
   const { combine } = job;
   const joined = new Map<string, { value: Json }>();
   const listed = new Map<string, Json[]>();
-  let [lines, pairs, outputCount] = [0, 0, 0];
+  let lines = 0;
+  let pairs = 0;
+  let outputCount = 0;
   const emit = (key: string, value: Json): void => {
     pairs++;
     if (combine !== undefined) {

@@ -107,7 +107,8 @@ test.each([
 ])(
   'a retried lock acquire reuses its lease only if that is still alive (TTL %s: lease %s)',
   async (TTL, lease) => {
-    let [grants, locks] = [0, 0];
+    let grants = 0;
+    let locks = 0;
     const { port, receivedChunks } = await mockServer((text, socket) => {
       if (text.includes('/lock/lock') && ++locks === 1) socket.destroy();
       else socket.write(response(text.includes('/lease/grant') ? { ID: String(++grants) } : { TTL }));

@@ -7,7 +7,10 @@ export type SendRequest = (request: Request) => Promise<Json>;
 /** Sends a request, and resolves with the response that the plain request would have had. */
 type RequestForm = (request: Request, send: SendRequest, random: () => number) => Promise<Json>;
 
-const [RANGE, PUT, DELETE, TXN] = ['/v3/kv/range', '/v3/kv/put', '/v3/kv/deleterange', '/v3/kv/txn'];
+const RANGE = '/v3/kv/range';
+const PUT = '/v3/kv/put';
+const DELETE = '/v3/kv/deleterange';
+const TXN = '/v3/kv/txn';
 const LEASE_GRANT_PATH = '/v3/lease/grant';
 
 /** The form in which a new watch also asks for a progress notice. Only streams use it. */

@@ -156,7 +156,8 @@ export class Gateway {
   }
 
   async #send(request: Request, attempt: Attempt, canTakeEffect: boolean, token?: string): Promise<Json> {
-    const [env, node] = [this.#env, attempt.node!];
+    const env = this.#env;
+    const node = attempt.node!;
     const message = httpRequest(env, node, request, token);
     return unwrapResponse(await this.#http.send(addressOf(env, node), message, attempt, canTakeEffect));
   }

@@ -45,7 +45,8 @@ async function acquireLease(
   attempt: Attempt,
   usesService: boolean,
 ): Promise<Outcome> {
-  const [name, holder] = [`lease/${key}`, fieldOf(value, 'holder')];
+  const name = `lease/${key}`;
+  const holder = fieldOf(value, 'holder');
   // Read the lock first, to avoid granting a lease for a lock that is already held.
   if (!usesService && keyValuesOf(await gateway.post(getRequest(name, false), attempt, false)).length > 0)
     return ALREADY_HELD;

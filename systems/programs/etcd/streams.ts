@@ -155,7 +155,8 @@ class WatchStream {
   }
 
   #convertResponse(result: Json): void {
-    const [events, oldest] = [fieldOf(result, 'events'), Number(fieldOf(result, 'compact_revision'))];
+    const events = fieldOf(result, 'events');
+    const oldest = Number(fieldOf(result, 'compact_revision'));
     if (this.#hasEnded) return;
     if (oldest > 0) this.#endStream({ ended: true, oldest });
     else if (result === null || fieldOf(result, 'canceled') === true) this.#endStream({ ended: true });

@@ -140,7 +140,8 @@ async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
 
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
 async function haveSentinelsDiscoveredAll(env: ProgramEnv): Promise<boolean> {
-  const [servers, sentinels] = [nodesWithProcess('redis', env), nodesWithProcess('sentinel', env)];
+  const servers = nodesWithProcess('redis', env);
+  const sentinels = nodesWithProcess('sentinel', env);
   const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, masterGroupName(env, node))));
   return all.every(
     (info) =>

@@ -89,7 +89,8 @@ export class SentinelRoute implements Route {
 
   /** Returns the master named by the first Sentinel that responds. */
   async #findMaster(): Promise<NodeId> {
-    const [servers, nodes] = [nodesWithProcess('redis', this.#env), nodesWithProcess('sentinel', this.#env)];
+    const servers = nodesWithProcess('redis', this.#env);
+    const nodes = nodesWithProcess('sentinel', this.#env);
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {
       const node = nodes[(first + index) % nodes.length]!;

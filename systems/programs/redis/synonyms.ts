@@ -106,10 +106,8 @@ const VERSION_SPECIFIC_SYNONYMS: SynonymTable = {
   },
   hset(key, [field]) {
     const fields = ['fields', 1, field!];
-    const [write, expire] = [
-      ['hset', key, field!, ''],
-      ['hexpire', key, 30 * DAY_SECONDS, ...fields],
-    ];
+    const write = ['hset', key, field!, ''];
+    const expire = ['hexpire', key, 30 * DAY_SECONDS, ...fields];
     return [
       batchWithFirstReply(write, expire),
       batchWithFirstReply(write, expire, ['hpersist', key, ...fields]),

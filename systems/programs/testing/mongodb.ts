@@ -3,7 +3,9 @@ import type { Socket } from 'node:net';
 import { BSON } from 'mongodb';
 import { mockServer, type Mock } from './mock.ts';
 
-const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013];
+const OP_REPLY = 1;
+const OP_QUERY = 2004;
+const OP_MSG = 2013;
 const HELLO_REPLY = {
   ok: 1,
   ismaster: true,

@@ -31,7 +31,9 @@ const FORMS_BY_OPCODE_MAP: Readonly<Record<number, string>> = {
 };
 const FIXED_SIZES: Readonly<Record<string, number>> = { b: 1, B: 1, w: 2, e: 3, d: 4, D: 4 };
 const MAX_INSTRUCTION_BYTES = 15;
-const [REX_B, REX_X, REX_W] = [1, 2, 8];
+const REX_B = 1;
+const REX_X = 2;
+const REX_W = 8;
 
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
 export const BASE_REGISTER_CODES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;

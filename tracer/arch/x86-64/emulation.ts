@@ -8,7 +8,8 @@ import { REGISTERS, REGISTERS_BY_NUMBER } from './registers.ts';
 import { MAX_TRAP_BYTES, parseTrap } from './unrepeatable.ts';
 
 /** A random instruction reports success in the carry flag, and clears the other arithmetic flags. */
-const [CARRY_FLAG, ARITHMETIC_FLAGS] = [1, 0x8d5];
+const CARRY_FLAG = 1;
+const ARITHMETIC_FLAGS = 0x8d5;
 const CPUID_CODE = [
   '53', // push rbx
   '4989d0', // mov r8, rdx
@@ -85,7 +86,8 @@ function emulateFaulted(thread: StoppedThread, sources: EmulationSources): boole
 
 function identifyProcessor(thread: StoppedThread): void {
   runCpuid ??= loadMachineCodeFunction(Buffer.from(CPUID_CODE, 'hex'));
-  const [leaf, subleaf] = [thread.registerLow32(REGISTERS.rax), thread.registerLow32(REGISTERS.rcx)];
+  const leaf = thread.registerLow32(REGISTERS.rax);
+  const subleaf = thread.registerLow32(REGISTERS.rcx);
   const key = `${leaf} ${subleaf}`;
   const values = cpuidCache.get(key) ?? new Int32Array(4);
   if (!cpuidCache.has(key)) runCpuid(leaf, subleaf, values);

@@ -2,7 +2,10 @@
 import type { AddressBase, ControlFlow, Instruction } from '../architecture.ts';
 import { BASE_REGISTER_CODES, Decoder } from './decoder.ts';
 
-const [LEA, GROUP_5, NOP, LONG_NOP] = [0x8d, 0xff, 0x90, 0x11f];
+const LEA = 0x8d;
+const GROUP_5 = 0xff;
+const NOP = 0x90;
+const LONG_NOP = 0x11f;
 /** `ret`, `retf`, `int3`, `iret`, `hlt`, `ud2`, `ud1` and `ud0`. */
 const TERMINATING_OPCODES = new Set([0xc2, 0xc3, 0xca, 0xcb, 0xcc, 0xcf, 0xf4, 0x10b, 0x1b9, 0x1ff]);
 /**

@@ -44,7 +44,8 @@ function operandAddress(
 ): number {
   if (base === BASE_REGISTER_CODES.rip) return pc + length + displacement;
   const valueOf = (number: number): number => register(REGISTERS_BY_NUMBER[number]!);
-  const [modrm, sib] = [bytes[operandOffset]!, bytes[operandOffset + 1]!];
+  const modrm = bytes[operandOffset]!;
+  const sib = bytes[operandOffset + 1]!;
   const hasSib = (modrm & 7) === 4;
   const index = hasSib ? ((sib >> 3) & 7) + (hasHighIndex ? 8 : 0) : NO_INDEX;
   return (

@@ -6,7 +6,8 @@ const OPCODE = Buffer.from('0fc7', 'hex');
 const INSTRUCTION = /^((?:66)?(?:4.)?)0fc7(f.)|^(f3(?:4.)?)0fc7(f[89a-f])/;
 const TRAP = /^cc(66|f3)?(?:4(.))?d6f(.)/;
 export const MAX_TRAP_BYTES = 5;
-const [REX_B, REX_W] = [1, 8];
+const REX_B = 1;
+const REX_W = 8;
 
 export interface TrappedInstruction {
   readonly length: number;

@@ -3,7 +3,9 @@ import { peekUser, pokeUser } from './ptrace.ts';
 import type { Watch } from '../architecture.ts';
 
 /** Indices in `struct user`. */
-const [FIRST_ADDRESS, STATUS, CONTROL] = [106, 112, 113];
+const FIRST_ADDRESS = 106;
+const STATUS = 112;
+const CONTROL = 113;
 const DEBUG_REGISTERS = 4;
 const LENGTH_BITS: Readonly<Record<number, number>> = { 1: 0, 2: 1, 4: 3, 8: 2 };
 

@@ -43,7 +43,9 @@ const OUTERMOST_FUNCTIONS =
 
 /** Returns the sections by name. */
 export function buildDwarfSections(goTable: GoTable): Readonly<Record<string, Buffer>> {
-  const [info, lines, frames] = [new ByteWriter(), new ByteWriter(), new ByteWriter()];
+  const info = new ByteWriter();
+  const lines = new ByteWriter();
+  const frames = new ByteWriter();
   for (let first = 0; first < goTable.functions.length; first += FUNCTIONS_PER_UNIT) {
     const functions = goTable.functions.slice(first, first + FUNCTIONS_PER_UNIT);
     writeUnit(info, functions, lines.length);
@@ -60,7 +62,8 @@ export function buildDwarfSections(goTable: GoTable): Readonly<Record<string, Bu
 }
 
 function writeUnit(bytes: ByteWriter, functions: readonly GoFunction[], lineTable: number): void {
-  const [{ start }, { end }] = [functions[0]!, functions.at(-1)!];
+  const { start } = functions[0]!;
+  const { end } = functions.at(-1)!;
   bytes.lengthPrefixed(() => {
     bytes.int(4, 2).int(0, 4).int(8, 1);
     bytes

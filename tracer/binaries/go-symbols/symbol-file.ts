@@ -11,12 +11,16 @@ import { buildDwarfSections } from './dwarf.ts';
 
 /** The identity of a 64-bit ELF file. */
 const ELF_IDENT = Buffer.from('7f454c46020101000000000000000000', 'hex');
-const [ET_EXEC, ET_DYN, HEADER_SIZE] = [2, 3, 64];
+const ET_EXEC = 2;
+const ET_DYN = 3;
+const HEADER_SIZE = 64;
 const SECTION_TYPES = { data: 1, symbols: 2, strings: 3, absent: 8 } as const;
 const SECTION_FLAGS = { loaded: 2, code: 6 } as const;
-const [GLOBAL_FUNCTION, SYMBOL_SIZE] = [0x12, 24];
+const GLOBAL_FUNCTION = 0x12;
+const SYMBOL_SIZE = 24;
 /** The indices of the sections that others refer to. */
-const [TEXT, STRINGS] = [1, 2];
+const TEXT = 1;
+const STRINGS = 2;
 
 interface Section {
   readonly name: string;
@@ -46,9 +50,11 @@ function hasDebugInformation(file: ElfFile): boolean {
 }
 
 function symbolFile(file: ElfFile, goTable: GoTable): Buffer | undefined {
-  const [text, frames] = [file.section('.text'), file.section('.eh_frame')];
+  const text = file.section('.text');
+  const frames = file.section('.eh_frame');
   if (text === undefined) return undefined;
-  const [strings, symbols] = [new ByteWriter().string(''), new ByteWriter().bytes(Buffer.alloc(SYMBOL_SIZE))];
+  const strings = new ByteWriter().string('');
+  const symbols = new ByteWriter().bytes(Buffer.alloc(SYMBOL_SIZE));
   for (const { name = '', start, end } of [...goTable.functions, ...file.symbols()]) {
     symbols
       .int(strings.length, 4)
@@ -80,7 +86,8 @@ function buildElfFile(type: number, givenSections: readonly Section[]): Buffer {
     ...givenSections,
     { name: '.shstrtab', type: SECTION_TYPES.strings, bytes: Buffer.from(names) },
   ];
-  const [body, table] = [new ByteWriter(), new ByteWriter().bytes(Buffer.alloc(HEADER_SIZE))];
+  const body = new ByteWriter();
+  const table = new ByteWriter().bytes(Buffer.alloc(HEADER_SIZE));
   for (const { name, type, bytes, flags = 0, start = 0, size = bytes.length } of sections) {
     const hasSymbols = type === SECTION_TYPES.symbols;
     table

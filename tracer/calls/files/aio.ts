@@ -21,7 +21,8 @@ import { indirectMaskAt, signalMaskAt } from '../poll.ts';
 import { readCalls } from './read.ts';
 import { writeWithFlags } from './write.ts';
 
-const [MMAP, MUNMAP] = [syscallNumber('mmap'), syscallNumber('munmap')];
+const MMAP = syscallNumber('mmap');
+const MUNMAP = syscallNumber('munmap');
 const PAGE_BYTES = 4096;
 /** The default of `fs.aio-max-nr`. */
 const MAX_EVENTS = 65_536;
@@ -58,7 +59,8 @@ const aioContextsOf = perOwnerState(() => new Map<number, Buffer[]>());
 
 export const aioCalls: HandlerTable = {
   io_setup: quietHandler((thread) => {
-    const [count, pointer] = [thread.intArg(0) >>> 0, thread.arg(1)];
+    const count = thread.intArg(0) >>> 0;
+    const pointer = thread.arg(1);
     if (readLong(thread.memory.load(pointer, 8)) !== 0 || count === 0) return -errno.EINVAL;
     if (count > MAX_EVENTS) return count > MAX_EVENTS * 128 ? -errno.EINVAL : -errno.EAGAIN;
     // An id is the address of the context's ring. Libraries look there first, and make the call if it holds only zeros.
@@ -74,7 +76,8 @@ export const aioCalls: HandlerTable = {
     return thread.execute({ 1: PAGE_BYTES }, MUNMAP);
   }),
   io_submit: stepHandler(function* (thread, world) {
-    const [events, count] = [completedEventsOf(thread), thread.arg(1)];
+    const events = completedEventsOf(thread);
+    const count = thread.arg(1);
     if (count < 0) return -errno.EINVAL;
     for (let done = 0; done < count; done++) {
       const result = yield* serveNestedCall(thread, thread.syscall, {}, () =>
@@ -101,7 +104,8 @@ function completedEventsOf(thread: Thread): Buffer[] {
 function* submitRequest(thread: Thread, world: World, events: Buffer[], address: number): Task {
   const { descriptors } = thread.process;
   const request = thread.memory.load(address, IOCB_OFFSETS.size);
-  const [opcode, fd] = [request.readUInt16LE(IOCB_OFFSETS.opcode), request.readInt32LE(IOCB_OFFSETS.fd)];
+  const opcode = request.readUInt16LE(IOCB_OFFSETS.opcode);
+  const fd = request.readInt32LE(IOCB_OFFSETS.fd);
   const file = descriptors.get(fd);
   const notifies = (request.readUInt32LE(IOCB_OFFSETS.options) & IOCB_FLAG_RESFD) !== 0;
   const eventfd = notifies ? descriptors.get(request.readInt32LE(IOCB_OFFSETS.eventfd)) : undefined;
@@ -138,7 +142,9 @@ function* submitRequest(thread: Thread, world: World, events: Buffer[], address:
 
 function* collectEvents(thread: Thread, { clock }: World, mask: number): Task {
   const { memory } = thread;
-  const [minEvents, maxEvents, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
+  const minEvents = thread.arg(1);
+  const maxEvents = thread.arg(2);
+  const timeout = thread.arg(4);
   const deadline = timeout === 0 ? Infinity : clock.deadlineAfter(memory.readDuration(timeout));
   if (minEvents < 0 || minEvents > maxEvents) return -errno.EINVAL;
   while (completedEventsOf(thread).length < minEvents && clock.now < deadline) {

@@ -6,8 +6,10 @@ import { PASS_THROUGH, type Outcome, type Thread } from '../../world/thread.ts';
 import { quietHandler, type HandlerTable, type Handler } from '../handler.ts';
 import { resolvePath, statLocation, type PathArgument } from './paths.ts';
 
-const [AT_FDCWD, AT_SYMLINK_NOFOLLOW] = [-100, 0x100];
-const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
+const AT_FDCWD = -100;
+const AT_SYMLINK_NOFOLLOW = 0x100;
+const UTIME_NOW = 2 ** 30 - 1;
+const UTIME_OMIT = 2 ** 30 - 2;
 const PATH_ARGUMENT = { path: 0 } as const;
 const DIRFD_PATH_ARGUMENTS = { folder: 0, path: 1 } as const;
 

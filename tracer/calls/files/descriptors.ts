@@ -24,16 +24,19 @@ import { waitForRecordLock } from './locks.ts';
 const CLOSE_RANGE_UNSHARE = 2;
 const O_CLOEXEC = 0x80000;
 const EPOLL_CTL_DEL = 2;
-const [F_GETFD, F_SETFD] = [1, 2];
+const F_GETFD = 1;
+const F_SETFD = 2;
 const SIGNAL_REQUEST_COMMANDS: readonly number[] = [
   FCNTL.setOwner,
   FCNTL.setOwnerExtended,
   FCNTL.setLease,
   FCNTL.notify,
 ];
-const [DUP3, SECCOMP] = [syscallNumber('dup3'), syscallNumber('seccomp')];
+const DUP3 = syscallNumber('dup3');
+const SECCOMP = syscallNumber('seccomp');
 /** The flags apply the filter to all threads, without speculation barriers. */
-const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
+const SET_MODE_FILTER = 1;
+const FILTER_FLAGS = 1 | 4;
 
 /** Copies of the timer and signal descriptors that are on their way to another process. */
 const descriptorsInTransit = perOwnerState((): Descriptor[] => []);

@@ -35,7 +35,8 @@ const O_PATH = 0x200000;
 const SYNCFS = syscallNumber('syncfs');
 const SYNC = syscallNumber('sync');
 const FDATASYNC = syscallNumber('fdatasync');
-const [MS_ASYNC, MS_SYNC] = [1, 4];
+const MS_ASYNC = 1;
+const MS_SYNC = 4;
 /** The flags of `sync_file_range`. Without them, the call only checks its arguments. */
 const WRITEBACK_FLAGS = 7;
 const MAP_SHARED = 1;
@@ -243,7 +244,9 @@ function resizeOpenFile(file: OpenFile, size: number, execute: () => number): Ta
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
 function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | Task {
   const descriptor = thread.descriptor(0);
-  const [mode, from, to] = [thread.intArg(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
+  const mode = thread.intArg(1);
+  const from = thread.arg(2);
+  const to = thread.arg(2) + thread.arg(3);
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
   if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver)
     return PASS_THROUGH;
@@ -263,7 +266,8 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
 
 /** Syncs the mapped range of each file, whichever names the file has now. */
 function* syncMappings(thread: Thread, world: World): Task {
-  const [from, flags] = [thread.arg(0), thread.intArg(2)];
+  const from = thread.arg(0);
+  const flags = thread.intArg(2);
   if ((flags & MS_SYNC) === 0 || (flags & MS_ASYNC) !== 0) return PASS_THROUGH;
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });

@@ -64,7 +64,8 @@ export function executeWithVirtualTimes(
   address: number,
   offsets: readonly number[],
 ): number {
-  const [result, [seconds]] = [thread.execute(), clock.read(REALTIME, thread.process.group)];
+  const result = thread.execute();
+  const [seconds] = clock.read(REALTIME, thread.process.group);
   for (const offset of result < 0 ? [] : offsets)
     if (readLong(thread.memory.load(address + offset, 8)) !== 0)
       thread.memory.store(address + offset, encodeLongs(seconds));
@@ -75,11 +76,9 @@ export function executeWithVirtualTimes(
 export function* waitForRecordLock(thread: Thread, world: World): Task {
   const { clock } = world;
   const { memory, process } = thread;
-  const [belongsToProcess, waits, since] = [
-    thread.intArg(1) === FCNTL.waitForLock,
-    lockWaitsOf(world),
-    clock.now,
-  ];
+  const belongsToProcess = thread.intArg(1) === FCNTL.waitForLock;
+  const waits = lockWaitsOf(world);
+  const since = clock.now;
   try {
     for (;;) {
       const result = thread.execute({ 1: belongsToProcess ? FCNTL.tryLock : FCNTL.tryFileLock });

@@ -33,7 +33,8 @@ const fileRemovalHandler = (argument: PathArgument): Handler =>
 
 const fileRenameHandler = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
   stepHandler((thread, world) => {
-    const [from, to] = [diskPathOf(thread, world, source), diskPathOf(thread, world, target)];
+    const from = diskPathOf(thread, world, source);
+    const to = diskPathOf(thread, world, target);
     // A node's disk is a separate mount, also where the tracer only emulates that.
     if (from?.disk !== to?.disk) return world.isolation.mounts ? PASS_THROUGH : -errno.EXDEV;
     if (from?.disk.stat(from.file) === undefined || to === undefined) return PASS_THROUGH;
@@ -52,10 +53,8 @@ const addTimestampUpdates = (handler: Handler, names: readonly PathArgument[], i
     const locations = thread.isDriver ? [] : names.map((name) => resolvePath(thread, name));
     const inodes = (): (string | undefined)[] =>
       locations.map((location) => statLocation(location, AT_SYMLINK_NOFOLLOW)?.inode);
-    const [before, folders] = [
-      inodes(),
-      locations.map((location) => statLocation(parentOf(location))?.inode),
-    ];
+    const before = inodes();
+    const folders = locations.map((location) => statLocation(parentOf(location))?.inode);
     const result = yield* serveNestedCall(thread, thread.syscall, {}, () => handler.handle(thread, world));
     if (result < 0) return result;
     for (const folder of folders) fileStatus.onWrite(folder);

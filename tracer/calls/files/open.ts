@@ -20,7 +20,8 @@ import { serveNestedCall, type HandlerTable, type Handler } from '../handler.ts'
 import { resolvePath, normalizePath, parentOf, pathOf, statLocation, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
-const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
+const O_PATH = 0x200000;
+const O_TMPFILE = 0x400000;
 const AT_SYMLINK_NOFOLLOW = 0x100;
 
 function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {

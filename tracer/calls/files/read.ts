@@ -24,7 +24,8 @@ import { readSignals } from '../signals.ts';
 
 const RWF_NOWAIT = 8;
 const GRND = { all: 7, random: 2, insecure: 4 } as const;
-const [TCGETS, TIOCGPTN] = [0x5401, 0x80045430];
+const TCGETS = 0x5401;
+const TIOCGPTN = 0x80045430;
 /** Offsets in `termios`. */
 const TERMIOS_OFFSETS = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
 const ICANON = 2;

@@ -56,10 +56,8 @@ export const spliceCalls: HandlerTable = {
       : PASS_THROUGH;
   }),
   splice: stepHandler((thread, world) => {
-    const [move, flags] = [
-      parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread)),
-      thread.intArg(5),
-    ];
+    const move = parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread));
+    const flags = thread.intArg(5);
     if (typeof move !== 'object') return move;
     const { source, target, sourcePointer, targetPointer } = move;
     const isValid = (flags & ~SPLICE_F.all) === 0 && (source.kind !== 'pipe' || sourcePointer === 0);
@@ -81,7 +79,8 @@ export const spliceCalls: HandlerTable = {
       : move;
   }),
   vmsplice: stepHandler(function* (thread, { externalInodes, refusals }) {
-    const [pipe, flags] = [thread.descriptor(0), thread.intArg(3)];
+    const pipe = thread.descriptor(0);
+    const flags = thread.intArg(3);
     if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS_THROUGH;
     if (externalInodes.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
     for (;;) {
@@ -107,7 +106,8 @@ function parseTransfer(
   targetAt: number,
   rest: Omit<Transfer, 'source' | 'target'>,
 ): Transfer | Outcome {
-  const [source, target] = [thread.descriptor(sourceAt), thread.descriptor(targetAt)];
+  const source = thread.descriptor(sourceAt);
+  const target = thread.descriptor(targetAt);
   if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthArgument) === 0)
     return PASS_THROUGH;
   // After this error, programs use `read` and `write`, through which random bytes follow the seed.
@@ -161,7 +161,8 @@ function peekSourceBytes(
   { source, target, sourcePointer, lengthArgument }: Transfer,
 ): Buffer {
   const offset = offsetOf(thread, source, sourcePointer);
-  const [requestedLength, { size }] = [thread.arg(lengthArgument), fstatSync(source.fd)];
+  const requestedLength = thread.arg(lengthArgument);
+  const { size } = fstatSync(source.fd);
   // Files in `/proc` have no size.
   const left = size === 0 ? MAX_BYTES.other : size - offset;
   const limit = target.isBlocking ? MAX_BYTES.blocking : MAX_BYTES.other;

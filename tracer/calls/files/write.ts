@@ -28,7 +28,9 @@ import { withTranslation } from '../translation/translation.ts';
 import { isBlocking, sendInThread, writeDevice, writeToExternalReader, writeStream } from './streams.ts';
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
-const [MSG_OOB, MSG_DONTWAIT, MSG_FASTOPEN] = [1, 0x40, 0x20000000];
+const MSG_OOB = 1;
+const MSG_DONTWAIT = 0x40;
+const MSG_FASTOPEN = 0x20000000;
 /** A larger non-blocking write exceeds the default buffer of a pipe or a local socket, so it is usually partial. */
 const LARGE_WRITE_BYTES = 256 * 1024;
 
@@ -81,7 +83,8 @@ export const writeCalls: HandlerTable = {
 
 /** Serves `pwritev2`. */
 export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
-  const [file, flags] = [thread.descriptor(0), thread.intArg(5)];
+  const file = thread.descriptor(0);
+  const flags = thread.intArg(5);
   const appends = (flags & RWF.append) !== 0 && file?.kind === 'file';
   return write(thread, world, {
     vectors: vectoredBuffers(thread),

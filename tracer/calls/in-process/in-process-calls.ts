@@ -26,7 +26,8 @@ export class InProcessCalls implements RecordListener<Process> {
   }
 
   beginTurn(thread: Thread): void {
-    const [page, { isDriver }] = [this.#page, thread];
+    const page = this.#page;
+    const { isDriver } = thread;
     // A step that begins with a poll continues a series, which `busy-poll.ts` must count.
     const polls = thread.position === 'before' && kindOfCall(thread) === 'poll' ? 0 : CALLS_PER_STEP.poll;
     page.setBudget(BUDGET.step, isDriver ? 0 : thread.callsBeforeSwitch, STEP_NS);

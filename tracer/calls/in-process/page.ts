@@ -29,7 +29,8 @@ const WORD = {
   /** A copy of `Descriptors.budgets`. */
   descriptors: 768,
 } as const;
-const [RECORD_WORDS, WRITE_RECORD] = [4, 1];
+const RECORD_WORDS = 4;
+const WRITE_RECORD = 1;
 
 export interface RecordListener<Context> {
   onWrite(context: Context, fd: number, length: number, hash: number): void;

@@ -15,7 +15,8 @@ for (const [kind, names] of Object.entries(IN_PROCESS_CALLS))
   for (const name of splitWords(names)) KINDS[syscallNumber(name)] = kind as CallKind;
 
 const [RECVFROM, SENDTO, EPOLL_PWAIT] = ['recvfrom', 'sendto', 'epoll_pwait'].map(syscallNumber);
-const [FUTEX_WAKE_PRIVATE, MSG_NOSIGNAL] = [129, 0x4000];
+const FUTEX_WAKE_PRIVATE = 129;
+const MSG_NOSIGNAL = 0x4000;
 const LAST_STANDARD_DESCRIPTOR = 2;
 
 /** Returns undefined if the arguments rule out that the thread's call is an in-process call. */

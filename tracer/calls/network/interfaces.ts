@@ -34,10 +34,16 @@ const RTM = {
   newRoute: 24,
   getRoute: 26,
 } as const;
-const [MULTIPART, DUMP] = [2, 0x300];
-const [SOCK_DGRAM, SOCKET_FLAGS] = [2, 0x80800];
-const [IFREQ_SIZE, NAME_SIZE] = [40, 16];
-const [LINK_SCOPE, HOST_SCOPE, PERMANENT, MAIN_TABLE] = [253, 254, 0x80, 254];
+const MULTIPART = 2;
+const DUMP = 0x300;
+const SOCK_DGRAM = 2;
+const SOCKET_FLAGS = 0x80800;
+const IFREQ_SIZE = 40;
+const NAME_SIZE = 16;
+const LINK_SCOPE = 253;
+const HOST_SCOPE = 254;
+const PERMANENT = 0x80;
+const MAIN_TABLE = 254;
 
 interface Device {
   readonly index: number;
@@ -105,11 +111,9 @@ export function openNetlink(thread: Thread, { network: { localNames } }: World):
 /** Returns the result of sending `request`. Only queries are served. */
 export function answerNetlink(thread: Thread, world: World, socket: Descriptor, request: Buffer): number {
   if (request.length <= NETLINK_HEADER_SIZE) return request.length;
-  const [type, flags, family] = [
-    request.readUInt16LE(4),
-    request.readUInt16LE(6),
-    request[NETLINK_HEADER_SIZE]!,
-  ];
+  const type = request.readUInt16LE(4);
+  const flags = request.readUInt16LE(6);
+  const family = request[NETLINK_HEADER_SIZE]!;
   const header = {
     sequence: request.readInt32LE(8),
     port: world.network.localNames.netlinkPorts.get(socket.inode)!,
@@ -159,7 +163,8 @@ function encodeLink({ index, name, type, flags, mtu, hardwareAddress }: Device):
 
 function encodeAddresses(device: Device): Buffer[] {
   const IFA = { address: 1, local: 2, label: 3, broadcast: 4 };
-  const [{ index, name, address, prefixLength }, isLoopback] = [device, device === LOOPBACK];
+  const { index, name, address, prefixLength } = device;
+  const isLoopback = device === LOOPBACK;
   const ipv4 = Buffer.concat([
     Buffer.of(AF_INET, prefixLength, PERMANENT, isLoopback ? HOST_SCOPE : 0),
     encodeInts(index),
@@ -178,7 +183,8 @@ function encodeAddresses(device: Device): Buffer[] {
 
 function encodeDefaultRoute({ index, address }: Device): Buffer {
   const RTA = { device: 4, gateway: 5, source: 7 };
-  const [atBoot, unicast] = [3, 1];
+  const atBoot = 3;
+  const unicast = 1;
   return Buffer.concat([
     Buffer.of(AF_INET, 0, 0, 0, MAIN_TABLE, atBoot, 0, unicast, 0, 0, 0, 0),
     netlinkAttribute(RTA.gateway, encodeHost(address.replace(/\d+$/, '254'), AF_INET)),
@@ -189,12 +195,10 @@ function encodeDefaultRoute({ index, address }: Device): Buffer {
 
 /** Serves one of `INTERFACE_IOCTLS`. */
 export function describeInterface(thread: Thread, world: World): number {
-  const [{ memory }, request, argument, devices] = [
-    thread,
-    thread.intArg(1),
-    thread.arg(2),
-    devicesOf(thread, world),
-  ];
+  const { memory } = thread;
+  const request = thread.intArg(1);
+  const argument = thread.arg(2);
+  const devices = devicesOf(thread, world);
   const socketAddress = (host: string): Buffer => encodeEndpoint({ host, port: 0 }, AF_INET);
   const entry = ({ name }: Device, value: Buffer): Buffer =>
     Buffer.concat([Buffer.concat([Buffer.from(name)], NAME_SIZE), value], IFREQ_SIZE);

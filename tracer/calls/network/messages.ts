@@ -28,7 +28,8 @@ const MAX_VECTORS = 1024;
 const MAX_SCRATCH_VECTORS = 128;
 const MAX_CONTROL_BYTES = 65_536;
 const CONTROL_HEADER_SIZE = 16;
-const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
+const SOL_SOCKET = 1;
+const SCM_RIGHTS = 1;
 export const SCM_CREDENTIALS = 2;
 
 /** A `msghdr`, or the same information from the arguments of another call. */

@@ -36,7 +36,9 @@ const tcpOptionsOf = perOwnerState(() => new Map<string, number>());
 export const optionCalls: HandlerTable = {
   // The seccomp filter stops this call only for the numbers of a few options.
   setsockopt: quietHandler((thread, world) => {
-    const [socket, level, option] = [thread.descriptor(0), thread.intArg(1), thread.intArg(2)];
+    const socket = thread.descriptor(0);
+    const level = thread.intArg(1);
+    const option = thread.intArg(2);
     if (!isInternetSocket(socket)) return PASS_THROUGH;
     if (DEVICE_OPTIONS[level]?.includes(option) === true) return 0;
     if (level === IPPROTO_IP || level === IPPROTO_IPV6) return setMembership(thread, world, socket);
@@ -46,7 +48,8 @@ export const optionCalls: HandlerTable = {
     return 0;
   }),
   getsockopt: quietHandler((thread, world) => {
-    const [level, option] = [thread.intArg(1), thread.intArg(2)];
+    const level = thread.intArg(1);
+    const option = thread.intArg(2);
     const socket = level === IPPROTO_TCP || level === IPPROTO_IPV6 ? thread.descriptor(0) : undefined;
     if (!isInternetSocket(socket)) return PASS_THROUGH;
     const binding = world.network.router.bindings.of(socket);

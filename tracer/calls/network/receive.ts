@@ -44,7 +44,8 @@ const messageReceiver = withTranslation(stepHandler(receiveMessage), translateRe
 
 export const receiveCalls: HandlerTable = {
   recvfrom: stepHandler((thread, world) => {
-    const [socket, flags] = [thread.descriptor(0), thread.intArg(3)];
+    const socket = thread.descriptor(0);
+    const flags = thread.intArg(3);
     if (!mayWait(socket, flags)) return PASS_THROUGH;
     return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
@@ -127,7 +128,9 @@ function* receiveAll(
 }
 
 function receiveMessage(thread: Thread, world: World): Outcome | Task {
-  const [socket, header, flags] = [thread.descriptor(0), thread.arg(1), thread.intArg(2)];
+  const socket = thread.descriptor(0);
+  const header = thread.arg(1);
+  const flags = thread.intArg(2);
   if (socket?.kind !== 'socket') return PASS_THROUGH;
   const waits = mayWait(socket, flags);
   if (thread.isDriver && !waits) return PASS_THROUGH;
@@ -163,11 +166,9 @@ function rewriteControlMessages(thread: Thread, world: World, envelope: MessageH
 /** As on Linux, the timeout is checked only after each message. */
 function* receiveBatch(thread: Thread, world: World): Task {
   const { memory } = thread;
-  const [list, count, timeout] = [
-    thread.arg(1),
-    Math.min(thread.intArg(2) >>> 0, MMSGHDR_LAYOUT.maxCount),
-    thread.arg(4),
-  ];
+  const list = thread.arg(1);
+  const count = Math.min(thread.intArg(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
+  const timeout = thread.arg(4);
   const until = timeout === 0 ? Infinity : world.clock.deadlineAfter(memory.readDuration(timeout));
   let flags = thread.intArg(3);
   let done = 0;

@@ -34,11 +34,9 @@ const TYPE_MASK = 0xf;
 
 export const socketCalls: HandlerTable = {
   socket: quietHandler((thread, world) => {
-    const [family, usual, protocol] = [
-      thread.intArg(0),
-      PROTOCOL_BY_TYPE[thread.intArg(1) & TYPE_MASK],
-      thread.intArg(2),
-    ];
+    const family = thread.intArg(0);
+    const usual = PROTOCOL_BY_TYPE[thread.intArg(1) & TYPE_MASK];
+    const protocol = thread.intArg(2);
     if (family === AF_NETLINK && protocol === NETLINK_ROUTE) return openNetlink(thread, world);
     const isInternet = family === AF_INET || family === AF_INET6;
     if (family === AF_UNIX || (isInternet && usual !== undefined && (protocol || usual) === usual))
@@ -72,7 +70,8 @@ export const socketCalls: HandlerTable = {
   }),
   connect: stepHandler(connect),
   shutdown: stepHandler((thread, { network }) => {
-    const [socket, how] = [thread.descriptor(0), thread.intArg(1)];
+    const socket = thread.descriptor(0);
+    const how = thread.intArg(1);
     if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS_THROUGH;
     // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
@@ -112,7 +111,8 @@ function connectNow(thread: Thread, { network, clock }: World, socket: Descripto
 }
 
 function* connectAndReportMoment(thread: Thread, world: World, socket: Descriptor, path: Path): Task {
-  const [result, { moments }] = [connectNow(thread, world, socket, path), world.network];
+  const result = connectNow(thread, world, socket, path);
+  const { moments } = world.network;
   if ((result === 0 || result === -errno.EINPROGRESS) && moments.isWatched(thread, 'connect'))
     yield* moments.onEstablished(thread, socket, 'connect');
   return result;

@@ -26,8 +26,10 @@ import type { Translation, Translator, TranslatorTable } from './translation.ts'
 
 /** Where a replaced address and `msghdr` lie in the shared page, behind what handlers use. */
 const SCRATCH = { address: 3200, header: 3400 } as const;
-const [MAX_ADDRESS_LENGTH, MAX_UNIX_ADDRESS_LENGTH] = [128, 110];
-const [IP_PKTINFO, IPV6_PKTINFO] = [8, 50];
+const MAX_ADDRESS_LENGTH = 128;
+const MAX_UNIX_ADDRESS_LENGTH = 110;
+const IP_PKTINFO = 8;
+const IPV6_PKTINFO = 50;
 
 export const addressTranslators: TranslatorTable = {
   bind: (thread, world) => replaceLocalAddress(thread, world, 1, true),
@@ -65,10 +67,8 @@ export const translateReceivedMessage: Translator = (thread, world) => {
     'peer',
     ({ local }) => {
       const message = readMessageHeader(thread, header);
-      const [device, own] = [
-        encodeInts(isLoopback(local.host) ? 1 : 2),
-        addressOfMachine(thread, world, local.host),
-      ];
+      const device = encodeInts(isLoopback(local.host) ? 1 : 2);
+      const own = addressOfMachine(thread, world, local.host);
       for (const { type, address, data } of controlMessages(thread, message, IPPROTO_IP))
         if (type === IP_PKTINFO)
           thread.memory.store(
@@ -103,7 +103,8 @@ export function readEndpoint(
   side: 'local' | 'peer' = 'peer',
 ): Endpoint {
   if (length < 2 || length > MAX_ADDRESS_LENGTH) throw new CallError(errno.EINVAL);
-  const [address, { family, isStream }] = [memory.load(pointer, length), socketTypeOf(socket)];
+  const address = memory.load(pointer, length);
+  const { family, isStream } = socketTypeOf(socket);
   // Old programs leave out the family. A UDP socket of IPv6 also takes peers of IPv4.
   const given = address.readUInt16LE() || family;
   const expected = given === AF_INET && !isStream && side === 'peer' ? given : family;
@@ -196,7 +197,8 @@ function showAddress(
   end: keyof Route,
   onRoute?: (route: Route) => void,
 ): Translation | undefined {
-  const [socket, { memory }] = [pointer === 0 ? undefined : thread.descriptor(0), thread];
+  const socket = pointer === 0 ? undefined : thread.descriptor(0);
+  const { memory } = thread;
   if (socket?.kind !== 'socket') return undefined;
   const capacity = memory.readStruct(lengthPointer, 4).readInt32LE();
   return {
@@ -224,10 +226,8 @@ function shownAddress(
     localNames,
     router: { bindings },
   } = world.network;
-  const [{ family, isInternet }, netlinkPort] = [
-    socketTypeOf(socket),
-    localNames.netlinkPorts.get(socket.inode),
-  ];
+  const { family, isInternet } = socketTypeOf(socket);
+  const netlinkPort = localNames.netlinkPorts.get(socket.inode);
   if (netlinkPort !== undefined) return encodeInts(AF_NETLINK, end === 'local' ? netlinkPort : 0, 0);
   if (family === AF_UNIX)
     return real[2] === 0

@@ -38,7 +38,8 @@ export const ipcTranslators: TranslatorTable = {
 
 function keyOf(kind: IpcKind): Translator {
   return (thread, { ipc }) => {
-    const [key, { group }] = [thread.intArg(0), thread.process];
+    const key = thread.intArg(0);
+    const { group } = thread.process;
     return {
       args: { 0: key === IPC_PRIVATE ? key : ipc.realKey(group, key) },
       finish: (result) => (result < 0 ? result : ipc.add(thread, kind, result, key)),
@@ -57,7 +58,8 @@ function idOf(kind: IpcKind, commandAt?: number): Translator {
       finish(result) {
         if (result > 0 && kind === 's' && command === GETPID) return ids.shown(result);
         if (result < 0 || command !== IPC_STAT) return result;
-        const [{ memory }, status] = [thread, thread.arg(commandAt! + 1)];
+        const { memory } = thread;
+        const status = thread.arg(commandAt! + 1);
         memory.store(status, encodeInts(object.key));
         for (const offset of PID_OFFSETS[kind])
           memory.store(status + offset, encodeInts(ids.shown(memory.load(status + offset, 4).readInt32LE())));

@@ -129,7 +129,9 @@ function linkReader(position: PathPosition): Translator {
   const translate = pathsAt(position);
   return (thread, world): Translation | undefined => {
     if (isIdentity(world)) return undefined;
-    const [{ memory }, buffer, size] = [thread, thread.arg(position[0] + 1), thread.intArg(position[0] + 2)];
+    const { memory } = thread;
+    const buffer = thread.arg(position[0] + 1);
+    const size = thread.intArg(position[0] + 2);
     const prefix = /^\/proc\/(thread-)?self$/.test(memory.readString(thread.arg(position[0])))
       ? '/proc/'
       : '';
@@ -153,7 +155,8 @@ function translateEntries(thread: Thread, { threads: { ids } }: World, firstLeng
   const nameAt = thread.syscall === GETDENTS64 ? DIRENT.name : DIRENT.name - 1;
   for (let length = firstLength; ; length = thread.execute()) {
     if (length <= 0) return length;
-    const [entries, kept] = [thread.memory.load(thread.arg(1), length), [] as Buffer[]];
+    const entries = thread.memory.load(thread.arg(1), length);
+    const kept = [] as Buffer[];
     for (let at = 0; at < length; at += entries.readUInt16LE(at + DIRENT.length)) {
       const entry = entries.subarray(at, at + entries.readUInt16LE(at + DIRENT.length));
       const real = Number(entry.toString('latin1', nameAt, entry.indexOf(0, nameAt)));

@@ -17,9 +17,12 @@ interface IdPlaces {
   readonly output?: Field;
 }
 
-const [P_PID, P_PGID] = [1, 2];
-const [PRIO_USER, IOPRIO_WHO_USER] = [2, 3];
-const [SOL_SOCKET, SO_PEERCRED] = [1, 17];
+const P_PID = 1;
+const P_PGID = 2;
+const PRIO_USER = 2;
+const IOPRIO_WHO_USER = 3;
+const SOL_SOCKET = 1;
+const SO_PEERCRED = 17;
 const FCNTL_PLACES: Readonly<Record<number, IdPlaces>> = {
   [FCNTL.setOwner]: { args: [2] },
   [FCNTL.getOwner]: { result: true },
@@ -73,7 +76,8 @@ function idsAt(places: IdPlaces | ((thread: Thread) => IdPlaces | undefined)): T
       field === undefined || thread.arg(field[0]) === 0 ? 0 : thread.arg(field[0]) + field[1];
     const read = (address: number): number =>
       address === 0 ? 0 : memory.readStruct(address, 4).readInt32LE();
-    const [input, output] = [addressOf(found.input), addressOf(found.output)];
+    const input = addressOf(found.input);
+    const output = addressOf(found.output);
     const given = read(input);
     const shown = (id: number): number => (id === -1 ? id : Math.sign(id) * ids.shown(Math.abs(id)));
     return {

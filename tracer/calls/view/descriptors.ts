@@ -74,10 +74,8 @@ export function followCopies(thread: Thread, view: FileView, world: World): void
 function reopen(thread: Thread, { clock }: World, fd: number, source: BytePath): number | undefined {
   if (statusOf(linkOfDescriptor(thread, fd), true)?.key === statusOf(source)?.key) return undefined;
   const info = readFileSync(`/proc/${thread.tid}/fdinfo/${fd}`, 'latin1');
-  const [position, flags] = [
-    Number(/^pos:\s*(\d+)/m.exec(info)![1]),
-    parseInt(/^flags:\s*(\d+)/m.exec(info)![1]!, 8),
-  ];
+  const position = Number(/^pos:\s*(\d+)/m.exec(info)![1]);
+  const flags = parseInt(/^flags:\s*(\d+)/m.exec(info)![1]!, 8);
   const path = clock.placeInSharedPage(cString(source), SLOTS[0]);
   const opened = thread.execute({ 0: AT_FDCWD, 1: path, 2: flags, 3: 0 }, OPENAT);
   if (opened < 0) return opened;

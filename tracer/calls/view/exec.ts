@@ -54,7 +54,8 @@ function errorOf(program: Resolved | undefined): number {
 /** Returns undefined for a program that may only be executed. */
 function headOf(path: BytePath): string | undefined {
   if (checkAccess(path, constants.R_OK) < 0) return undefined;
-  const [fd, head] = [openSync(bytesOf(path), 'r'), Buffer.alloc(HEAD_BYTES)];
+  const fd = openSync(bytesOf(path), 'r');
+  const head = Buffer.alloc(HEAD_BYTES);
   const length = readSync(fd, head);
   closeSync(fd);
   return head.toString('latin1', 0, length);

@@ -10,14 +10,16 @@ import { DIRENT, statusOf, type ListedEntry, type Status } from '../../view/nati
 import type { Interceptor, InterceptorTable } from './redirection.ts';
 
 const LSEEK = syscallNumber('lseek');
-const [SEEK_SET, SEEK_CUR] = [0, 1];
+const SEEK_SET = 0;
+const SEEK_CUR = 1;
 const MAX_BYTES = 1 << 20;
 
 /** The older call has the type at the end of an entry, and not before the name. */
 const listing =
   (isOldFormat: boolean): Interceptor =>
   (thread, view) => {
-    const [fd, address] = [thread.intArg(0), thread.arg(1)];
+    const fd = thread.intArg(0);
+    const address = thread.arg(1);
     const folder = fd < 0 ? undefined : view.folderBehind(linkOfDescriptor(thread, fd));
     if (folder === undefined || folder.isDirect) return undefined;
     if (folder.isRemoved) return -errno.ENOENT;
@@ -25,7 +27,8 @@ const listing =
     const start = thread.execute({ 1: 0, 2: SEEK_CUR }, LSEEK);
     if (start < 0) return start;
     const names = positionsIn(view.tree, folder, start === 0);
-    let [position, used] = [start, 0];
+    let position = start;
+    let used = 0;
     for (; position < names.length; position++) {
       const name = names[position]!;
       const entry = entryIn(view, folder, name);

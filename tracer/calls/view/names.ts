@@ -17,8 +17,10 @@ import {
   type PathRequest,
 } from './redirection.ts';
 
-const [AT_REMOVEDIR, AT_SYMLINK_FOLLOW] = [0x200, 0x400];
-const [RENAME_NOREPLACE, RENAME_EXCHANGE] = [1, 2];
+const AT_REMOVEDIR = 0x200;
+const AT_SYMLINK_FOLLOW = 0x400;
+const RENAME_NOREPLACE = 1;
+const RENAME_EXCHANGE = 2;
 const [FIRST, SECOND] = [{ path: 0 }, { path: 1 }] as const;
 const [FIRST_AT, SECOND_AT] = [
   { folder: 0, path: 1 },
@@ -52,7 +54,8 @@ const removing =
   (thread, view, world) => {
     const request = readPath(thread, argument);
     if (request.text === '') return undefined;
-    const [entry, { copies }] = [resolveName(thread, view, request), view];
+    const entry = resolveName(thread, view, request);
+    const { copies } = view;
     if (entry.status === undefined) return -errno.ENOENT;
     if (entry.dots !== undefined)
       return -(!isForFolder(thread) ? errno.EISDIR : entry.dots === '.' ? errno.EINVAL : errno.ENOTEMPTY);
@@ -73,7 +76,8 @@ const renaming =
     if (requests.some(({ text }) => text === '')) return undefined;
     const flags = flagsAt === undefined ? 0 : thread.intArg(flagsAt);
     const exchanges = (flags & RENAME_EXCHANGE) !== 0;
-    const [old, replaced] = [resolveName(thread, view, requests[0]), resolveName(thread, view, requests[1])];
+    const old = resolveName(thread, view, requests[0]);
+    const replaced = resolveName(thread, view, requests[1]);
     if (old.dots !== undefined || replaced.dots !== undefined) return -errno.EBUSY;
     if (old.status === undefined) return -errno.ENOENT;
     if (replaced.status !== undefined && (flags & RENAME_NOREPLACE) !== 0) return -errno.EEXIST;
@@ -105,7 +109,8 @@ const renaming =
 const linking =
   (source: PathArgument, target: PathArgument, flagsAt?: number): Interceptor =>
   (thread, view, world) => {
-    const [old, added] = [readPath(thread, source), readPath(thread, target)];
+    const old = readPath(thread, source);
+    const added = readPath(thread, target);
     if (added.text === '' || (old.text === '' && old.fd < 0)) return undefined;
     const follows = flagsAt !== undefined && (thread.intArg(flagsAt) & AT_SYMLINK_FOLLOW) !== 0;
     const file = old.text === '' ? undefined : resolveFile(thread, view, old, follows);

@@ -13,7 +13,8 @@ import { checkNameWritable, SLOTS, type Interceptor, type InterceptorTable } fro
 
 const AF_UNIX = 1;
 /** The size of `sockaddr_un`, and the offset of its path. */
-const [ADDRESS_SIZE, PATH_OFFSET] = [110, 2];
+const ADDRESS_SIZE = 110;
+const PATH_OFFSET = 2;
 
 const encodeAddress = (path: BytePath): Buffer => bytesOf(`${String.fromCharCode(AF_UNIX, 0)}${path}\0`);
 

@@ -21,7 +21,8 @@ import {
 } from './redirection.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_NOFOLLOW, O_DIRECTORY } = constants;
-const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
+const O_PATH = 0x200000;
+const O_TMPFILE = 0x400000;
 const AT_EMPTY_PATH = 0x1000;
 const RLIMIT_CORE = 4;
 const IN_DONT_FOLLOW = 0x2000000;

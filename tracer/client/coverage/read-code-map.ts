@@ -128,7 +128,8 @@ function blockRanges(instructions: readonly Instruction[], func: FunctionRange):
 /** Returns the rows that apply to a range, including one that starts before it. */
 function rowsInRange(rows: readonly LineRow[], { start, end }: Range): readonly LineRow[] {
   const firstFrom = (address: number): number => {
-    let [low, high] = [0, rows.length];
+    let low = 0;
+    let high = rows.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (rows[middle]!.address < address) low = middle + 1;

@@ -20,7 +20,8 @@ import { hashOfFile } from '../inputs.ts';
 const LIMITS = { ms: 30 * 86_400_000, bytes: 2 * 1024 ** 3 } as const;
 
 /** The cache is pruned at most this often, in ms. The time of this file is that of the last pruning. */
-const [PRUNE_INTERVAL, PRUNED_FILE] = [600_000, 'pruned'];
+const PRUNE_INTERVAL = 600_000;
+const PRUNED_FILE = 'pruned';
 
 export function blobFolder(): string {
   return join(userCacheFolder(), 'faultline', 'files');

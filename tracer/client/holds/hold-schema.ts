@@ -3,7 +3,8 @@ import { z } from 'zod';
 import type { Hold } from './hold.ts';
 
 /** Bounds what a list that was edited by hand can cost. */
-const [MAX_PASS, MAX_DURATION] = [1_000_000, 1000];
+const MAX_PASS = 1_000_000;
+const MAX_DURATION = 1000;
 
 export const holdSchema = z.strictObject({
   node: z.string().optional().describe('The node whose thread is held.'),

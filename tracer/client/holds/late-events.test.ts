@@ -154,7 +154,7 @@ setTimeout(() => console.log(isWritten), 10);`;
 
   test('late data arrives whole, in order, before the close and within a timeout', async () => {
     const run = await runnerOf('correct');
-    for (let [seed, events] = [1, 0]; events < 5; seed++) {
+    for (let seed = 1, events = 0; events < 5; seed++) {
       expect(seed, 'seeds have events').toBeLessThan(200);
       const { output, held } = await run(seed, {});
       expect(output).toBe('');

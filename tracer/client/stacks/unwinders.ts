@@ -26,7 +26,8 @@ export function gdbArguments(dump: Dump, folder: string): readonly string[] {
     copies === undefined
       ? libraryPath && [`set solib-search-path ${libraryPath.join(':')}`]
       : [`set sysroot ${join(folder, copies)}`, `set solib-search-path ${join(folder, copies)}`];
-  const [executable, core] = [dumpedExecutablePath(dump, folder), coreFileOf(dump, folder)];
+  const executable = dumpedExecutablePath(dump, folder);
+  const core = coreFileOf(dump, folder);
   return [
     ...(settings ?? []).flatMap((setting) => ['-iex', setting]),
     ...(symbols === undefined

@@ -150,7 +150,8 @@ export class ClassFile {
 
   #attributes(reader: Reader): Attribute[] {
     return reader.list(() => {
-      const [nameIndex, length] = [reader.u2(), reader.u4()];
+      const nameIndex = reader.u2();
+      const length = reader.u4();
       return { nameIndex, name: this.#text(nameIndex), offset: reader.offset, body: reader.take(length) };
     });
   }
@@ -164,7 +165,8 @@ export class ClassFile {
   #text(index: number): string {
     let text = this.#texts.get(index);
     if (text === undefined) {
-      const [length, start] = [this.#word(index), this.#offsets[index]! + 2];
+      const length = this.#word(index);
+      const start = this.#offsets[index]! + 2;
       this.#texts.set(index, (text = this.bytes.toString('utf8', start, start + length)));
     }
     return text;

@@ -54,7 +54,9 @@ function assemble(program: Program): Buffer {
   };
   // The first pass finds the positions.
   emit();
-  const [code, pool, out] = [emit(), new Constants(1), new Writer()];
+  const code = emit();
+  const pool = new Constants(1);
+  const out = new Writer();
   for (const word of [
     1,
     pool.class('A'),
@@ -89,7 +91,8 @@ function zip(entries: readonly (readonly [string, Buffer])[], isZip64: boolean, 
     for (const [at, value] of Object.entries(fields)) bytes.writeUInt32LE(value, Number(at));
     return bytes;
   };
-  let [files, index] = [Buffer.alloc(0), Buffer.alloc(0)];
+  let files = Buffer.alloc(0);
+  let index = Buffer.alloc(0);
   for (const [name, contents] of entries) {
     const data = isDeflated ? deflateRawSync(contents) : contents;
     const extra = record('\x01\0\x10\0', 20, { 4: data.length, 12: files.length });

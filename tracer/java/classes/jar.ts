@@ -3,10 +3,16 @@ import { inflateRawSync } from 'node:zlib';
 import { readUint64 } from '../../binaries/elf.ts';
 import { unlessMalformed } from './class-file.ts';
 
-const [ENTRY, END, END_64, LOCATOR_64] = ['PK\x01\x02', 'PK\x05\x06', 'PK\x06\x06', 'PK\x06\x07'];
-const [ENTRY_BYTES, LOCAL_HEADER_BYTES, LOCATOR_BYTES] = [46, 30, 20];
+const ENTRY = 'PK\x01\x02';
+const END = 'PK\x05\x06';
+const END_64 = 'PK\x06\x06';
+const LOCATOR_64 = 'PK\x06\x07';
+const ENTRY_BYTES = 46;
+const LOCAL_HEADER_BYTES = 30;
+const LOCATOR_BYTES = 20;
 /** A size or an offset with this value is in the extra field of ZIP64. */
-const [OVERFLOW, ZIP64_FIELD] = [0xffffffff, 1];
+const OVERFLOW = 0xffffffff;
+const ZIP64_FIELD = 1;
 const STORED = 0;
 const MAX_ENTRY_BYTES = 256 * 1024 * 1024;
 const MAX_NESTING = 2;
@@ -65,7 +71,8 @@ function listEntries(jar: Buffer): Entry[] {
 
 function widen(values: readonly number[], extra: Buffer): readonly number[] {
   if (!values.includes(OVERFLOW)) return values;
-  let [field, index] = [0, 0];
+  let field = 0;
+  let index = 0;
   while (extra.readUInt16LE(field) !== ZIP64_FIELD) field += 4 + extra.readUInt16LE(field + 2);
   return values.map((value) => (value === OVERFLOW ? readUint64(extra, field + 4 + 8 * index++) : value));
 }

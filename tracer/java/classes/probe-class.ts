@@ -21,14 +21,21 @@ const PASSES = { owner, name: 'passes', type: '[I' } as const;
 
 const COUNTERS = 1 << 19;
 /** A native call at every pass would make a computation many times slower, so a site that is passed often is sampled. */
-const [EXACT_PASS_BITS, SAMPLING_INTERVAL] = [14, 64];
+const EXACT_PASS_BITS = 14;
+const SAMPLING_INTERVAL = 64;
 /** The last version that needs no frames. */
 const VERSION = 49;
-const [PUBLIC, PRIVATE, STATIC, FINAL, NATIVE] = [1, 2, 8, 0x10, 0x100];
-const [MAX_STACK, MAX_LOCALS] = [4, 2];
+const PUBLIC = 1;
+const PRIVATE = 2;
+const STATIC = 8;
+const FINAL = 0x10;
+const NATIVE = 0x100;
+const MAX_STACK = 4;
+const MAX_LOCALS = 2;
 
 export function emitProbeClass(): Buffer {
-  const [pool, out] = [new Constants(1), new Writer()];
+  const pool = new Constants(1);
+  const out = new Writer();
   const passes = pool.member('field', PASSES);
   const member = (
     access: number,

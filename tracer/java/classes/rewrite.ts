@@ -32,7 +32,8 @@ export function rewriteClass(file: ClassFile): RewrittenClass {
   const { bytes, poolEnd } = file;
   const constants = new Constants(file.poolCount);
   const probe = constants.member('method', PROBE_METHOD);
-  const [firstNumber, numbersAt] = [constants.count, poolEnd + constants.writer.length];
+  const firstNumber = constants.count;
+  const numbersAt = poolEnd + constants.writer.length;
   const writeProbe = (out: Writer): void =>
     void out.u1(OP.ldcWide).u2(constants.integer(0)).u1(OP.invokeStatic).u2(probe);
   const rest = new Writer();
@@ -83,7 +84,8 @@ function insertProbes(
   writeProbe: (out: Writer) => void,
 ): { bytes: Buffer; moves: Moves } {
   const out = new Writer();
-  const [labels, starts] = [new Array<number>(old.length + 1), new Array<number>(old.length)];
+  const labels = new Array<number>(old.length + 1);
+  const starts = new Array<number>(old.length);
   let next = 0;
   for (const { opcode, start, end } of instructions) {
     labels[start] = out.length;
@@ -156,7 +158,8 @@ function moveFrames(table: Reader, out: Writer, moves: Moves): void {
     out.u2(count);
     copyTypes(count);
   };
-  let [old, last] = [-1, -1];
+  let old = -1;
+  let last = -1;
   table.list(() => {
     const tag = table.u1();
     const isShort = tag < FRAME.reserved;

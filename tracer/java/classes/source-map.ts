@@ -45,7 +45,8 @@ export class SourceMap {
   linesOf(number: number): SourceLine[] | undefined {
     const covers = ({ first, count, step }: LineRange): boolean =>
       first <= number && number < first + count * step;
-    const [origin, call] = [this.#origins.find(covers), this.#calls.find(covers)];
+    const origin = this.#origins.find(covers);
+    const call = this.#calls.find(covers);
     if (origin === undefined) return undefined;
     const { file, line, first, step } = origin;
     const isHidden = file === NO_SOURCE || (call !== undefined && isLanguageClass(file));

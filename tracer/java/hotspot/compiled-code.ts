@@ -42,11 +42,9 @@ export function positionsInBlob(vm: HotSpot, blob: number, pc: number, sp: numbe
   const positions: MethodPosition[] = [];
   while (scope > 0) {
     const reader = new Reader(vm.memory.read(parts.scopes + scope, MAX_SCOPE_BYTES));
-    const [caller, method, offset] = [
-      readCompressed(vm, reader),
-      readCompressed(vm, reader),
-      readCompressed(vm, reader),
-    ];
+    const caller = readCompressed(vm, reader);
+    const method = readCompressed(vm, reader);
+    const offset = readCompressed(vm, reader);
     positions.push({ method: vm.wordAt(parts.metadata + (method - 1) * WORD), offset: offset - 1 });
     scope = caller < scope ? caller : 0;
   }

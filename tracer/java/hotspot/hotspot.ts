@@ -42,7 +42,9 @@ export class HotSpot {
   }
 
   private constructor(memory: Memory, symbols: ReadonlyMap<string | undefined, number>, base: number) {
-    [this.memory, this.#symbols, this.#base] = [memory, symbols, base];
+    this.memory = memory;
+    this.#symbols = symbols;
+    this.#base = base;
   }
 
   /** Returns the address of an exported function or variable. */
@@ -126,10 +128,8 @@ export class HotSpot {
 
   #rows(table: string, ...columns: string[]): number[][] {
     const variable = (suffix: string): number => this.wordAt(this.symbol(`gHotSpotVM${table}${suffix}`));
-    const [stride, offsets] = [
-      variable('EntryArrayStride'),
-      columns.map((column) => variable(`Entry${column}Offset`)),
-    ];
+    const stride = variable('EntryArrayStride');
+    const offsets = columns.map((column) => variable(`Entry${column}Offset`));
     const rows: number[][] = [];
     for (let at = variable('s'); ; at += stride) {
       const bytes = this.memory.read(at, stride);

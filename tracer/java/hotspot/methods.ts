@@ -42,7 +42,7 @@ export function framesAt(vm: HotSpot, position: MethodPosition): Frame[] {
 /** Reads an integer in the encoding UNSIGNED5. Since Java 20, it uses no zero bytes. */
 export function readCompressed(vm: HotSpot, reader: Reader): number {
   const excluded = vm.int('Abstract_VM_Version::_vm_major_version') >= 20 ? 1 : 0;
-  for (let [index, sum] = [0, 0]; ; index++) {
+  for (let index = 0, sum = 0; ; index++) {
     const byte = reader.u1();
     sum += (byte - excluded) * 64 ** index;
     if (byte < 192 || index === 4) return sum;
@@ -58,7 +58,7 @@ function lineAt(vm: HotSpot, constMethod: number, { method, offset }: MethodPosi
     return (value >>> 1) ^ -(value & 1);
   };
   let best = { at: -1, line: 0 };
-  for (let [at, line, byte] = [0, 0, table.u1()]; byte !== 0; byte = table.u1()) {
+  for (let at = 0, line = 0, byte = table.u1(); byte !== 0; byte = table.u1()) {
     at += byte === WIDE_ENTRY ? signed() : byte >> 3;
     line += byte === WIDE_ENTRY ? signed() : byte & 7;
     // Code before the first entry belongs to its line, as for sites.

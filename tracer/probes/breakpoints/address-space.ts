@@ -96,7 +96,9 @@ export class AddressSpace {
     for (const [, from, to, position, inode, path] of withShownNames(this.#readMaps()).matchAll(
       CODE_MAPPING,
     )) {
-      const [start, end, offset] = [parseInt(from!, 16), parseInt(to!, 16), parseInt(position!, 16)];
+      const start = parseInt(from!, 16);
+      const end = parseInt(to!, 16);
+      const offset = parseInt(position!, 16);
       const key = `${inode} ${start - offset}`;
       // A change of protection splits a mapping.
       const first = mappings.get(key);

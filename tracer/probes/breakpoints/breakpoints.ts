@@ -9,8 +9,10 @@ import type { Process, Thread } from '../../world/thread.ts';
 import { AddressSpace } from './address-space.ts';
 import type { BreakpointHit, Probe } from './probe.ts';
 
-const [MMAP, SHMAT] = [syscallNumber('mmap'), syscallNumber('shmat')];
-const [PROT_EXEC, MAP_SHARED] = [4, 1];
+const MMAP = syscallNumber('mmap');
+const SHMAT = syscallNumber('shmat');
+const PROT_EXEC = 4;
+const MAP_SHARED = 1;
 
 export class Breakpoints {
   /** How often a thread has passed a breakpoint with a single step. */

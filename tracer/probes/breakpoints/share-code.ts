@@ -18,9 +18,12 @@ import { isBuildTool, isRuntimeLibrary } from '../holds/scope.ts';
 
 const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) (\S+ \d+ +(\/.*))$/gm;
 /** A smaller program gets few breakpoints, and a larger one would take too much memory on every node. */
-const [MIN_BYTES, MAX_BYTES] = [512 * 1024, 128 * 1024 * 1024];
-const [READ_WRITE, READ_EXECUTE] = [3, 5];
-const [MAP_SHARED_POPULATE, MAP_PRIVATE_FIXED] = [0x8001, 0x12];
+const MIN_BYTES = 512 * 1024;
+const MAX_BYTES = 128 * 1024 * 1024;
+const READ_WRITE = 3;
+const READ_EXECUTE = 5;
+const MAP_SHARED_POPULATE = 0x8001;
+const MAP_PRIVATE_FIXED = 0x12;
 
 /** Call after `exec`, before the code is changed. Does nothing if the machine refuses a step. */
 export function shareCode(thread: Thread, clock: Clock): void {

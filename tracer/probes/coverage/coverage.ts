@@ -40,7 +40,9 @@ export class Coverage implements Probe {
   #hits = 0;
 
   constructor(clock: Clock, options: CoverageOptions, isForNodes: boolean) {
-    [this.#clock, this.#options, this.#tracesNodes] = [clock, options, isForNodes];
+    this.#clock = clock;
+    this.#options = options;
+    this.#tracesNodes = isForNodes;
     this.#startTime = (options.from ?? 0) * MILLISECOND;
   }
 
@@ -53,7 +55,8 @@ export class Coverage implements Probe {
     }
     if ((!state.isIncluded && space.javaLibraries.length === 0) || this.#clock.now < this.#startTime) return;
     if (state.version === space.version && this.#hits - state.hits < MIN_REMOVAL_BATCH) return;
-    [state.version, state.hits] = [space.version, this.#hits];
+    state.version = space.version;
+    state.hits = this.#hits;
     for (const file of state.isIncluded ? space.scan(coversFile) : space.javaLibraries) {
       const path = file.path === space.executable ? state.path : file.path;
       const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, path, this.#options);

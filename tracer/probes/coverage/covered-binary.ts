@@ -27,7 +27,8 @@ export class CoveredBinary {
 
   constructor(file: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
     const { binary, source } = file;
-    [this.#binary, this.#path] = [binary, path];
+    this.#binary = binary;
+    this.#path = path;
     const java = file instanceof LoadedLibrary ? file : undefined;
     if (java !== undefined) functionsByBinary.set(binary, java.namedFunctions());
     else if (!functionsByBinary.has(binary)) functionsByBinary.set(binary, readNamedFunctions(source));
@@ -64,7 +65,8 @@ export class CoveredBinary {
     this.#hitTimes.push(time);
     const { addresses, flags } = this.#binary.sites;
     if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
-      const [functions, address] = [functionsByBinary.get(this.#binary)!, addresses[site]!];
+      const functions = functionsByBinary.get(this.#binary)!;
+      const address = addresses[site]!;
       const { name, origin } = functions[findRangeIndex(functions, address)] ?? {};
       this.#enteredFunctions.push({ name, address, time, node, isOwn: origin === 'own' });
     }

@@ -29,7 +29,9 @@ export class IntervalCoverage implements Probe {
   #recordsCommon = false;
 
   constructor(clock: Clock, options: CoverageOptions, interval: CoverageInterval) {
-    [this.#clock, this.#options, this.#interval] = [clock, options, interval];
+    this.#clock = clock;
+    this.#options = options;
+    this.#interval = interval;
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
@@ -58,7 +60,8 @@ export class IntervalCoverage implements Probe {
 
   onHit({ process }: Thread, { file, site }: BreakpointHit): boolean {
     const { covered, runs } = this.#binaries.get(file.binary.id)!;
-    const [{ node, from, until }, now] = [this.#interval, this.#clock.now / MILLISECOND];
+    const { node, from, until } = this.#interval;
+    const now = this.#clock.now / MILLISECOND;
     if (now < from) return ++runs[site]! <= MAX_EARLIER_RUNS;
     const { name } = process.group;
     if (

@@ -10,7 +10,8 @@ import type { Process, Thread } from '../../world/thread.ts';
 const FULL_SPEED_TIME = 10 * MILLISECOND;
 /** A sleep lasts this share of the time for which the loop has been slowed, so the cost grows with its logarithm. */
 const SLEEP_FRACTION = 1 / 3;
-const [MIN_SLEEP, MAX_SLEEP] = [2 * MILLISECOND, 10_000 * MILLISECOND];
+const MIN_SLEEP = 2 * MILLISECOND;
+const MAX_SLEEP = 10_000 * MILLISECOND;
 /** A longer sleep ends after the next timer of another thread, which may then tell the loop to stop. */
 const UNINTERRUPTED_SLEEP = 20 * MILLISECOND;
 /** Go's monitor wakes every 10 ms, which would be most of the cost of a longer sleep than this. */

@@ -20,7 +20,8 @@ import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-
 import type { Scope } from './scope.ts';
 
 /** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
-const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
+const MAX_SITE_PASSES = 64;
+const MAX_PASSES = 4000;
 const MAX_ARMED_SITES = 16_384;
 /** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
 const ADJACENT_SITE_COUNT = 128;
@@ -56,7 +57,9 @@ export class RandomHolds implements HoldSource {
 
   constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
     this.#branchTimes = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
-    [this.#policy, this.#scope, this.#random] = [policy, scope, random];
+    this.#policy = policy;
+    this.#scope = scope;
+    this.#random = random;
     this.#hasBursts = BURST_POLICIES.includes(policy.name) && randomFraction(random) < BURST_SEED_FRACTION;
     this.description = `${policyText(policy)}${this.#hasBursts ? ', in bursts' : ''}`;
     this.pause = policy.pause;
@@ -131,8 +134,11 @@ class RandomSites implements ArmedSites {
     branches: readonly number[],
     bursts: HoldBursts | undefined,
   ) {
-    [this.#branchTimes, this.#bursts] = [branches, bursts];
-    [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
+    this.#branchTimes = branches;
+    this.#bursts = bursts;
+    this.#candidates = candidates;
+    this.#policy = policy;
+    this.#random = random;
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
 
@@ -156,7 +162,9 @@ class RandomSites implements ArmedSites {
         : untilBurst > 0;
     if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
     // No thread has run in this file since `nextChange`, so counting from then gives the same passes.
-    [this.#intervalStart, this.#passCount, this.#lastDraw] = [nextChange, 0, { at: now, branch, steps }];
+    this.#intervalStart = nextChange;
+    this.#passCount = 0;
+    this.#lastDraw = { at: now, branch, steps };
     this.version++;
     this.sites.clear();
     this.#draw();
@@ -166,7 +174,8 @@ class RandomSites implements ArmedSites {
   onPass(site: number, hold: (request: HoldRequest) => boolean): void {
     const armed = this.sites.get(site);
     if (armed === undefined) return;
-    const [policy, random] = [this.#policy, this.#random];
+    const policy = this.#policy;
+    const random = this.#random;
     const pass = ++armed.passCount;
     let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.firstPass);
     if (pass >= armed.firstPass && (policy.firing !== 'half' || random.int(2) === 0)) {
@@ -184,7 +193,8 @@ class RandomSites implements ArmedSites {
   }
 
   #draw(): void {
-    const [random, count] = [this.#random, this.#candidates.length];
+    const random = this.#random;
+    const count = this.#candidates.length;
     const share = Math.min(armedSiteFraction(this.#policy, count), MAX_ARMED_SITES / count);
     // A burst is too brief for late passes, and if it armed every site, it would end at the first few.
     if (this.#bursts !== undefined && this.version > 1 && random.int(4) > 0)

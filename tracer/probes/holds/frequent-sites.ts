@@ -10,7 +10,8 @@ const SITES_PER_STEP = 4;
 /** If threads pass more sites of one draw, the next has half as many. A large draw favors the code that a request runs first. */
 const MAX_PASSES = 3;
 /** After this many draws that no thread has passed, the file counts as idle, and a draw lasts up to this long, in ns. */
-const [MAX_MISSED, IDLE_PERIOD] = [12, 1000 * MILLISECOND];
+const MAX_MISSED = 12;
+const IDLE_PERIOD = 1000 * MILLISECOND;
 
 export class FrequentSites implements ArmedSites {
   readonly sites = new Set<number>();
@@ -29,7 +30,9 @@ export class FrequentSites implements ArmedSites {
   #missedDraws = 0;
 
   constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
-    [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
+    this.#candidates = candidates;
+    this.#policy = policy;
+    this.#random = random;
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
 
@@ -44,7 +47,9 @@ export class FrequentSites implements ArmedSites {
     else if (this.#passCount > MAX_PASSES) this.#siteCount = Math.ceil(this.#siteCount / 2);
     this.#missedDraws = this.#passCount === 0 ? this.#missedDraws + 1 : 0;
     const isIdle = this.#missedDraws > MAX_MISSED;
-    [this.#intervalStart, this.#passCount, this.#idleUntil] = [nextChange, 0, isIdle ? now + IDLE_PERIOD : 0];
+    this.#intervalStart = nextChange;
+    this.#passCount = 0;
+    this.#idleUntil = isIdle ? now + IDLE_PERIOD : 0;
     this.#stepsAtLastDraw = steps;
     this.version++;
     this.sites.clear();

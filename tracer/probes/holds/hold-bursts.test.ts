@@ -6,7 +6,8 @@ import { PROGRAM_LIMITS } from './hold-limits.ts';
 /** Returns the work after which a program that always passes an armed site gets its last hold. */
 function workAtLastHold(seed: number, length: number): number {
   const bursts = new HoldBursts(createRandom(seed));
-  let [holds, last] = [0, 0];
+  let holds = 0;
+  let last = 0;
   for (let work = 0; work < length && holds < PROGRAM_LIMITS.holds; work++) {
     if (work > 0 && bursts.advance(work + holds, 0) > 0) continue;
     for (holds++; !bursts.addHold(0);) holds++;

@@ -17,7 +17,8 @@ const MAX_BURST_HOLDS = 12;
  * The mean distance between bursts is a share of the work so far, which the seed draws from this range. Close bursts
  * cover more of a short run, and distant ones last to the end of a long run.
  */
-const [MIN_DISTANCE_FRACTION, MAX_DISTANCE_FRACTION] = [1 / 128, 1 / 12];
+const MIN_DISTANCE_FRACTION = 1 / 128;
+const MAX_DISTANCE_FRACTION = 1 / 12;
 const MIN_DISTANCE = 4;
 /** After holds have used this much time, they are drawn from a range that lets the rest last for all further holds. */
 const TIME_FOR_LONG_HOLDS = PROGRAM_LIMITS.heldTime / 3;

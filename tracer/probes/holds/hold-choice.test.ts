@@ -29,10 +29,13 @@ test('the limit of held time is a quarter of the tightest running timeout of at 
   const step = fc.record({ pause: fc.nat(60), timeout: fc.nat(200), held: fc.nat(5) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
-      const [timeouts, all] = [new ObservedTimeouts(), [] as { deadline: number; limit: number }[]];
-      let [now, heldTime] = [0, 0];
+      const timeouts = new ObservedTimeouts();
+      const all = [] as { deadline: number; limit: number }[];
+      let now = 0;
+      let heldTime = 0;
       for (const { pause, timeout, held } of steps) {
-        [now, heldTime] = [now + pause * MS, heldTime + held * MS];
+        now = now + pause * MS;
+        heldTime = heldTime + held * MS;
         timeouts.add(now, now + timeout * MS, heldTime);
         if (timeout >= 25) all.push({ deadline: now + timeout * MS, limit: heldTime + (timeout * MS) / 4 });
         expect(timeouts.limit(now)).toBe(

@@ -82,7 +82,8 @@ export class HoldLog {
     this.#walker.close();
     return this.#heldRecords.map((record) => {
       const { file, start, end, ...rest } = record;
-      const [time, lasted] = [start / MILLISECOND, (Math.min(end, now) - start) / MILLISECOND];
+      const time = start / MILLISECOND;
+      const lasted = (Math.min(end, now) - start) / MILLISECOND;
       const location =
         file?.binary instanceof JavaLibrary
           ? file.binary.locate(Number(rest.hold.at))

@@ -46,7 +46,8 @@ const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
 const HOLDS_PER_SPIN = 100;
 /** The virtual time that a loop has used when it is preempted, and when it has spent its budget of clock readings. */
-const [PREEMPTED_SLICE, POLLING_SLICE] = [MILLISECOND, MILLISECOND / 5];
+const PREEMPTED_SLICE = MILLISECOND;
+const POLLING_SLICE = MILLISECOND / 5;
 /** After this many passes, a dry run removes each breakpoint that is hit. */
 const MAX_DRY_RUN_PASSES = 1000;
 
@@ -125,7 +126,9 @@ export class Holds implements Probe, Observer {
     }: HoldOptions,
     isForNodes: boolean,
   ) {
-    [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
+    this.#world = world;
+    this.#tracesNodes = isForNodes;
+    this.#isDryRun = isDry;
     const scope = (this.#scope = new Scope(only));
     this.#loopOptions = loops;
     this.#slowsThreads = slowsThreads;
@@ -152,7 +155,8 @@ export class Holds implements Probe, Observer {
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
     const { now } = this.#world.clock;
-    const [state, source] = [this.#getAddressSpaceState(space, thread), this.#holdSource];
+    const state = this.#getAddressSpaceState(space, thread);
+    const source = this.#holdSource;
     if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
@@ -161,7 +165,8 @@ export class Holds implements Probe, Observer {
       source.includesFile(path) &&
       (this.#scope.isLimited || source.isFixed || !servesRuntime(path, space, isJvm));
     const scan = (): readonly LoadedFile[] => (state.files = space.scan(isWanted));
-    [state.version, state.validUntil] = [space.version, Infinity];
+    state.version = space.version;
+    state.validUntil = Infinity;
     if (this.#getHoldBudget(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
     if (!source.isFixed && thread.process.threads.size > 1) this.#expectHits(space, state.files);

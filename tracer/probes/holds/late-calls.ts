@@ -29,7 +29,10 @@ export class LateCalls {
   readonly #writeBursts = new WriteBursts();
 
   constructor(world: LateCallsWorld, events: LateEvents, control: HoldControl, isForNodes: boolean) {
-    [this.#world, this.#events, this.#control, this.#tracesNodes] = [world, events, control, isForNodes];
+    this.#world = world;
+    this.#events = events;
+    this.#control = control;
+    this.#tracesNodes = isForNodes;
   }
 
   /** Call when a thread has reached a system call. Returns whether it was parked. */

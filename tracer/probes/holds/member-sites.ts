@@ -9,7 +9,8 @@ import { MILLISECOND } from '../../world/clock.ts';
 import { drawDuration, interpolateLogarithmically, randomFraction, type HoldPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest } from './hold-source.ts';
 
-const [MAX_SITE_PASSES, MAX_PASSES] = [32, 2000];
+const MAX_SITE_PASSES = 32;
+const MAX_PASSES = 2000;
 const AT_MEMBER = { shortest: 2 * MILLISECOND, longest: 20 * MILLISECOND };
 /** Long enough for a new task to overtake the thread that has started it. */
 const AFTER_START = { shortest: MILLISECOND / 10, longest: MILLISECOND / 2 };
@@ -38,10 +39,12 @@ export class MemberSites implements ArmedSites {
     random: Random,
     now: number,
   ) {
-    [this.#policy, this.#random] = [policy, random];
+    this.#policy = policy;
+    this.#random = random;
     this.nextChange = now - (now % MILLISECOND);
     for (const site of candidates) {
-      const [use, previous] = [library.useAt(site), library.useAt(site - 1)];
+      const use = library.useAt(site);
+      const previous = library.useAt(site - 1);
       if (policy.letsTasksOvertake && previous?.kind === 'call' && STARTS_TASK.test(previous.name))
         this.#sitesAfterStarts.push(site);
       if (use?.kind !== policy.use) continue;
@@ -52,7 +55,8 @@ export class MemberSites implements ArmedSites {
 
   advance(now: number): void {
     if (now < this.nextChange) return;
-    [this.#intervalStart, this.#passCount] = [this.nextChange, 0];
+    this.#intervalStart = this.nextChange;
+    this.#passCount = 0;
     this.nextChange = 2 * (now - (now % MILLISECOND)) + this.#policy.period;
     this.version++;
     this.sites.clear();

@@ -86,7 +86,8 @@ export class Scope {
       : (binary.methods ?? readFunctions(source))) {
       for (const { pattern, matches } of matchers) {
         if (name === undefined || !matches(name)) continue;
-        const [first, after] = [binary.firstSiteFrom(start), binary.firstSiteFrom(end)];
+        const first = binary.firstSiteFrom(start);
+        const after = binary.firstSiteFrom(end);
         isNamed.fill(1, first, after);
         if (after > first) this.#matchedPatterns.add(pattern);
       }

@@ -20,7 +20,8 @@ export class WriteBursts {
   /** Counts a write. Returns whether it is the first after a pause or a reply. */
   startsBurst(socket: Descriptor, time: number): boolean {
     sys.getsockopt(socket.fd, IPPROTO_TCP, TCP_INFO, this.#info, Int32Array.of(this.#info.length));
-    const [last, received] = [this.#lastWrites.get(socket), readLong(this.#info, BYTES_RECEIVED)];
+    const last = this.#lastWrites.get(socket);
+    const received = readLong(this.#info, BYTES_RECEIVED);
     this.#lastWrites.set(socket, { time, received });
     return last?.received !== received || time - last.time > MAX_GAP;
   }

@@ -55,7 +55,8 @@ export function callEffect(thread: Thread, syscall: number): (result?: number) =
       texts.push(String(fd));
     } else if (letter === 'p') {
       const path = memory.readString(readLong(registers, offset));
-      const [start, whole] = [linkOf(tid, folder), (from: string): string => resolve(from, path)];
+      const start = linkOf(tid, folder);
+      const whole = (from: string): string => resolve(from, path);
       if (path !== '')
         objects.push({
           kind: 'path',

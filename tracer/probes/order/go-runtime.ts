@@ -13,7 +13,9 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 /** The offset of the status in `runtime.g` depends on the release. The id is in the next word. */
 const STATUS_OFFSETS = [144, 152];
 const GOROUTINE_BYTES = 168;
-const [RUNNING, IN_SYSCALL, BEING_SCANNED] = [2, 3, 0x1000];
+const RUNNING = 2;
+const IN_SYSCALL = 3;
+const BEING_SCANNED = 0x1000;
 /** The size of `runtime.scase`, which starts with its channel. */
 const CASE_BYTES = 16;
 const MAX_CASES = 32;
@@ -79,7 +81,8 @@ export function actorOf(thread: Thread, space: AddressSpace): Actor {
 export function goroutineOf({ tid, memory }: Thread): number | undefined {
   const registers = generalRegisters(tid);
   if (registers === undefined) return undefined;
-  const [sp, address] = [readLong(registers, REGISTER.sp * 8), readLong(registers, operands.goroutine * 8)];
+  const sp = readLong(registers, REGISTER.sp * 8);
+  const address = readLong(registers, operands.goroutine * 8);
   if (!Number.isSafeInteger(address)) return undefined;
   const g = memory.readStruct(address, GOROUTINE_BYTES);
   if (sp < readLong(g) || sp > readLong(g, 8)) return undefined;

@@ -22,7 +22,8 @@ const sharedMappings = new WeakMap<AddressSpace, readonly Mapping[]>();
 export function instructionEffect(thread: Thread, { space, file, site }: BreakpointHit): Effect {
   const { binary, base } = file;
   if (binary instanceof JavaLibrary) return javaEffect(thread, binary, site) ?? NO_EFFECT;
-  const [pc, flags] = [file.addressOf(site), binary.sites.flags[site]!];
+  const pc = file.addressOf(site);
+  const flags = binary.sites.flags[site]!;
   const bytes = thread.memory.readStruct(pc, INSTRUCTION_BYTES);
   const { length } = arch.breakpoint.instruction;
   bytes.set(binary.sites.bytes.subarray(site * length, (site + 1) * length));

@@ -36,7 +36,9 @@ export class OperationLog implements ThreadResumingTool {
   #stopsInStretch = 0;
 
   constructor(world: World, places: Places, located: readonly number[] = []) {
-    [this.#world, this.#places, this.#located] = [world, places, new Set(located)];
+    this.#world = world;
+    this.#places = places;
+    this.#located = new Set(located);
   }
 
   /** Call when a thread passes a point: a site, or else the system call that begins its step. */
@@ -76,10 +78,8 @@ export class OperationLog implements ThreadResumingTool {
       const status = thread.resume(pending, mayEnd, onBusy, watches ? 'syscall' : 'cont');
       if (!isStop(status) || stopSignal(status) !== SYSCALL_STOP) return status;
       this.#stopsInStretch++;
-      const [syscall, result] = [
-        processor.readRegister(thread.tid, REGISTER.call),
-        processor.readRegister(thread.tid, REGISTER.result),
-      ];
+      const syscall = processor.readRegister(thread.tid, REGISTER.call);
+      const result = processor.readRegister(thread.tid, REGISTER.result);
       if (!isAtCallEntry(thread.tid)) this.#onReturn(thread, result);
       else if (isOrderedCall(syscall)) this.#calls.set(thread, { effect: callEffect(thread, syscall) });
       else this.#calls.delete(thread);

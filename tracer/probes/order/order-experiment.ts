@@ -28,7 +28,8 @@ export class OrderExperiment implements Observer {
   /** Call after holds are attached, which must see each breakpoint first. */
   constructor(world: World, folder: string, options: OrderOptions) {
     const { window, pauses = [], listsFrom, timers, lengthens, locates, listsSteps, listsCalls } = options;
-    [this.#world, this.#folder] = [world, folder];
+    this.#world = world;
+    this.#folder = folder;
     this.#places = new Places(world);
     this.#pauses = new Pauses(world, pauses);
     // With a tool, no call is served inside its process, so all experiments pass the same sites.

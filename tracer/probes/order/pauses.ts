@@ -26,7 +26,8 @@ export class Pauses {
   readonly #started: StartedPause[] = [];
 
   constructor(world: World, planned: readonly Pause[]) {
-    [this.#world, this.#planned] = [world, planned];
+    this.#world = world;
+    this.#planned = planned;
   }
 
   get records(): PauseRecord[] {
@@ -47,7 +48,8 @@ export class Pauses {
     for (const pause of this.#started)
       if (pause.thread === thread && pause.record.resumedAt === undefined)
         pause.record = { ...pause.record, resumedAt: point };
-    const [active, next] = [this.#active, this.#planned[this.#started.length]];
+    const active = this.#active;
+    const next = this.#planned[this.#started.length];
     if (next?.point === point) {
       this.#start(thread, next, active?.thread ?? this.#heldThread(next));
       return true;

@@ -72,13 +72,11 @@ export class Points implements Probe, Observer {
     log?: OperationLog,
     listsFrom = window.from,
   ) {
-    [this.#clock, this.#window, this.#pauses, this.#log, this.#listsFrom] = [
-      clock,
-      window,
-      pauses,
-      log,
-      listsFrom,
-    ];
+    this.#clock = clock;
+    this.#window = window;
+    this.#pauses = pauses;
+    this.#log = log;
+    this.#listsFrom = listsFrom;
   }
 
   beforeTurn(thread: Thread, space: AddressSpace): void {
@@ -126,7 +124,8 @@ export class Points implements Probe, Observer {
   }
 
   onStep({ thread }: ObservedStep): void {
-    [this.#lastStepEnd, this.#passesInStep] = [this.#clock.now, 0];
+    this.#lastStepEnd = this.#clock.now;
+    this.#passesInStep = 0;
     if (thread.position === 'elsewhere' && thread.wait?.ignoresSignals === true) this.#stopped.add(thread);
     this.#pauses.afterStep();
   }
@@ -161,6 +160,8 @@ export class Points implements Probe, Observer {
   }
 
   #renewLimits(): void {
-    [this.#armedVersions, this.#passesBySite, this.#passes] = [new WeakMap(), new WeakMap(), 0];
+    this.#armedVersions = new WeakMap();
+    this.#passesBySite = new WeakMap();
+    this.#passes = 0;
   }
 }

@@ -40,7 +40,9 @@ export class TimerLog implements Probe, Observer {
   #lengthened: Timeout | undefined;
 
   constructor(world: World, options: OrderOptions, places: Places) {
-    [this.#world, this.#options, this.#places] = [world, options, places];
+    this.#world = world;
+    this.#options = options;
+    this.#places = places;
   }
 
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
@@ -108,7 +110,8 @@ export class TimerLog implements Probe, Observer {
   #extensionOf({ actor, time, duration }: Timeout): number {
     const first = this.#lengthened;
     if (first === undefined) return 0;
-    const [{ by, withPeers }, deadline] = [this.#options.lengthens!, first.time + first.duration];
+    const { by, withPeers } = this.#options.lengthens!;
+    const deadline = first.time + first.duration;
     const isIncluded = isSameActor(first.actor, actor)
       ? Math.abs(deadline - time - duration) <= SAME_DEADLINE_MS
       : withPeers === true && time < deadline && Math.abs(first.duration - duration) <= SAME_DEADLINE_MS;

@@ -57,7 +57,9 @@ function createLocator(load: Load): Locate {
   return (site) => {
     const url = urlOf(site.getFileName()!);
     if (!maps.has(url)) maps.set(url, readMap(url));
-    const [map, line, name] = [maps.get(url), site.getLineNumber()!, site.getFunctionName() ?? undefined];
+    const map = maps.get(url);
+    const line = site.getLineNumber()!;
+    const name = site.getFunctionName() ?? undefined;
     if (map === undefined) return { function: name, file: pathOf(new URL(url)), line };
     const entry = map.entries.findEntry(line - 1, site.getColumnNumber()! - 1);
     // A compiler's helper has no entry, and would get that of the code before it.
@@ -129,7 +131,8 @@ function noteRequests(
   const { isMainThread: isFirstThread } = load('worker_threads');
   const binding = (name: string): Methods =>
     (process as unknown as { binding(name: string): Methods }).binding(name);
-  let [count, isNoting] = [0, false];
+  let count = 0;
+  let isNoting = false;
 
   function send(note: () => Note): void {
     isNoting = true;

@@ -10,7 +10,8 @@ import { nodeScript } from './node-script.ts';
 import { PYTHON_SCRIPT } from './python-script.ts';
 
 const FOLDER = 'origins';
-const [WORD, STACK_ALIGNMENT] = [8, 16];
+const WORD = 8;
+const STACK_ALIGNMENT = 16;
 /** More than Linux allows for arguments and variables by default. */
 const MAX_STACK_BYTES = 4 * 1024 * 1024;
 

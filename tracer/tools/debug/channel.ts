@@ -2,7 +2,10 @@
 import type { DebugRequest } from '../../client/debug-protocol.ts';
 import { throwIfError, errno, libcFunction, POLLIN, sys } from '../../kernel/libc.ts';
 
-const [AF_UNIX, SOCK_STREAM, SOCK_CLOEXEC, MSG_NOSIGNAL] = [1, 1, 0x80000, 0x4000];
+const AF_UNIX = 1;
+const SOCK_STREAM = 1;
+const SOCK_CLOEXEC = 0x80000;
+const MSG_NOSIGNAL = 0x4000;
 const socket = libcFunction('int socket(int, int, int)');
 
 export class Channel {

@@ -71,7 +71,9 @@ export class Debuggee implements ThreadResumingTool {
     this.#currentThread = undefined;
     if (thread.isDriver) return;
     this.#poll();
-    const [trail, order, journey] = [this.#positionTracker, this.#debugCommand, this.#navigator];
+    const trail = this.#positionTracker;
+    const order = this.#debugCommand;
+    const journey = this.#navigator;
     trail.beginStretch(this.#world.log.steps + 1);
     this.#programs.recordPosition(thread, trail.position);
     const hasReached = order.kind === 'seek' && this.#hasReachedSeekTarget(order);

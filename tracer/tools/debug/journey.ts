@@ -95,7 +95,8 @@ export class ReplayNavigator {
 
   /** The scheduler interrupts such a loop only if the thread runs without stops. */
   #leaveIfSpinning(thread: Thread, address: number): void {
-    const [registers, last] = [thread.snapshotRegisters(), this.#repeatedHits.get(address)];
+    const registers = thread.snapshotRegisters();
+    const last = this.#repeatedHits.get(address);
     const count = registers === last?.registers ? last.count + 1 : 1;
     this.#repeatedHits.set(address, { registers, count });
     if (count < MAX_REPEATED_HITS) return;

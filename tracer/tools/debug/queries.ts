@@ -67,7 +67,8 @@ function readFile(
   const fd = openInRoot(tid, path);
   if (fd < 0) return null;
   try {
-    const [status, bytes] = [fstatSync(fd), Buffer.alloc(length)];
+    const status = fstatSync(fd);
+    const bytes = Buffer.alloc(length);
     if (!status.isFile()) return null;
     const read = readSync(fd, bytes, 0, length, offset);
     return { id: `${status.dev} ${status.ino}`, size: status.size, bytes: bytes.toString('base64', 0, read) };

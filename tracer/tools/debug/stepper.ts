@@ -59,7 +59,8 @@ export class Stepper {
 
   /** Call at the start of a stretch. Returns the thread's address. */
   begin(thread: Thread): number {
-    [this.#isReturning, this.#isAtProbe] = [true, false];
+    this.#isReturning = true;
+    this.#isAtProbe = false;
     return this.recordStopAddress(thread);
   }
 
@@ -78,7 +79,8 @@ export class Stepper {
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: BusyThreadHandler): number {
     // The tracer has emulated an instruction, or has run one for a probe.
     if (readInstructionPointer(thread) !== this.#reportedAddress) {
-      const [{ isStepping }, hits] = [this.#owner.wantedEvents(thread), this.#watchpoints.takeHits(thread)];
+      const { isStepping } = this.#owner.wantedEvents(thread);
+      const hits = this.#watchpoints.takeHits(thread);
       this.#reportedAddress = undefined;
       if (isStepping || hits.length > 0) this.#handleArrival(thread, isStepping, hits);
     }
@@ -124,7 +126,8 @@ export class Stepper {
     );
     const restore = (to: Memory): void => originals.forEach((bytes, address) => to.write(address, bytes));
     for (const address of originals.keys()) memory.write(address, BREAKPOINT);
-    [this.#reportedAddress, this.#isReturning] = [undefined, false];
+    this.#reportedAddress = undefined;
+    this.#isReturning = false;
     let status: number;
     try {
       status = resume();

@@ -42,7 +42,8 @@ export class PositionTracker {
 
   /** Returns the position of an event that has just been counted. */
   positionOf(event: MoveKind): Position {
-    const [last, count] = [this.#moves.at(-1), this.countOf(event)];
+    const last = this.#moves.at(-1);
+    const count = this.countOf(event);
     const isRepeated = last !== undefined && moveKindKey(last) === moveKindKey(event);
     const moves = isRepeated ? this.#moves.slice(0, -1) : this.#moves;
     return { ...this.stretch, moves: [...moves, { ...event, count: count + (isRepeated ? last.count : 0) }] };

@@ -18,7 +18,8 @@ export function copyIfTransient(tid: number, paths: readonly string[], folder: s
 }
 
 function isTransient(path: string, fd: number): boolean {
-  const [openedStat, outside] = [fstatSync(fd), statSync(path, { throwIfNoEntry: false })];
+  const openedStat = fstatSync(fd);
+  const outside = statSync(path, { throwIfNoEntry: false });
   return (
     outside?.dev !== openedStat.dev ||
     outside.ino !== openedStat.ino ||

@@ -21,8 +21,11 @@ const NOTE_TYPES = {
   signal: 0x53494749,
   files: 0x46494c45,
 } as const;
-const [PT_LOAD, PT_NOTE] = [1, 4];
-const [HEADER_SIZE, PROGRAM_HEADER_SIZE, MAX_SEGMENTS] = [64, 56, 65_000];
+const PT_LOAD = 1;
+const PT_NOTE = 4;
+const HEADER_SIZE = 64;
+const PROGRAM_HEADER_SIZE = 56;
+const MAX_SEGMENTS = 65_000;
 /** The identity of a 64-bit ELF file, then `ET_CORE`, the machine and the version. */
 const HEADER_START = Buffer.concat([
   Buffer.from('7f454c460201010000000000000000000400', 'hex'),

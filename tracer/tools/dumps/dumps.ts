@@ -146,14 +146,13 @@ export class Dumps implements Observer {
     const threads = [...process.threads].sort(
       (one, other) => Number(other === culprit) - Number(one === culprit),
     );
-    const [executable, mappings] = [executableOf(memory.tid), mappingsOf(memory.tid)];
+    const executable = executableOf(memory.tid);
+    const mappings = mappingsOf(memory.tid);
     const code = mappings.filter(isCode).map(({ permissions: _, ...rest }) => rest);
     const node = this.#tracesNodes ? group.name : undefined;
     const name = `${DUMPS_FOLDER}/${node ?? basename(executable)}`;
-    const [file, copies] = [
-      `${name}-${this.#dumps.length + 1}.${this.#writesCores ? 'core' : 'stacks'}`,
-      `${name}-files`,
-    ];
+    const file = `${name}-${this.#dumps.length + 1}.${this.#writesCores ? 'core' : 'stacks'}`;
+    const copies = `${name}-files`;
     mkdirSync(join(this.#folder, DUMPS_FOLDER), { recursive: true });
     writeCore(join(this.#folder, file), threads, mappings, reason, this.#writesCores);
     const paths = [executable, ...code.map(({ path }) => path)];

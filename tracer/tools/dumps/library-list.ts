@@ -2,8 +2,11 @@
 import { auxiliaryVector } from '../../kernel/maps.ts';
 import { readLong, type Memory } from '../../kernel/memory.ts';
 
-const [AT_PHDR, AT_PHNUM] = [3, 5];
-const [PT_DYNAMIC, PT_PHDR, DT_DEBUG] = [2, 6, 21];
+const AT_PHDR = 3;
+const AT_PHNUM = 5;
+const PT_DYNAMIC = 2;
+const PT_PHDR = 6;
+const DT_DEBUG = 21;
 const PROGRAM_HEADER = { address: 16, length: 40, size: 56 } as const;
 const DYNAMIC_ENTRY_SIZE = 16;
 /** Offsets in the public parts of the two structures, and their sizes. */

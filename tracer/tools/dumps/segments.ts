@@ -4,7 +4,9 @@ import type { Mapping } from '../../kernel/maps.ts';
 import { PAGE_BYTES } from '../../kernel/pages.ts';
 
 /** Bits in the last byte of an entry of `pagemap`. */
-const [PRESENT, SWAPPED, OF_FILE] = [0x80, 0x40, 0x20];
+const PRESENT = 0x80;
+const SWAPPED = 0x40;
+const OF_FILE = 0x20;
 /** Larger mappings are reserved address space, such as the shadow memory of a sanitizer. */
 const MAX_MAPPING_BYTES = 64 * 2 ** 30;
 /** Beyond this size, the largest mappings that are not stacks are left out. */
@@ -43,7 +45,8 @@ export function segmentsOf(tid: number, mappings: readonly Mapping[], stacks: re
 function segmentsOfMapping(mapping: Mapping, pagemap: number): Segment[] {
   const { start, end, permissions, path, offset } = mapping;
   if (path === '[vdso]') return [{ start, size: end - start, length: end - start, permissions }];
-  const [isFile, isShared] = [path[0] === '/', permissions[3] === 's'];
+  const isFile = path[0] === '/';
+  const isShared = permissions[3] === 's';
   const isSkipped =
     permissions[0] !== 'r' ||
     path.startsWith('[v') ||

@@ -13,7 +13,9 @@ import { signatureOf } from './signatures.ts';
 const MAX_BYTES = 96;
 const MAX_VECTORS = 16;
 const AT_FDCWD = -100;
-const [AF_UNIX, AF_INET, AF_INET6] = [1, 2, 10];
+const AF_UNIX = 1;
+const AF_INET = 2;
+const AF_INET6 = 10;
 const FUTEX_OPERATIONS =
   'WAIT WAKE FD REQUEUE CMP_REQUEUE WAKE_OP LOCK_PI UNLOCK_PI TRYLOCK_PI WAIT_BITSET WAKE_BITSET'.split(' ');
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -54,7 +56,8 @@ function formatArgument(
   filled?: number,
 ): string {
   const { memory } = thread;
-  const [value, int] = [readLong(raw, index * 8), raw.readInt32LE(index * 8)];
+  const value = readLong(raw, index * 8);
+  const int = raw.readInt32LE(index * 8);
   const next = (): number => readLong(raw, index * 8 + 8);
   if (value === 0 && 'pbvmat'.includes(letter)) return 'NULL';
   switch (letter) {
@@ -135,7 +138,8 @@ function descriptorText({ tid, process }: Thread, { network, mounts }: World, fd
 }
 
 function addressText(address: Buffer): string {
-  const [family, port] = [address.readUInt16LE(), address.length < 4 ? 0 : address.readUInt16BE(2)];
+  const family = address.readUInt16LE();
+  const port = address.length < 4 ? 0 : address.readUInt16BE(2);
   if (family === AF_INET) return `${address.subarray(4, 8).join('.')}:${port}`;
   if (family === AF_UNIX) return quoteBytes(address.subarray(2, address.indexOf(0, 3)));
   if (family !== AF_INET6) return `family ${family}`;

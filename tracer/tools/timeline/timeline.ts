@@ -129,10 +129,8 @@ export class Timeline implements ThreadResumingTool {
   #onSyscallStop(thread: Thread): void {
     const info = this.#syscallInfo;
     sys.ptraceData(GET_SYSCALL_INFO, thread.tid, SYSCALL_INFO_LAYOUT.size, info);
-    const [instruction, number] = [
-      readLong(info, SYSCALL_INFO_LAYOUT.instruction),
-      readLong(info, SYSCALL_INFO_LAYOUT.number),
-    ];
+    const instruction = readLong(info, SYSCALL_INFO_LAYOUT.instruction);
+    const number = readLong(info, SYSCALL_INFO_LAYOUT.number);
     if (info[0] === SYSCALL_INFO_LAYOUT.exit) {
       this.#recordReturn(thread, instruction, number);
       if (++this.#callsInStretch === MAX_CALLS_IN_STRETCH)

@@ -59,7 +59,9 @@ export class RerunView implements Observer {
     folder: string,
     { runFolders, blobFolder, originals = [] }: UserFileOptions,
   ) {
-    const [{ mounts }, isOwn, realStore] = [world, ownFileTest(world, runFolders), realpathSync(store)];
+    const { mounts } = world;
+    const isOwn = ownFileTest(world, runFolders);
+    const realStore = realpathSync(store);
     this.#folder = folder;
     this.#originals = originals;
     this.#view = new FileView(realStore, '', world);

@@ -191,7 +191,8 @@ export class TracedDisk {
   }
 
   rename(file: string, to: string, execute: () => number): number {
-    const [source, target] = [this.#lookUpFileId(dirname(file)), this.#lookUpFileId(dirname(to))];
+    const source = this.#lookUpFileId(dirname(file));
+    const target = this.#lookUpFileId(dirname(to));
     this.files.folders.rename(source, basename(file), target, basename(to), true, () =>
       requireSuccess(execute),
     );

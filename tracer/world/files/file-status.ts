@@ -170,7 +170,8 @@ export class FileStatus {
 
   /** Like `normalize`, for the result of `statx`. */
   normalizeExtended(statx: Buffer): void {
-    const [major, minor] = [statx.readUInt32LE(STATX.major), statx.readUInt32LE(STATX.minor)];
+    const major = statx.readUInt32LE(STATX.major);
+    const minor = statx.readUInt32LE(STATX.minor);
     const stat = Buffer.alloc(STAT_SIZE);
     writeLong(stat, STAT.device, (minor & 0xff) + major * 0x100 + (minor >>> 8) * 0x100000);
     stat.writeUInt32LE(statx.readUInt16LE(STATX.mode), STAT.mode);

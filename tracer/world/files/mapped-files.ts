@@ -66,7 +66,8 @@ export class MappedFiles {
     if (pages === undefined || now === undefined) return;
     const { size } = fstatSync(handle);
     for (const page of new Set([...now.keys(), ...pages.keys()])) {
-      const [old, current] = [pages.get(page) ?? ZERO_PAGE, now.get(page) ?? ZERO_PAGE];
+      const old = pages.get(page) ?? ZERO_PAGE;
+      const current = now.get(page) ?? ZERO_PAGE;
       const length = Math.min(PAGE_BYTES, size - page * PAGE_BYTES);
       if (!overlapsPage(page, range) || length <= 0 || old.equals(current)) continue;
       writeSync(handle, old, 0, length, page * PAGE_BYTES);

@@ -15,7 +15,8 @@ export function readSharedMappings(tid: number, addresses: Range): readonly Mapp
     const [start = 0, end = 0, offset = 0, major = 0, minor = 0] = match
       .slice(1, 6)
       .map((hex) => parseInt(hex, 16));
-    const [from, to] = [Math.max(start, addresses.from), Math.min(end, addresses.to)];
+    const from = Math.max(start, addresses.from);
+    const to = Math.min(end, addresses.to);
     const device = (minor >> 8) * 2 ** 20 + (major << 8) + (minor & 0xff);
     return from < to
       ? [{ device, inode: BigInt(match[6]!), from: offset + from - start, to: offset + to - start }]

@@ -13,7 +13,9 @@ import {
 } from './endpoints.ts';
 import { localAddressOf, setSocketOption, SOCKET_OPTION } from './sockets.ts';
 
-const [STREAM, DATAGRAM, CLOSE_ON_EXEC] = [1, 2, 0x80000];
+const STREAM = 1;
+const DATAGRAM = 2;
+const CLOSE_ON_EXEC = 0x80000;
 const MAX_ATTEMPTS = 100;
 
 export class ReservedPort {
@@ -31,7 +33,8 @@ export class ReservedPort {
       if (isInUse({ host: ANY_IPV4, port }, false, false)) continue;
       const holders = [true, false].map((isStream) => openBound({ host: LOOPBACK_IPV4, port }, isStream));
       if (holders.every((fd) => fd >= 0)) {
-        [this.number, this.#holder] = [port, holders[0]!];
+        this.number = port;
+        this.#holder = holders[0]!;
         return;
       }
       for (const fd of holders) sys.close(fd);
@@ -45,10 +48,8 @@ export class ReservedPort {
     if (this.#isBlackhole) return endpoint;
     this.#isBlackhole = true;
     throwIfError('listen', sys.listen(this.#holder, 0));
-    const [filler, address] = [
-      sys.socket(AF_INET, STREAM | CLOSE_ON_EXEC, 0),
-      encodeEndpoint(endpoint, AF_INET),
-    ];
+    const filler = sys.socket(AF_INET, STREAM | CLOSE_ON_EXEC, 0);
+    const address = encodeEndpoint(endpoint, AF_INET);
     const result = sys.connect(filler, address, address.length);
     // If a signal interrupts the call, the kernel still completes the connection.
     if (result !== -errno.EINTR) throwIfError('connect', result);

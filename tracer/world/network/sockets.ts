@@ -37,7 +37,8 @@ export const SOCKET_OPTION = {
 export const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 /** The requests for the number of bytes that are not acknowledged, and of those that are not even sent. */
-const [SIOCOUTQ, SIOCOUTQNSD] = [0x5411, 0x894b];
+const SIOCOUTQ = 0x5411;
+const SIOCOUTQNSD = 0x894b;
 /** The size in bytes above which the kernel may still be delivering a write after the system call has returned. */
 const LARGE_WRITE_BYTES = 16 * 1024;
 const MAX_YIELDS = 8;
@@ -98,12 +99,14 @@ export function setSocketOption({ fd }: Socket, [level, name]: SocketOption, val
 
 /** Returns undefined for a socket that is not connected. */
 export function peerAddressOf({ fd }: Socket): Buffer | undefined {
-  const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
+  const address = Buffer.alloc(28);
+  const length = Int32Array.of(28);
   return sys.getpeername(fd, address, length) < 0 ? undefined : address.subarray(0, length[0]);
 }
 
 export function localAddressOf({ fd }: Socket): Buffer {
-  const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
+  const address = Buffer.alloc(28);
+  const length = Int32Array.of(28);
   sys.getsockname(fd, address, length);
   return address.subarray(0, length[0]);
 }

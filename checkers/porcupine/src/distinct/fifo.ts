@@ -41,7 +41,8 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
     removes.admitCandidates(isRemoved, admit);
     const next = ready.pop();
     if (next === undefined) {
-      const [first, second] = [inserts.earliestRemaining(isRemoved), removes.earliestRemaining(isRemoved)];
+      const first = inserts.earliestRemaining(isRemoved);
+      const second = removes.earliestRemaining(isRemoved);
       return { kind: 'overtaken', first: lifetimes[first]!, second: lifetimes[second]! };
     }
     isRemoved[next] = 1;

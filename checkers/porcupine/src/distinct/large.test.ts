@@ -89,7 +89,8 @@ function swapRemovalResults(history: readonly CollectionOperation[], part: numbe
         Math.max(first.insert.return, insert.return) < first.operation.call,
     );
     if (!second) continue;
-    const [a, b] = [first.operation, second.operation];
+    const a = first.operation;
+    const b = second.operation;
     return history.map((operation) => {
       if (operation === a) return { ...a, output: b.output };
       return operation === b ? { ...b, output: a.output } : operation;

@@ -31,7 +31,7 @@ export class RangeMaxTree {
   /** Returns the position of the largest value in [from, to), or -1 if all those values are -Infinity. */
   positionOfMax(from: number, to: number): number {
     let winner = -1;
-    for (let [a, b] = [from + this.#size, to + this.#size]; a < b; a >>= 1, b >>= 1) {
+    for (let a = from + this.#size, b = to + this.#size; a < b; a >>= 1, b >>= 1) {
       if (a & 1) winner = this.#greaterOf(winner, this.#winners[a++]!);
       if (b & 1) winner = this.#greaterOf(winner, this.#winners[--b]!);
     }

@@ -96,7 +96,8 @@ describe('the general search compared with the just-in-time search', () => {
           const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
           if (generalResult.verdict !== other.verdict)
             expect.fail(`seed ${seed}: ${generalResult.verdict}, ${other.verdict}`);
-          const [{ blocked }, { blocked: sameOne }] = [generalResult.partitions[0]!, other.partitions[0]!];
+          const { blocked } = generalResult.partitions[0]!;
+          const { blocked: sameOne } = other.partitions[0]!;
           if (blocked !== sameOne) expect.fail(`seed ${seed}: blocked at ${blocked}, ${sameOne}`);
           verdicts[generalResult.verdict]++;
         }

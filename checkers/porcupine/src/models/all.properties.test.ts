@@ -56,7 +56,8 @@ describe.each(Object.keys(models))('the model %s', (name) => {
       const b = all[(i * 7919) % all.length];
       for (const other of [b, ...states]) {
         const equal = model.equal!(a, other);
-        const [text, otherText] = [model.describeState!(a), model.describeState!(other)];
+        const text = model.describeState!(a);
+        const otherText = model.describeState!(other);
         // An `expect` for each of these many pairs would take most of the test's time.
         if ((text === otherText) !== equal) expect.fail(`${text} and ${otherText}: equal is ${equal}`);
         if (equal && model.hash!(a) !== model.hash!(other)) expect.fail(`${text} has two hashes`);

@@ -74,7 +74,8 @@ describe('comparison keys of values', () => {
       list.push(list);
       return list;
     };
-    const [a, b] = [circular(), circular()];
+    const a = circular();
+    const b = circular();
     const keys = new KeyInterner();
     expect(keys.intern(a)).toBe(keys.intern(a));
     expect(keys.intern(a)).not.toBe(keys.intern(b));

@@ -20,7 +20,8 @@ const MUTATIONS = {
     const reads = history.filter(({ input, output }) => input.f === 'get' && output);
     if (reads.length < 2) return [...history];
     const at = random.int(reads.length - 1);
-    const [one, other] = [reads[at]!, reads[Math.min(reads.length - 1, at + 1 + random.int(8))]!];
+    const one = reads[at]!;
+    const other = reads[Math.min(reads.length - 1, at + 1 + random.int(8))]!;
     return history.map((operation) => {
       if (operation === one) return { ...one, output: other.output };
       return operation === other ? { ...other, output: one.output } : operation;

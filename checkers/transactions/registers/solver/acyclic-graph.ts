@@ -56,7 +56,8 @@ export class AcyclicGraph {
   add(from: number, to: number, label: number): Cycle | undefined {
     const { positions } = this.ordering;
     if (positions[from]! > positions[to]!) {
-      const [low, high] = [positions[to]!, positions[from]!];
+      const low = positions[to]!;
+      const high = positions[from]!;
       const descendants = this.#reachableBetween(this.#forwardEdges, to, from, low, high);
       if (descendants === undefined) return this.#buildCycle(from, to, label);
       this.#reorder(this.#reachableBetween(this.#backwardEdges, from, to, low, high)!, descendants);
@@ -69,7 +70,8 @@ export class AcyclicGraph {
 
   /** Removes the most recently added edges until `size` remain. */
   truncate(size: number): void {
-    const [forward, backward] = [this.#forwardEdges, this.#backwardEdges];
+    const forward = this.#forwardEdges;
+    const backward = this.#backwardEdges;
     for (let edge = this.size - 1; edge >= size; edge--) {
       forward.last[backward.ends.at(edge)] = forward.previous.at(edge);
       backward.last[forward.ends.at(edge)] = backward.previous.at(edge);

@@ -132,11 +132,15 @@ class Solver<C extends Choice> {
         return undefined;
       }
     }
-    let [best, least] = [-1, Infinity];
+    let best = -1;
+    let least = Infinity;
     for (let variable = first; variable < first + choice.options.length; variable++) {
       if (this.#values[2 * variable] !== UNASSIGNED) continue;
       const displacement = this.#backwardDistance(this.#optionsByVariable[variable]!);
-      if (displacement < least) [best, least] = [variable, displacement];
+      if (displacement < least) {
+        best = variable;
+        least = displacement;
+      }
     }
     this.#decisions.push({ trail: this.#trail.length, edges: this.#graph.size });
     this.#assignLiteral(2 * best, undefined);

@@ -24,9 +24,12 @@ const FAULT_BY_OPERATION = new Map(
 /** Returns them in order of their start. */
 export function findDisruptions(history: readonly Op[]): readonly Disruption[] {
   const disruptions: Disruption[] = [];
-  const [invokedAt, active] = [new Map<Op['process'], number>(), new Map<Op['process'], Disruption>()];
+  const invokedAt = new Map<Op['process'], number>();
+  const active = new Map<Op['process'], Disruption>();
   for (const { process, type, f, value, time } of history) {
-    const [fault, at, own] = [FAULT_BY_OPERATION.get(f), time / 1e6, active.get(process)];
+    const fault = FAULT_BY_OPERATION.get(f);
+    const at = time / 1e6;
+    const own = active.get(process);
     if (own !== undefined && f === `${own.fault}.stop`) own.until = Math.min(own.until, at);
     if (fault === undefined) continue;
     if (type === 'invoke') invokedAt.set(process, at);

@@ -34,7 +34,8 @@ function observe(...events: readonly Events[]) {
   };
 }
 
-const [LOSS, SUCCESSOR] = [fault('pause', 'n1', 1000, 9000), status(6000, 'n2', 'leader')];
+const LOSS = fault('pause', 'n1', 1000, 9000);
+const SUCCESSOR = status(6000, 'n2', 'leader');
 
 test('an election lasts from the loss of the leader to the first sign of its successor', () => {
   expect(observe(LOSS, SUCCESSOR).election).toBe(5000);

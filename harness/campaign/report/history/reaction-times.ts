@@ -68,7 +68,8 @@ function electionAfter(
   const next = takeovers.findIndex(({ at }) => at > from);
   // A leader that leaves in good order hands over without waiting for a timeout.
   if (next < 1 || fault === 'shutdown' || fault === 'rejoin' || fault === 'upgrade') return undefined;
-  const [leader, successor] = [takeovers[next - 1]!, takeovers[next]!];
+  const leader = takeovers[next - 1]!;
+  const successor = takeovers[next]!;
   if (targets.length !== 1 || targets[0] !== leader.node) return undefined;
   // Statuses may be a second apart, so a write often shows the new leader first. An earlier one needed no new leader.
   const write = writes.find(

@@ -56,7 +56,8 @@ function* inOperations(history: readonly Op[]): Generator<Sighting> {
     else if (f === 'rejoin.stop') yield ['member removed', getOwnProperty(value, 'observed') === true];
     else if (f === 'do.stop') {
       const answers = getOwnProperty(getOwnProperty(value, 'evidence'), 'answers');
-      const [action, hasSucceeded] = [actions.get(process), Object.keys(answers ?? {}).length > 0];
+      const action = actions.get(process);
+      const hasSucceeded = Object.keys(answers ?? {}).length > 0;
       yield [`action ${action}`, hasSucceeded];
       if (hasSucceeded && mayChangeMembers('do', action)) yield ['member removed', true];
     }

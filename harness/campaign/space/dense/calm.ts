@@ -14,7 +14,8 @@ export function faultEndTime(time: number): number {
 
 /** Makes an entry end where the calm period begins, unless it would then never start. */
 export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisEntry {
-  const [{ timing }, until] = [entry, faultEndTime(time)];
+  const { timing } = entry;
+  const until = faultEndTime(time);
   if (timing.kind === 'clock' && (timing.after ?? timing.every.max) >= until) return entry;
   return { ...entry, timing: { ...timing, until } };
 }

@@ -54,11 +54,9 @@ test.runIf(available)(
   async () => {
     const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-moved-')));
     onTestFinished(() => rmSync(scratch, { recursive: true }));
-    const [ci, laptop, artifact] = [
-      join(scratch, 'ci/work'),
-      join(scratch, 'laptop'),
-      join(scratch, 'artifact'),
-    ];
+    const ci = join(scratch, 'ci/work');
+    const laptop = join(scratch, 'laptop');
+    const artifact = join(scratch, 'artifact');
     mkdirSync(ci, { recursive: true });
     writeFileSync(join(ci, 'server.cjs'), SERVER_SOURCE);
     writeFileSync(join(ci, 'plan.yaml'), PLAN);

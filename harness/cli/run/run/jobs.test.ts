@@ -142,7 +142,8 @@ describe.runIf(process.platform === 'linux')('ending parallel jobs', () => {
 
 test('a run with the verdict unknown passes only if the plan sets `onUnknown: pass`', async () => {
   const asks = 'host: sim\nrequire: { okOps: 1000000 }\n';
-  const [strict, lenient] = [plan('strict', asks), plan('lenient', `${asks}onUnknown: pass`)];
+  const strict = plan('strict', asks);
+  const lenient = plan('lenient', `${asks}onUnknown: pass`);
   expect((await faultlineIn(folder, 'run', strict)).exitCode).toBe(2);
   const run = await faultlineIn(folder, 'run', lenient, '--reporter', 'junit=junit.xml');
   expect(run.exitCode, run.stderr).toBe(0);

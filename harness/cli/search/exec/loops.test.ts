@@ -87,7 +87,8 @@ describe.runIf(canRun)('faultline exec with busy loops', { tags: ['deep'] }, () 
   test("exec slows down a spinning loop that signals keep interrupting, and the run's hash is reproducible", async () => {
     const cwd = await buildFixtures('cc -O2 -o spin preempted-spin.c');
     const run = () => faultlineIn(cwd, 'exec', '--seed', '1', '--json', '--', './spin');
-    const [first, second] = [await run(), await run()];
+    const first = await run();
+    const second = await run();
     expect(first.stderr).toMatch(/PASSED seed 1 .*, \d{1,3} steps/);
     expect(second.stdout).toContain(/"1": "\w+"/.exec(first.stdout)![0]);
   });

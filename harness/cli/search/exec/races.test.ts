@@ -83,7 +83,9 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
         './workers',
         'threads',
       );
-    const [inside, outside, unknown] = [await exec('incr*'), await exec('main'), await exec('decrement')];
+    const inside = await exec('incr*');
+    const outside = await exec('main');
+    const unknown = await exec('decrement');
     expect([inside.exitCode, outside.exitCode, unknown.exitCode]).toEqual([1, 0, 254]);
     expect(inside.stdout).toContain("--holds-in 'incr*'");
     expect(unknown.stderr).toContain('no executable, library or function matches decrement');

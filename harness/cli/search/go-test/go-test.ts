@@ -86,7 +86,8 @@ async function runAll(
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
   const skips = new Map<string, SkippedTest & { runs: number }>();
   const skippedTests = () => [...skips.values()].sort((a, b) => a.test.localeCompare(b.test));
-  const [seeds, printedGroups] = [new Set<number>(), new Set<string>()];
+  const seeds = new Set<number>();
+  const printedGroups = new Set<string>();
   const extent =
     settings.seeds < Infinity
       ? `with ${plural(settings.seeds, 'seed')}`

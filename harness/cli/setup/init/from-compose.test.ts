@@ -23,7 +23,8 @@ async function initAndReadTargets(folder: string, ...args: readonly string[]): P
 }
 
 describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', { tags: ['deep'] }, () => {
-  const [A, B] = [composeFileOf('a: { image: etcd }'), composeFileOf('b: { image: etcd }')];
+  const A = composeFileOf('a: { image: etcd }');
+  const B = composeFileOf('b: { image: etcd }');
   const PROFILES = composeFileOf('a: { image: etcd, profiles: [one] }, b: { image: etcd, profiles: [two] }');
 
   test.each<[string, Record<string, string>, string, unknown]>([

@@ -2,7 +2,9 @@
 import type { DebugQueries } from '../../../../tracer/index.ts';
 import { escapeBinary, fromHex, hexNumbers } from './connection.ts';
 
-const [NO_FILE, BAD_DESCRIPTOR, READ_ONLY] = ['F-1,2', 'F-1,9', 'F-1,1e'];
+const NO_FILE = 'F-1,2';
+const BAD_DESCRIPTOR = 'F-1,9';
+const READ_ONLY = 'F-1,1e';
 /** Offsets in the protocol's `struct stat`, and its size. */
 const STAT_LAYOUT = { inode: 4, mode: 8, size: 28, length: 64 } as const;
 const READABLE_FILE = 0o100444;

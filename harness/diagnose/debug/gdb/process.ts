@@ -38,7 +38,8 @@ export async function gdbSettings({ replay, stop, recording }: Session): Promise
 
 /** Returns the commands that must follow `target remote`. */
 export async function symbolCommands({ replay, stop, folder }: Session): Promise<readonly string[]> {
-  const [copy, symbols] = [join(folder, 'executable'), join(folder, 'symbols')];
+  const copy = join(folder, 'executable');
+  const symbols = join(folder, 'symbols');
   const read = (length: number): Promise<ReturnType<DebugQueries['file']>> =>
     replay.query('file', stop.tid, stop.executable, 0, length);
   const file = await read(0);

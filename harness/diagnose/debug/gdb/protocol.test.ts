@@ -6,7 +6,11 @@ import { Connection, escapeBinary } from './connection.ts';
 import { gdbSignal, threadList } from './encoding.ts';
 import { InsertedTraps } from './traps.ts';
 
-const [SOFTWARE, HARDWARE, WRITE, READ, ACCESS] = [0, 1, 2, 3, 4];
+const SOFTWARE = 0;
+const HARDWARE = 1;
+const WRITE = 2;
+const READ = 3;
+const ACCESS = 4;
 
 test('a watched range is split into aligned pieces, and refused if they exceed the four debug registers', () => {
   const traps = new InsertedTraps();
@@ -40,7 +44,9 @@ test('a breakpoint stays until every kind at its address is removed', () => {
 });
 
 test('packets are reassembled and acknowledged, and only a byte outside one interrupts', async () => {
-  const [incoming, written, onInterrupt] = [new PassThrough(), [] as string[], vi.fn()];
+  const incoming = new PassThrough();
+  const written = [] as string[];
+  const onInterrupt = vi.fn();
   const socket = {
     setEncoding: () => incoming.setEncoding('latin1'),
     on: incoming.on.bind(incoming),

@@ -196,7 +196,8 @@ describe('errors', () => {
     mkdirSync(join(directory, 'log'));
     disk.append('log', bytesOf('x'));
     disk.append('other', bytesOf('y'));
-    const [failingSync, workingSync] = [disk.sync('log'), disk.sync('other')];
+    const failingSync = disk.sync('log');
+    const workingSync = disk.sync('other');
     expect(await done(failingSync)).toMatchObject({ error: expect.stringContaining('EISDIR') });
     expect(await done(workingSync)).toEqual({ token: workingSync });
   });

@@ -17,7 +17,8 @@ export class NodeClock {
 
   /** Returns how far the node's clock is ahead of the machine's, in ms, accurate to half a sample's duration. */
   error(): number {
-    let [error, least] = [0, Infinity];
+    let error = 0;
+    let least = Infinity;
     for (let reading = 0; reading < CLOCK_SAMPLES; reading++) {
       const before = machineTime();
       const clockReading = this.now();

@@ -118,14 +118,18 @@ export class StoredFile {
           break;
         case 'truncate':
           if (kept === undefined) break;
-          if (step.size <= kept) [kept, parts] = [step.size, []];
-          else parts = [Buffer.concat(parts).subarray(0, step.size - kept)];
+          if (step.size <= kept) {
+            kept = step.size;
+            parts = [];
+          } else parts = [Buffer.concat(parts).subarray(0, step.size - kept)];
           break;
         case 'replace':
-          [kept, parts] = [0, [step.bytes]];
+          kept = 0;
+          parts = [step.bytes];
           break;
         case 'remove':
-          [kept, parts] = [undefined, []];
+          kept = undefined;
+          parts = [];
           break;
         case 'sync':
           break;

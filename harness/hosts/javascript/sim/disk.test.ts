@@ -109,7 +109,8 @@ test('syncs of one file complete in the order in which they were requested', () 
     complete: ({ token }) => ended.push(token),
     fail: ({ error }) => expect(error).toBeUndefined(),
   });
-  const [first, second] = [disk.sync('log'), disk.sync('log')];
+  const first = disk.sync('log');
+  const second = disk.sync('log');
   queue.run(20);
   expect(ended).toEqual([first, second]);
 });

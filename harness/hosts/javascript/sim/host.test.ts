@@ -186,7 +186,8 @@ test('in simulation, a reset connection gives a request an unknown outcome, and 
 
 test('a node that halts or throws is reported, and answers no request', async () => {
   const { host, events, ask, run } = setUpHost();
-  const [halted, thrown] = [ask('halt', 50, 'n1'), ask('throw', 50, 'n2')];
+  const halted = ask('halt', 50, 'n1');
+  const thrown = ask('throw', 50, 'n2');
   run(100);
   expect(events).toEqual(
     expect.arrayContaining([

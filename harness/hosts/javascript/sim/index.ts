@@ -108,7 +108,8 @@ export class SimHost implements Host {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
         if (message === CLOSE_MESSAGE) return;
         const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).node === undefined;
-        const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
+        const src = from === CLIENTS ? client : from;
+        const dest = to === CLIENTS ? client : to;
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
       };
     }

@@ -51,7 +51,8 @@ export const nodeRows: readonly FaultTestRow[] = [
     silencedNode: 'n1',
     checkDuring({ during }) {
       const readings = during('n2', 'clock', 'n1');
-      const [first, last] = [readings[0]!, readings.at(-1)!];
+      const first = readings[0]!;
+      const last = readings.at(-1)!;
       expect((last.value! - first.value!) / (last.ended - first.ended)).toBeCloseTo(-0.5, 1);
     },
     checkAfter: expectCorrectClock,

@@ -180,7 +180,8 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly FaultTestRow[]):
   );
   const plan = await probe.plan({ nemesis, time: `${time}ms` });
   await probe.run(plan, { signal: new AbortController().signal, onEvent: () => {} });
-  const [history, observations] = [probe.history(), probe.observations()];
+  const history = probe.history();
+  const observations = probe.observations();
   const origin = historyClockOrigin(history, observations);
   const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
   const latest = (op: Op): number => origin.max + op.time / 1e6;
@@ -209,7 +210,8 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly FaultTestRow[]):
     if (error !== undefined) errors.set(row, error);
   }
   const first = stepsOf(0)[0]!;
-  const [start, end] = [latest(history[0]!), earliest(first)];
+  const start = latest(history[0]!);
+  const end = earliest(first);
   const control = observationsOf({
     requestedAt: start,
     startedAt: start,

@@ -47,7 +47,8 @@ async function checkClient(
 describe('built-in clients', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('etcd'))('the built-in etcd client works against a running server', async () => {
     const site = new AttachedTestProject();
-    const [port, peer] = [await freePort(), `http://127.0.0.1:${await freePort()}`];
+    const port = await freePort();
+    const peer = `http://127.0.0.1:${await freePort()}`;
     const url = `https://127.0.0.1:${port}`;
     const flags = `--listen-client-urls ${url} --advertise-client-urls ${url} --listen-peer-urls ${peer} --cert-file cert.pem --key-file key.pem --bcrypt-cost 4`;
     await site.serve(port, ['etcd', ...flags.split(' ')]);

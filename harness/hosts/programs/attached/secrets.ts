@@ -30,7 +30,8 @@ export function createRedactor(settings: Login): (text: string) => string {
 
 /** Like `createRedactor`, for the chunks of one stream. Holds back the end of a chunk if a secret may begin there. */
 export function createStreamRedactor(settings: Login): (chunk: string) => string {
-  const [forms, redact] = [secretEncodings(settings), createRedactor(settings)];
+  const forms = secretEncodings(settings);
+  const redact = createRedactor(settings);
   let pendingText = '';
   return (chunk) => {
     const text = redact(pendingText + chunk);

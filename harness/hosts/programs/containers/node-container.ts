@@ -78,7 +78,8 @@ export class NodeContainer {
   /** Returns the command that runs `command` in the container. It must be run in the container's network. */
   wrapCommand({ argv, env }: Command): ReturnType<typeof enterContainerCommand> {
     const { workingDir, env: own } = this.#options.container;
-    const [hostname, account] = [this.#hostname, this.#account];
+    const hostname = this.#hostname;
+    const account = this.#account;
     return enterContainerCommand(
       { root: this.files.root, workingDir, hostname, account },
       { argv, env: { HOME: account.home, HOSTNAME: hostname, ...own, ...env } },

@@ -27,7 +27,8 @@ export function hubCommands(
   nodes: readonly NodeId[],
 ): readonly string[] {
   const commands = links.flatMap((link) => {
-    const [from, to] = [nodes.indexOf(link.from), nodes.indexOf(link.to)];
+    const from = nodes.indexOf(link.from);
+    const to = nodes.indexOf(link.to);
     return from < 0 || to < 0 ? [] : `${verb} element ${TABLE} cut_to_${to} { "${routerDeviceOf(from)}" }`;
   });
   return [...new Set(commands)];

@@ -21,7 +21,9 @@ export async function bootNode(
   folder: string,
   hidesSharedMemory: boolean,
 ): Promise<Omit<NodeBoot, 'silence'>> {
-  const [bootId, memory, ipc] = [join(folder, 'boot_id'), join(folder, 'shm'), join(folder, 'ipc')];
+  const bootId = join(folder, 'boot_id');
+  const memory = join(folder, 'shm');
+  const ipc = join(folder, 'ipc');
   let boots = 0;
   const boot = async (): Promise<void> => {
     // The same in every run, so that a deterministic run repeats.

@@ -31,10 +31,8 @@ function readPackets(buffer: Buffer): void {
   read(tunDescriptor, buffer, 0, buffer.length, null, (error, length) => {
     if (error !== null) throw error;
     const packet = Uint8Array.prototype.slice.call(buffer, 0, length);
-    const [from, to] = [
-      endpoints.get(packet.slice(12, 16).join('.')),
-      endpoints.get(packet.slice(16, 20).join('.')),
-    ];
+    const from = endpoints.get(packet.slice(12, 16).join('.'));
+    const to = endpoints.get(packet.slice(16, 20).join('.'));
     if (from !== undefined && to !== undefined) getOrCreateLink(from, to).enqueue(packet);
     readPackets(buffer);
   });

@@ -85,7 +85,8 @@ describe.runIf(canShape)('packets of a link', () => {
     shape: Shape | undefined,
     isDone: (arrived: number, mangled: number) => boolean = (arrived) => arrived === count,
   ): Promise<readonly Arrival[]> {
-    const [sender, { arrived }] = [programs.get(from)!, programs.get(to)!];
+    const sender = programs.get(from)!;
+    const { arrived } = programs.get(to)!;
     const mangled = async (): Promise<number> => (await shaper.mangledCounts([{ from, to }]))[0]!;
     const before = await mangled();
     arrived.length = 0;

@@ -338,7 +338,8 @@ class ProgramHost implements Host {
   }
 
   holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
-    const [{ functions }, disks] = [this.#backend, this.#disks];
+    const { functions } = this.#backend;
+    const disks = this.#disks;
     if (isFileMoment(moment))
       return holdFirstNodeAtMoment(
         [...disks.keys()],

@@ -47,7 +47,8 @@ export class NodeStatuses {
   #lastError: string | undefined;
 
   constructor(options: ProgramHostOptions, cluster: Cluster) {
-    [this.#options, this.#cluster] = [options, cluster];
+    this.#options = options;
+    this.#cluster = cluster;
   }
 
   /** The latest error of a request to a running node, if no request has ever succeeded. */

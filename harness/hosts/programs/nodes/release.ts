@@ -44,7 +44,8 @@ export async function resolveRunReleases(
   const upgrades = new Map<string, Release>();
   for (const bin of new Set(choice.upgrades)) {
     const release = await resolveRelease(program.needs, { bin });
-    const [from, to] = [first.version, release.version];
+    const from = first.version;
+    const to = release.version;
     const reason = from === undefined || to === undefined ? undefined : program.cannotUpgrade?.(from, to);
     if (reason !== undefined) throw new SetupError(`cannot upgrade from ${from} to ${to}: ${reason}`);
     upgrades.set(bin, release);

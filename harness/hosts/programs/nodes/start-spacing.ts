@@ -6,7 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { uniformRandom } from '../../../../platform/os/random.ts';
 
 /** The range of the time between two starts, in ms. It exceeds a sync and a round trip, which a vote needs. */
-const [MIN_GAP, MAX_GAP] = [10, 30];
+const MIN_GAP = 10;
+const MAX_GAP = 30;
 /** More nodes than this get shorter gaps. */
 const SMALL_CLUSTER_SIZE = 10;
 

@@ -87,7 +87,8 @@ export class Delays {
         const total = (field: 'delay' | 'jitter'): number =>
           links.reduce((sum, link) => sum + (shapeOf(link)?.[field] ?? 0), 0);
         // The jitter of netem extends to both sides of the delay.
-        const [mean, spread] = [total('delay') + total('jitter') / 2, total('jitter') / 2];
+        const mean = total('delay') + total('jitter') / 2;
+        const spread = total('jitter') / 2;
         return `qdisc change ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM_OPTIONS} delay ${microseconds(mean)} ${microseconds(spread)}`;
       }),
     ]);

@@ -84,7 +84,8 @@ export class Firewall {
     );
     return ({ from, to }) => {
       const index = this.#links.findIndex((link) => link.from === from && link.to === to);
-      const [offered, delivered] = [bytes.get(`link${index}_offered`), bytes.get(`link${index}_delivered`)];
+      const offered = bytes.get(`link${index}_offered`);
+      const delivered = bytes.get(`link${index}_delivered`);
       if (offered === undefined || delivered === undefined)
         throw new Error(`no counters from ${from} to ${to}`);
       return { offered, delivered };
@@ -99,7 +100,8 @@ export class Firewall {
     const { machine, modeOf, ports } = this.#options;
     clearTimeout(this.#renewalTimer);
     const sets = this.#links.flatMap(({ from, to }, index) => {
-      const [mode, reverse] = [modeOf({ from, to }), modeOf({ from: to, to: from })];
+      const mode = modeOf({ from, to });
+      const reverse = modeOf({ from: to, to: from });
       const isOn = { stall: mode === 'stall', reset: mode === 'reset', reverse_reset: reverse === 'reset' };
       return LINK_NFT_SET_NAMES.map((state) => ({ name: `link${index}_${state}`, isOn: isOn[state] }));
     });

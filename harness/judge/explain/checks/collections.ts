@@ -169,7 +169,8 @@ function explainImpossibleElement(
   const inTime = attempts.filter(({ op }) => op < read.end);
   if (inTime.some(mayTakeEffect)) return undefined;
   const seen = `${displayValue(element)} was returned to ${describeResponse(read)}.`;
-  const [failed, lateAttempt] = [inTime[0], attempts.find(mayTakeEffect)];
+  const failed = inTime[0];
+  const lateAttempt = attempts.find(mayTakeEffect);
   if (failed !== undefined) {
     const lead =
       inTime.length === 1 ? 'The only attempt until then' : 'Every attempt until then failed. The first';

@@ -37,7 +37,8 @@ class AdditionSums {
 
   /** Describes the additions. `timeText` is the time phrase that follows the word "acknowledged" in the sentences. */
   sentences(timeText: string): readonly string[] {
-    const [{ count, sum }, { count: others, up, down }] = [this.#certainAdds, this.#possibleAdds];
+    const { count, sum } = this.#certainAdds;
+    const { count: others, up, down } = this.#possibleAdds;
     return [
       this.lastAcknowledgedAddition === undefined
         ? `No addition was acknowledged ${timeText}.`

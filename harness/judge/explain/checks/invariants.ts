@@ -22,7 +22,8 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
       const observations = listAt(first?.evidence, 'observations') as readonly CitedObservation[];
       if (first === undefined || observations[0]?.fields === undefined) return undefined;
       const inOrder = observations.toSorted((a, b) => a.index - b.index);
-      const [one, other] = [inOrder[0]!, inOrder.at(-1)!];
+      const one = inOrder[0]!;
+      const other = inOrder.at(-1)!;
       const isRestarted = one.node === other.node && one.incarnation !== other.incarnation;
       return {
         pattern: 'broken invariant',

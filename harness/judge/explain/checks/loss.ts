@@ -27,7 +27,9 @@ export function lossSentences(
     if (!byNode.get(write.node)?.push(write)) byNode.set(write.node, [write]);
   const subsetText = total > lost.length ? `the first ${lost.length}` : 'them';
   const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
-    const [first, last, nodeSuffix] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
+    const first = writes[0]!;
+    const last = writes.at(-1)!;
+    const nodeSuffix = node === undefined ? '' : ` by ${node}`;
     if (writes.length === 1)
       return `${capitalize(describeOperation(first))} was acknowledged${nodeSuffix}${formatCompletionTime(first)}.`;
     const [from, to] = last.completed

@@ -18,8 +18,10 @@ export function stallExplainer(check: CheckResult): ViolationExplainer {
   return {
     retain(operation) {
       if (!isAffected(operation) || operation.outcome === 'mismatch') return undefined;
-      if (operation.outcome === 'ok') [lastSuccess, nextFailure] = [operation, undefined];
-      else if (lastSuccess !== undefined && isFailureAfter(lastSuccess, operation, nextFailure))
+      if (operation.outcome === 'ok') {
+        lastSuccess = operation;
+        nextFailure = undefined;
+      } else if (lastSuccess !== undefined && isFailureAfter(lastSuccess, operation, nextFailure))
         nextFailure = operation;
       return undefined;
     },

@@ -65,7 +65,8 @@ export class StatusInterval {
 
   /** `history` is the path of the history, beside which the nodes' logs lie. */
   contents(history: string): IntervalContents | undefined {
-    const [before, after] = [this.#before, this.#after];
+    const before = this.#before;
+    const after = this.#after;
     if (before === undefined || after === undefined) return undefined;
     const { node, fields } = this.#last;
     const { lines, count } = linesBetween(history, node, before, after);
@@ -102,7 +103,8 @@ export class StatusInterval {
 }
 
 export function changedFields(before: Op, after: Op, cited: readonly string[] = []): readonly FieldChange[] {
-  const [old, now] = [reportedFields(before), reportedFields(after)];
+  const old = reportedFields(before);
+  const now = reportedFields(after);
   return [...now]
     .filter(([field, text]) => old.has(field) && old.get(field) !== text)
     .map(([field, text]) => ({
@@ -140,14 +142,13 @@ function linesBetween(
   after: Op,
 ): { lines: readonly string[]; count: number } {
   const positionOf = ({ value }: Op): number => Number(getOwnProperty(value, 'lines') ?? 0);
-  const [from, until] = [
-    positionOf(before),
-    positionOf(after) - Number(getOwnProperty(after.value, 'isPrinted') === true),
-  ];
+  const from = positionOf(before);
+  const until = positionOf(after) - Number(getOwnProperty(after.value, 'isPrinted') === true);
   const log =
     until > from ? logFilesIn(join(dirname(history), 'nodes')).find((one) => one.node === node) : undefined;
   const lines: string[] = [];
-  let [position, count] = [0, 0];
+  let position = 0;
+  let count = 0;
   let statusLine: string | undefined;
   for (const { text } of log === undefined ? [] : logLines(log.file, 0)) {
     if (LOG_NOTICE.test(text)) continue;

@@ -48,7 +48,8 @@ function brokenStore(int: RandomInt): Server {
 
 /** Grants a lock that is held only now and then. */
 function brokenLocks(int: RandomInt): Server {
-  let [token, owner]: [number, Json] = [0, null];
+  let token = 0;
+  let owner: Json = null;
   return ({ f, value }) => {
     const { holder } = value as { holder: string };
     if (f === 'acquire' && owner !== null && int(8) > 0) return undefined;

@@ -12,7 +12,9 @@ export function withFaults(ops: readonly Op[], seed: number): readonly Op[] {
   const all: Omit<Op, 'index' | 'time'>[] = [];
   let pending: Omit<Op, 'index' | 'time'>[] = [];
   const nextFault = (): typeof pending => {
-    const [name, target, process] = [FAULTS[int(FAULTS.length)]!, node(), 'nemesis-0'];
+    const name = FAULTS[int(FAULTS.length)]!;
+    const target = node();
+    const process = 'nemesis-0';
     const description = name === 'do' ? `compact on ${target}` : target;
     const loses = name === 'power-loss' || (name === 'crash' && int(3) === 0) ? 'unsynced' : 'nothing';
     const evidence = { lost: { [target]: { loses } } };

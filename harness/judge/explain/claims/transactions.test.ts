@@ -203,7 +203,8 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   [
     /^(T\d+) read (\w) twice, and (\d) (appeared|disappeared) between/,
     ([t, key, value, phrase], { transactionLabelled }) => {
-      const [lacks, has] = [`r[^${value} ]* `, `r\\S*${value}\\S* `];
+      const lacks = `r[^${value} ]* `;
+      const has = `r\\S*${value}\\S* `;
       const between = `(w[^${value}] )*`;
       return matchesSteps(
         transactionLabelled(t),

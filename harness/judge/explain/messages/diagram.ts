@@ -75,13 +75,15 @@ class Lifelines {
   }
 
   arrow({ fate, message }: TracedMessage): string {
-    const [src, dest] = [columnName(message.src), columnName(message.dest)];
+    const src = columnName(message.src);
+    const dest = columnName(message.dest);
     const lifeline = this.#lifelineWidth;
     if (lifeline === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
     const at = (name: string): number => this.#names.indexOf(name) * lifeline + Math.ceil(lifeline / 2);
     const cells = Array.from({ length: this.width }, () => ' ');
     for (const name of this.#names) cells[at(name)] = '│';
-    const [from, to] = [at(src), at(dest)];
+    const from = at(src);
+    const to = at(dest);
     const step = Math.sign(to - from);
     for (let place = from + step; place !== to && step !== 0; place += step)
       cells[place] = cells[place] === '│' ? '┼' : '─';

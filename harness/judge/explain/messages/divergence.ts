@@ -12,10 +12,12 @@ export interface MessageDivergence {
 }
 
 export async function firstDifferentMessage(recorded: string, now: string): Promise<MessageDivergence> {
-  const [one, other] = [messagesAfterStartup(recorded), messagesAfterStartup(now)];
+  const one = messagesAfterStartup(recorded);
+  const other = messagesAfterStartup(now);
   try {
     for (let matchingLength = 0; ; matchingLength++) {
-      const [first, second] = [(await one.next()).value, (await other.next()).value];
+      const first = (await one.next()).value;
+      const second = (await other.next()).value;
       if (
         first === undefined ||
         second === undefined ||

@@ -27,7 +27,8 @@ function writeMessageLog(text: string): string {
     .split('\n')
     .map((line) => {
       const [, ms, src, dest, fate, body] = /^\s*(\d+) +(\S+) (\S+) (\w*) ?(\{.*)$/.exec(line)!;
-      const [sent, at] = [Number(ms) * 1e6, (Number(ms) + 1) * 1e6];
+      const sent = Number(ms) * 1e6;
+      const at = (Number(ms) + 1) * 1e6;
       const message = { src, dest, body: JSON.parse(body!) as Json };
       return JSON.stringify({ sent, at, fate: fate === '' ? 'ok' : fate, message });
     });

@@ -33,10 +33,8 @@ export function explainCounter({
   const completedChanges = changes.filter((operation) => isBefore(operation, failingOperation));
   const open = changes.filter((operation) => !isBefore(operation, failingOperation));
   const certainTotal = initial + sum(completedChanges);
-  const [low, high] = [
-    certainTotal + sum(open.filter(isDecrement)),
-    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
-  ];
+  const low = certainTotal + sum(open.filter(isDecrement));
+  const high = certainTotal + sum(open.filter((operation) => !isDecrement(operation)));
   if (read < low || read > high)
     return explainOutOfBounds(read, [low, high], completedChanges, open, initial, context.isFaultlineRun);
   return explainCounterJump(read, failingOperation, operations, changes);
@@ -57,10 +55,8 @@ function explainWrongUpdateResult({
   const open = changes.filter((operation) => !isBefore(operation, failingOperation));
   const certainTotal =
     (typeof context.initialValue === 'number' ? context.initialValue : 0) + sum(changes) - sum(open);
-  const [low, high] = [
-    certainTotal + sum(open.filter(isDecrement)),
-    certainTotal + sum(open.filter((operation) => !isDecrement(operation))),
-  ];
+  const low = certainTotal + sum(open.filter(isDecrement));
+  const high = certainTotal + sum(open.filter((operation) => !isDecrement(operation)));
   if ([result, result - counterDeltaOf(failingOperation)].some((before) => before >= low && before <= high))
     return undefined;
   const range = low === high ? `${low}` : `between ${low} and ${high}`;
@@ -119,10 +115,8 @@ function explainCounterJump(
     )
       continue;
     const laterChanges = changes.filter((change) => change.end > operation.op);
-    const [low, high] = [
-      before + sum(laterChanges.filter(isDecrement)),
-      before + sum(laterChanges.filter((one) => !isDecrement(one))),
-    ];
+    const low = before + sum(laterChanges.filter(isDecrement));
+    const high = before + sum(laterChanges.filter((one) => !isDecrement(one)));
     if (read >= low && read <= high) continue;
     const allowed = low === high ? `only ${low}` : `only ${low} to ${high}`;
     const laterChangesText =

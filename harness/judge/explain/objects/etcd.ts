@@ -108,7 +108,8 @@ function revisionCreatedBy(operation: ObservedOperation): number | undefined {
 }
 
 function changedKeys(operation: ObservedOperation): readonly string[] {
-  const [request, response] = [requestOf(operation), responseOf(operation)];
+  const request = requestOf(operation);
+  const response = responseOf(operation);
   if (request.f !== 'etcd.txn' || response === undefined) return [];
   return request.value[response.failed ? 'else' : 'then'].flatMap((step, at) =>
     'put' in step ? step.put : 'delete' in step && response.results[at]?.count ? step.delete : [],

@@ -18,7 +18,8 @@ import {
 /** A lock that any process may release. */
 export function explainMutex({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
   const { acquires, releases } = possibleLockChanges(operations, failingOperation);
-  const [gained, dropped] = [latestCompletionIndex(acquires), latestCompletionIndex(releases)];
+  const gained = latestCompletionIndex(acquires);
+  const dropped = latestCompletionIndex(releases);
   if (failingOperation.f === 'acquire') {
     const holder = lastCompleted(
       acquires.filter(
@@ -29,10 +30,9 @@ export function explainMutex({ failingOperation, operations }: ViolationInput): 
     );
     if (holder !== undefined)
       return describeHeldLock(holder, failingOperation, 'no release was in progress after that');
-    const [acquireCount, releaseCount] = [
-      acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1,
-      releases.length,
-    ];
+    const acquireCount =
+      acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1;
+    const releaseCount = releases.length;
     if (acquireCount <= releaseCount + 1) return undefined;
     const sentence = `Including this operation, the lock had been acquired ${formatTimes(acquireCount)}, and ${releaseCount === 0 ? 'never released' : `released at most ${formatTimes(releaseCount)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
@@ -48,10 +48,9 @@ export function explainMutex({ failingOperation, operations }: ViolationInput): 
     const sentence = `The lock was free: ${describeOperation(freed)} was ${describeAcknowledgement(freed, failingOperation)}, and no acquire was in progress after that.`;
     return { pattern: 'release of a free lock', sentences: [sentence] };
   }
-  const [back, given] = [
-    releases.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1,
-    acquires.length,
-  ];
+  const back =
+    releases.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)).length + 1;
+  const given = acquires.length;
   if (back <= given) return undefined;
   const sentence = `Including this operation, the lock had been released ${formatTimes(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${formatTimes(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
@@ -144,10 +143,8 @@ export function explainSemaphore(
   permits: number,
 ): ViolationText | undefined {
   const { acquires, releases } = possibleLockChanges(operations, failingOperation);
-  const [sureOut, mayBack] = [
-    sum(acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation))),
-    sum(releases),
-  ];
+  const sureOut = sum(acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)));
+  const mayBack = sum(releases);
   if (failingOperation.f === 'acquire') {
     const permitsInUse = sureOut - mayBack + permitCountOf(failingOperation);
     if (permitsInUse <= permits) return undefined;
@@ -162,11 +159,10 @@ export function explainSemaphore(
       ],
     };
   }
-  const [sureBack, mayOut] = [
+  const sureBack =
     sum(releases.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation))) +
-      permitCountOf(failingOperation),
-    sum(acquires),
-  ];
+    permitCountOf(failingOperation);
+  const mayOut = sum(acquires);
   if (sureBack <= mayOut) return undefined;
   const sentence = `Including this operation, the number of permits released was ${sureBack}, but the number acquired was at most ${mayOut}.`;
   return { pattern: 'too many permits back', sentences: [sentence] };

@@ -172,7 +172,9 @@ function explainOutOfOrderRemoval(
   const [valueAhead] = clearestExample(certainlyPresentValues(moves, isAhead));
   if (valueAhead === undefined) return undefined;
   const { puts, taken } = valueAhead;
-  const [first, other, it] = [puts[0]!, displayValue(valueAhead.value), displayValue(element)];
+  const first = puts[0]!;
+  const other = displayValue(valueAhead.value);
+  const it = displayValue(element);
   const timesText = `at least ${formatTimes(puts.length)}`;
   const removalsText = `had been removed at most ${formatTimes(taken)}`;
   const reason =

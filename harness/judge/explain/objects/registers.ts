@@ -211,7 +211,8 @@ function explainReappearingValue(
   const changes = versions.changes.map((change) => change.operation);
   const others = possibleWriters(first.observedValue, versions, last);
   const isQuiet = first.operation.f !== 'cas' && !isInProgress(changes, first.operation, last);
-  const [seen, reappearedText] = [displayValue(first.observedValue), displayValue(observedValue)];
+  const seen = displayValue(first.observedValue);
+  const reappearedText = displayValue(observedValue);
   const timeText = `${displayValue(first.observedValue)} was seen by ${describeProcess(first.operation)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {

@@ -83,10 +83,8 @@ function explainDuplicateAppend(
     adders.filter((operation) => mayTakeEffect(operation) && operation.op < failingOperation.end),
   );
   for (const piece of pieces) {
-    const [count, appends] = [
-      pieceCounts.get(canonicalText(piece))!,
-      appendsByValue.get(canonicalText(piece)) ?? [],
-    ];
+    const count = pieceCounts.get(canonicalText(piece))!;
+    const appends = appendsByValue.get(canonicalText(piece)) ?? [];
     if (count <= appends.length) continue;
     const bound = appends.every((operation) => operation.end < failingOperation.end) ? '' : 'at most ';
     const sentence = `The result contains ${displayValue(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
@@ -199,10 +197,8 @@ function explainDivergentReads(seenSequence: Sequence, growth: AppendHistory): V
     const start = Math.max(seenSequence.from, other.from);
     const end = Math.min(seenSequence.from + seenSequence.pieces.length, other.from + other.pieces.length);
     for (let at = start; at < end; at++) {
-      const [ownPiece, otherPiece] = [
-        seenSequence.pieces[at - seenSequence.from]!,
-        other.pieces[at - other.from]!,
-      ];
+      const ownPiece = seenSequence.pieces[at - seenSequence.from]!;
+      const otherPiece = other.pieces[at - other.from]!;
       if (isSameValue(ownPiece, otherPiece)) continue;
       const sentence = `At the position where this read has ${displayValue(ownPiece)}, ${describeProcess(operation)} read ${displayValue(otherPiece)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };

@@ -83,7 +83,8 @@ function findMissingWrite(
 }
 
 function explainUnwrittenText(readText: string, from: number): ViolationText {
-  const [before, after] = [readText.slice(0, from), readText.slice(from)];
+  const before = readText.slice(0, from);
+  const after = readText.slice(from);
   const mismatchText =
     before === ''
       ? `${displayValue(after)} does not start with any string that was written.`

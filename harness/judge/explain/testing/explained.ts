@@ -13,7 +13,8 @@ export function historyOf(lines: readonly string[]): Op[] {
   const doing = new Map<number, { readonly f: string; readonly key?: string; readonly value?: Json }>();
   return lines.map((line, index): Op => {
     const [, processText, word, key, rest] = /^(\d+) (\S+)(?: @(\S+))?(?: (.+))?$/.exec(line)!;
-    const [process, at] = [Number(processText), { index, time: index * 1e7 }];
+    const process = Number(processText);
+    const at = { index, time: index * 1e7 };
     if (word === 'ok' || word === 'fail' || word === 'info') {
       const { value: _, ...requestFields } = doing.get(process)!;
       const resultFields =

@@ -46,10 +46,8 @@ export function designTestSetup(services: readonly Service[], preferred: readonl
   );
   const guessed = (list: readonly ServiceRole[]): string =>
     joinServiceNames(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
-  const [guessedJobs, guessedOut] = [
-    guessed(jobs),
-    guessed(parts.filter((part) => !keptParts.includes(part))),
-  ];
+  const guessedJobs = guessed(jobs);
+  const guessedOut = guessed(parts.filter((part) => !keptParts.includes(part)));
   const needed = parts
     .filter((part) => !keptParts.includes(part) && !isAuxiliary(part))
     .map(({ service }) => service);

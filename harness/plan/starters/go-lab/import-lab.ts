@@ -26,7 +26,8 @@ export interface ImportedLab {
 
 /** Throws `LabError` or `SetupError`. */
 export async function importLab(path: string, from: string): Promise<ImportedLab> {
-  const [layout, folder] = [readLayout(from), resolve(path)];
+  const layout = readLayout(from);
+  const folder = resolve(path);
   const plan = layout.service.startsWith('kvsrv') ? 'single.yaml' : 'replicated.yaml';
   const earlier = readManifest(folder);
   if (earlier !== undefined && earlier.plan !== plan)

@@ -75,7 +75,9 @@ test('--max-txn-length and --max-writes-per-key limit the generated transactions
   const { name, ...options } = resolved.plan.workload;
   const generator = workloads[name]!.generator(options, { int: (bound) => bound - 1 });
   const steps = Array.from({ length: 4 }, () => generator.next(0).value);
-  const [first, second, third] = [2, 3, 4];
+  const first = 2;
+  const second = 3;
+  const third = 4;
   expect(steps).toEqual([
     [
       ['w', first, 1],

@@ -51,7 +51,8 @@ test.each([true, false])(
   'a client program receives requests and its answers become completions (shared: %s)',
   async (isShared) => {
     const { newClient } = runScriptedClient(isShared);
-    const [first, second] = [newClient(), newClient()];
+    const first = newClient();
+    const second = newClient();
     expect(
       await invokeAndWait(
         second,

@@ -22,7 +22,8 @@ export class LineAdapter implements Adapter {
   }
 
   async invoke({ f, key, value, object, final, local }: Invocation, attempt: Attempt): Promise<Outcome> {
-    const [env, pool] = [this.#env, this.#pool];
+    const env = this.#env;
+    const pool = this.#pool;
     if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
       this.#pooledProgram = pool.acquire(env);
     const pooled = this.#pooledProgram;

@@ -138,6 +138,7 @@ function runProgram([program = '', ...args]: readonly string[], input = '') {
     input,
   });
   // The streams are null if the program could not be started.
-  const [stdout, stderr] = [result.stdout as string | null, result.stderr as string | null];
+  const stdout = result.stdout as string | null;
+  const stderr = result.stderr as string | null;
   return { status: result.status, error: result.error, stdout: stdout ?? '', stderr: stderr ?? '' };
 }

@@ -20,7 +20,8 @@ const DEFINITE_ERRORS: { readonly [code: number]: string } = {
   30: 'transaction conflict',
 };
 const INDEFINITE_ERRORS: { readonly [code: number]: string } = { 0: 'timeout', 13: 'crash' };
-const [NO_KEY, OTHER_VALUE] = [20, 22];
+const NO_KEY = 20;
+const OTHER_VALUE = 22;
 
 export class MaelstromClient implements Client {
   readonly #env: ClientEnv;

@@ -36,7 +36,8 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
       undefined,
       goPackage.context.signal,
       (run) => {
-        const [{ end }, output] = [run, readTestOutput(run.outputFile)];
+        const { end } = run;
+        const output = readTestOutput(run.outputFile);
         if (end.kind === 'unsupported')
           throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
         if (tracerEndToStatus(end) !== 'exited')

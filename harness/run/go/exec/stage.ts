@@ -80,7 +80,8 @@ function* filesBelow(
 
 /** The tree is named `src`, because the test framework of the MIT 6.5840 labs locates its programs through a folder of that name. */
 function runScript({ root, folder }: GoPackage, hasHelpers: boolean): string {
-  const [files, tree] = [`${PRIVATE_FOLDER}/files`, `${PRIVATE_FOLDER}/src`];
+  const files = `${PRIVATE_FOLDER}/files`;
+  const tree = `${PRIVATE_FOLDER}/src`;
   return [
     'build=${0%/*}',
     `mkdir -p ${files}`,

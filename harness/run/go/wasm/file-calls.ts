@@ -156,7 +156,8 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
       toAddress: number,
       toLength: number,
     ) {
-      const [from, to] = [pathAt(fd, address, length), pathAt(toFd, toAddress, toLength)];
+      const from = pathAt(fd, address, length);
+      const to = pathAt(toFd, toAddress, toLength);
       if (files.get(from) === undefined || files.get(posix.dirname(to)) !== 'directory') return ERRNO.noent;
       files.move(from, to);
       return ERRNO.ok;

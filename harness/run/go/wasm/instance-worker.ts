@@ -64,7 +64,8 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     TMPDIR: '/tmp',
     ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT,
   };
-  const [printed, decoder] = [[] as PrintedText[], new TextDecoder()];
+  const printed = [] as PrintedText[];
+  const decoder = new TextDecoder();
   const print = (bytes: Uint8Array): void => {
     output.append(bytes);
     if (task.recordsTimes === true)

@@ -57,7 +57,8 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
     }
     const lagging = waiting.flatMap((member): LaggingNode[] => {
       const { node } = member;
-      const [status, leader] = [statuses.get(node), leaderOf(member, members, statuses, leaderRole)];
+      const status = statuses.get(node);
+      const leader = leaderOf(member, members, statuses, leaderRole);
       const target = targets.get(node) ?? leader;
       const lag = target && lagOf(member, status, target.status);
       if (target === undefined || lag === undefined) return [];

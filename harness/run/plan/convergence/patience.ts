@@ -26,7 +26,8 @@ export class Patience {
 
   /** Notes the subject's state, and returns whether it has been the same for the whole limit. */
   isStalled(subject: string, state: unknown): boolean {
-    const [now, text] = [this.#timeline.now(), JSON.stringify(state)];
+    const now = this.#timeline.now();
+    const text = JSON.stringify(state);
     if (this.#changes.get(subject)?.state !== text) this.#changes.set(subject, { state: text, time: now });
     return now - this.#changes.get(subject)!.time >= this.#limit;
   }

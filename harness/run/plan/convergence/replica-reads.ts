@@ -180,7 +180,8 @@ export class ReplicaReads {
 
 function canonicalCopy(value: Json, isUnordered: boolean): Json {
   const byText = (a: unknown, b: unknown): number => {
-    const [one, other] = [JSON.stringify(a), JSON.stringify(b)];
+    const one = JSON.stringify(a);
+    const other = JSON.stringify(b);
     return one.length - other.length || Number(one > other) - Number(one < other);
   };
   if (isList(value)) return isUnordered ? value.toSorted(byText) : value;

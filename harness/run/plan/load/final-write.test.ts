@@ -11,7 +11,8 @@ function attemptFinalWrite(
   functions: readonly string[],
   answer: (f: string, client: number, now: number) => Completion,
 ) {
-  let [now, drawCount] = [0, 0];
+  let now = 0;
+  let drawCount = 0;
   const timeline = { now: () => now, sleepUntil: async (time: number) => void (now = time) };
   return runFinalWrite({
     load: {

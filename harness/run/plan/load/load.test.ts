@@ -105,10 +105,8 @@ test.each([
     const load = loadOf(completeAfter(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
     load.start();
     await vi.advanceTimersByTimeAsync(1005);
-    const [first, overlapping] = [
-      load.holds.holdClients([0], holdsResults),
-      load.holds.holdClients([0], holdsResults),
-    ];
+    const first = load.holds.holdClients([0], holdsResults);
+    const overlapping = load.holds.holdClients([0], holdsResults);
     await vi.advanceTimersByTimeAsync(2000);
     expect(first.release()).toEqual({ invoked: 0, delayed: Number(holdsResults) });
     await vi.advanceTimersByTimeAsync(2000);

@@ -77,7 +77,8 @@ export function removeUnusedBuilds(folder: string): void {
     if (isUsed(name)) continue;
     const build = join(folder, name);
     // Without its script, a process that starts to use the build now installs it again.
-    const [script, hidden] = [join(build, SCRIPT_FILE), join(build, `${SCRIPT_FILE}.${THIS_PROCESS}`)];
+    const script = join(build, SCRIPT_FILE);
+    const hidden = join(build, `${SCRIPT_FILE}.${THIS_PROCESS}`);
     const isHidden = tryRename(script, hidden);
     if (isUsed(name)) {
       if (isHidden) tryRename(hidden, script);

@@ -145,7 +145,8 @@ function testFinding(
   failure: TestFailure,
   sources: Sources,
 ): { finding: SeedFinding; signatureWithoutPlace: string } {
-  const [test, message] = [formatLogLine(failure.test), formatLogLine(failure.message)];
+  const test = formatLogLine(failure.test);
+  const message = formatLogLine(failure.message);
   const location = sources.locate(failure);
   const kind = `${test}: ${kindOfMessage(message) || 'failed without a message'}`;
   const detail = failure.detail ?? '';

@@ -101,10 +101,14 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
     const [, name = '', given] = runner?.failure.exec(line) ?? [];
     // Some runners list the failures again after their end.
     if (runner !== undefined && !(hasEnded && tests.has(name))) runnerFormat = runner;
-    if (runnerFormat?.end.test(line) === true) [runnerFormat, hasEnded] = [undefined, true];
+    if (runnerFormat?.end.test(line) === true) {
+      runnerFormat = undefined;
+      hasEnded = true;
+    }
     if (PROGRAM_FAILED_PATTERN.test(line)) {
       isComplete &&= hasEnded && runnerFormat === undefined;
-      [runnerFormat, hasEnded] = [undefined, false];
+      runnerFormat = undefined;
+      hasEnded = false;
     }
     if (runner !== undefined && tests.size < MAX_TESTS) {
       const test = tests.get(name) ?? { name: formatLogLine(name), cause: undefined };
@@ -116,13 +120,17 @@ export function parseFailedTests(output: Iterable<string>): FailedTests {
       tests.set(name, test);
       open = runner.causeAfter && { test, after: runner.causeAfter };
       recent = [];
-    } else if (TEST_BOUNDARY.test(line)) [open, recent] = [undefined, []];
-    else {
+    } else if (TEST_BOUNDARY.test(line)) {
+      open = undefined;
+      recent = [];
+    } else {
       const cause = open?.after.exec(line)?.[1];
       if (cause !== undefined) open!.test.cause ??= formatLogLine(cause);
       // A line that belongs to the previous failure must not explain the next one.
-      else if (recent.push(line) > CONTEXT_LINES)
-        [open, recent] = [undefined, recent.slice(CONTEXT_LINES / 2)];
+      else if (recent.push(line) > CONTEXT_LINES) {
+        open = undefined;
+        recent = recent.slice(CONTEXT_LINES / 2);
+      }
     }
   }
   return {
@@ -137,7 +145,10 @@ function* withMochaTitlesJoined(output: Iterable<string>): Iterable<string> {
   let title: string[] | undefined;
   for (const line of output) {
     const start = remaining > 0 ? /^ {2}\d+\) (.*)/.exec(line)?.[1] : undefined;
-    if (start !== undefined) [title, remaining] = [[], remaining - 1];
+    if (start !== undefined) {
+      title = [];
+      remaining = remaining - 1;
+    }
     if (title === undefined) {
       remaining = Number(/^ {2}(\d+) failing\s*$/.exec(line)?.[1] ?? remaining);
       yield line;

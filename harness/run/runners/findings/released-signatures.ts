@@ -35,7 +35,8 @@ export class ReleasedSignatures {
     const { tests, isComplete } = parseFailedTests(textsOf(asReleased(lines)));
     const { exit, tail, crashes } = run;
     this.#ofAll = tail.some(({ text }) => parseHeading(text)?.kind === 'nextest') ? [NEXTEST_SIGNATURE] : [];
-    [this.#run, this.#tests] = [run, new Map(tests.map((test) => [test.name, test]))];
+    this.#run = run;
+    this.#tests = new Map(tests.map((test) => [test.name, test]));
     if (exit === undefined || ((exit.code ?? 128) < 128 && tests.length > 0 && isComplete)) return;
     const cause = findExitCause(
       [...asReleased(tail)],

@@ -16,7 +16,8 @@ export const BUILT_PROGRAMS: TestRunner = {
     let last = 0;
     for (const { text, number } of lines) {
       last = number;
-      const [heading, failure] = [parseHeading(text), parseFailure(text)];
+      const heading = parseHeading(text);
+      const failure = parseFailure(text);
       if (heading !== undefined) {
         finish();
         report.sections.push({ ...heading, line: number });

@@ -81,7 +81,8 @@ class Session {
   #open: Problem | undefined;
 
   constructor(tests: number, isIndented: boolean) {
-    [this.#tests, this.#isIndented] = [tests, isIndented];
+    this.#tests = tests;
+    this.#isIndented = isIndented;
   }
 
   /** Whether the end of the program in one test would keep others from ending. */

@@ -33,7 +33,8 @@ function byLine({ test, places: [place] }: Message, project: ProjectFiles): stri
   if (path === undefined) return undefined;
   const [line = '', next = ''] = project.lines(path).slice(place!.line! - 1);
   const code = line.replaceAll(/"(?:[^"\\]|\\.)*"/g, '""').replace(/\/\/.*/, '');
-  const [fails, logs] = [FAILING_CALL.test(code), LOGGING_CALL.test(code.replaceAll(/\bfmt\.\w+/g, ''))];
+  const fails = FAILING_CALL.test(code);
+  const logs = LOGGING_CALL.test(code.replaceAll(/\bfmt\.\w+/g, ''));
   if (fails === logs) return undefined;
   return fails || SILENT_FAILURE.test(next) || /\.Fail(?:Now)?\(\)/.test(code) ? 'failure' : 'log';
 }

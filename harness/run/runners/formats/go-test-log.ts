@@ -62,15 +62,20 @@ export class GoTestLog {
       this.#enter((match[1]?.length ?? 0) >> 2, match[3]!);
       this.#addResult(match[2]!, match[3]!, number);
     } else if (this.#lastFailed !== undefined && RECOVERED_PANIC.test(text)) this.#addPanic(text, number);
-    else if (BENCHMARK_OR_FUZZ.test(text)) [this.hasStarted, this.passed] = [true, this.passed + 1];
-    else if (text === 'testing: warning: no tests to run') this.hasStarted = true;
+    else if (BENCHMARK_OR_FUZZ.test(text)) {
+      this.hasStarted = true;
+      this.passed = this.passed + 1;
+    } else if (text === 'testing: warning: no tests to run') this.hasStarted = true;
     else if (/^(?:PASS|FAIL)$/.test(text)) this.closingWord = text;
     else this.#addText(text);
   }
 
   /** With `-json`, each event names its test, and no line says that the output of another test follows. */
   resume(test: string): void {
-    if (this.#owners[0] !== test) [this.#owners, this.#open] = [[test], undefined];
+    if (this.#owners[0] !== test) {
+      this.#owners = [test];
+      this.#open = undefined;
+    }
   }
 
   /** `folder` is the package's folder or import path. */
@@ -103,7 +108,8 @@ export class GoTestLog {
     this.closingWord = undefined;
     this.#owners = this.#owners.slice(0, depth);
     this.#owners[depth] = test;
-    [this.#open, this.#lastFailed] = [undefined, undefined];
+    this.#open = undefined;
+    this.#lastFailed = undefined;
   }
 
   #addResult(result: string, test: string, number: number): void {

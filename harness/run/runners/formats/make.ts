@@ -18,8 +18,10 @@ export const MAKE: TestRunner = {
       // A recursive `make` reports the same failure at each level.
       if (name !== undefined && (hasOutput || code !== '2'))
         report.failProgram({ name, isTest: false, ending: signal ?? Number(code), from, to: number });
-      if (name !== undefined) [from, hasOutput] = [number, false];
-      else if (!OWN_LINE.test(text)) hasOutput = true;
+      if (name !== undefined) {
+        from = number;
+        hasOutput = false;
+      } else if (!OWN_LINE.test(text)) hasOutput = true;
       if (OWN_LINE.test(text) && !hasOutput) report.end(number);
     }
   },

@@ -57,7 +57,8 @@ function hasTestOption(argv: readonly string[]): boolean {
 function readResults({ lines, sources }: RunnerOutput, report: TestReport): void {
   let failures: TestFailure[] = [];
   /** `spec` lists the failures again after the totals, and in newer releases only there with their errors. */
-  let [runStart, listStart] = [0, 0];
+  let runStart = 0;
+  let listStart = 0;
   const counted = { pass: 0, skipped: 0, hasTotals: false };
   let previous: Block | undefined;
   const fileErrors = new Map<string, string>();
@@ -77,8 +78,11 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     if (result?.isTap === true && !/^\s/.test(text)) tap.ended++;
     if (result?.status === 'failed' && text.startsWith('not ok')) tap.failed++;
     tap.ended += block.body.filter((line) => line === 'ok').length;
-    if (total === 'tests') [listStart, runStart, counted.hasTotals] = [runStart, failures.length, true];
-    else if (total === 'pass') report.passed += Number(count);
+    if (total === 'tests') {
+      listStart = runStart;
+      runStart = failures.length;
+      counted.hasTotals = true;
+    } else if (total === 'pass') report.passed += Number(count);
     else if (total === 'fail')
       report.failureTotals.push(ownFailures(Number(count), text.startsWith('#') ? failedParents : Infinity));
     else if (total === 'skipped') report.skipped += Number(count);
@@ -121,7 +125,8 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
   if (!counted.hasTotals) {
     report.exitCodes.add(failures.length);
     if (tap.planned > 0) report.failureTotals.push(tap.failed);
-    [report.passed, report.skipped] = [report.passed + counted.pass, counted.skipped];
+    report.passed = report.passed + counted.pass;
+    report.skipped = counted.skipped;
   }
 }
 

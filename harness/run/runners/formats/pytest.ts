@@ -50,10 +50,13 @@ export const PYTEST: TestRunner = {
     let totals = '';
     let tracebacks: Traceback[] = [];
     let summary: Line[] = [];
-    let [part, last, hasTitles] = ['', 0, false];
+    let part = '';
+    let last = 0;
+    let hasTitles = false;
     for (const { heading, body, end } of blocksOf(lines, (text) => HEADINGS.some((one) => one.test(text)))) {
       const { text, number } = heading;
-      [part, last] = [PART.exec(text)?.[1] ?? part, end];
+      part = PART.exec(text)?.[1] ?? part;
+      last = end;
       for (const line of body) readRetry(line, report);
       const isInTracebacks = part === 'FAILURES' || part === 'ERRORS';
       const title = isInTracebacks ? TRACEBACK_TITLE.exec(text)?.[1] : undefined;
@@ -65,7 +68,8 @@ export const PYTEST: TestRunner = {
         if (reportFile === undefined) {
           report.addCounts(text);
           addFailures(tracebacks, summary, report);
-          [tracebacks, summary] = [[], []];
+          tracebacks = [];
+          summary = [];
         }
         report.end(number);
         part = '';

@@ -41,7 +41,8 @@ export const UNITTEST: TestRunner = {
         report.passed += Math.max(total - Number(skipped), total > 0 && hasPassedTest ? 1 : 0);
         report.failureTotals.push(sumOf(/(?:\(|, )(?:failures|errors|unexpected successes)=(\d+)/g, text));
         report.end(number);
-        [total, hasPassedTest] = [0, false];
+        total = 0;
+        hasPassedTest = false;
       }
       hasPassedTest ||= body.some((line) => PASSED_TEST.test(line));
     }

@@ -35,7 +35,8 @@ export function builtSuite(build: TestBuild, cwd: string): Suite | undefined {
 
 /** Returns undefined if the command does not start a known runner or test program directly. */
 export function suiteOf(argv: Words, cwd: string): Suite | undefined {
-  const [index, runner] = [programIndex(argv), runnerOf(argv)];
+  const index = programIndex(argv);
+  const runner = runnerOf(argv);
   const program = argv[index] ?? '';
   const junit = junitSuite(argv, index);
   if (junit !== undefined) return junit;

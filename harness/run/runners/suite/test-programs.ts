@@ -5,7 +5,8 @@ import type { Variables } from '../build/build-tool.ts';
 import { readChunksSync } from '../../../../history/chunks.ts';
 import { exactPattern, isAtMost, takeOption, type TestSelector, type Words } from './test-selector.ts';
 
-const [GO_RUN, GO_SKIP] = [/^--?test\.run$/, /^--?test\.skip$/];
+const GO_RUN = /^--?test\.run$/;
+const GO_SKIP = /^--?test\.skip$/;
 const RUST_OPTION_WITH_VALUE = /^(?:--(?:skip|test-threads|logfile|color|format|shuffle-seed)|-Z)$/;
 
 /** Go matches each level of a subtest's name by itself. */

@@ -42,7 +42,8 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
   const findings = listCampaignFindings(campaign);
   const detailed = findings.slice(0, MAX_SECTIONS);
   const groups = groupByCause(detailed);
-  const [growth, codeGrowth] = [coverageGrowthChart(report), codeGrowthChart(report)];
+  const growth = coverageGrowthChart(report);
+  const codeGrowth = codeGrowthChart(report);
   const start = parseStartTime(path);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
   return pageHtml({

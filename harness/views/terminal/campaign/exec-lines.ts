@@ -41,7 +41,8 @@ export function campaignLines(
   const times = `${formatMilliseconds(virtualMs)} of virtual time in ${formatMilliseconds(report.elapsed)}`;
   const decisive = [...new Set(decisiveSeeds(results, report).map(({ seed }) => seed))];
   const share = (part: number): string => `${formatWithCommas(part)} of ${plural(count, 'seed')}`;
-  const [heading, caveats] = [verdictHeading(report), caveatLines(report)];
+  const heading = verdictHeading(report);
+  const caveats = caveatLines(report);
   return decisive.length === 0
     ? [
         ...caveats,

@@ -64,7 +64,8 @@ export function explorationListener(
         ),
       ),
     onFinding({ checker, summary }, failure, isKnown) {
-      const [{ seed }, milder] = [failure, milderCaseOf(failure)];
+      const { seed } = failure;
+      const milder = milderCaseOf(failure);
       if (isKnown)
         return write(
           chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`)),

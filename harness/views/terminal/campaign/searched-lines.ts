@@ -49,7 +49,8 @@ function detailsOf(rows: readonly SearchedTest[]): string {
   const { search } = rows[0]!;
   if (search === 'skipped' || search === 'not run') return '';
   const sorted = rows.toSorted((a, b) => a.seeds - b.seeds || b.cpuMs - a.cpuMs);
-  const [fewest, most] = [sorted[0]!.seeds, sorted.at(-1)!.seeds];
+  const fewest = sorted[0]!.seeds;
+  const most = sorted.at(-1)!.seeds;
   if (search === 'full' || search === 'quiet')
     return `: ${fewest === most ? '' : `${formatWithCommas(fewest)} to `}${plural(most, 'seed')}${countTests(rows) > 1 ? ' each' : ''}`;
   const names = sorted.slice(0, MAX_NAMES).map(({ only, seeds, cpuMs, unfinishedSeed }) => {

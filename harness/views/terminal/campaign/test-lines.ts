@@ -39,7 +39,9 @@ export function caveatLines(report: CampaignReport, notes = report.tests?.notes 
     tally: { unknown },
     maxUnknown = MAX_UNKNOWN_FRACTION,
   } = report;
-  const [unit, firstUnknown, reason] = [unitOf(report), firstUnknownText(report), inconclusiveReason(report)];
+  const unit = unitOf(report);
+  const firstUnknown = firstUnknownText(report);
+  const reason = inconclusiveReason(report);
   const isSingle = report.tests?.total === 1;
   return [
     ...searchedLines(report.tests?.searched),

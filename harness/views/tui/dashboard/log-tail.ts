@@ -31,7 +31,8 @@ export class LogTail {
     try {
       const { size } = fstatSync(fd);
       if (node !== this.#node || size !== this.#size) this.#lines = readLastLines(fd, size);
-      [this.#node, this.#size] = [node, size];
+      this.#node = node;
+      this.#size = size;
     } finally {
       closeSync(fd);
     }

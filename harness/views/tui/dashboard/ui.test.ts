@@ -94,7 +94,8 @@ test('Ctrl-C aborts the run from any dashboard view', () => {
 });
 
 test('a violation opens its dashboard panel at once, and the user is asked only once whether to continue', () => {
-  const [calmState, violated] = [stateOfScene('calm'), stateOfScene('violation')];
+  const calmState = stateOfScene('calm');
+  const violated = stateOfScene('violation');
   const reading = pressKeys(calmState, ['?']).ui;
   const nextUi = focusFirstViolation(reading, calmState, violated);
   expect(nextUi).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });

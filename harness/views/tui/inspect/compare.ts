@@ -112,7 +112,8 @@ function flattenFields(value: unknown, path: string, result: Map<string, string>
 }
 
 function compareMetrics(one: Run, other: Run): Comparison['measures'] {
-  const [a, b] = [collectRunMetrics(one), collectRunMetrics(other)];
+  const a = collectRunMetrics(one);
+  const b = collectRunMetrics(other);
   return [...new Set([...a.keys(), ...b.keys()])].map((name) => ({
     name,
     one: a.get(name),
@@ -156,7 +157,8 @@ async function findRowDivergence(one: Run, other: Run): Promise<HistoryDivergenc
   let historyDivergence: HistoryDivergence | undefined;
   const before: string[] = [];
   await one.history.scan((row, at) => {
-    const [first, second] = [formatRow(row), formatRow(other.history.rows(at, 1)[0])];
+    const first = formatRow(row);
+    const second = formatRow(other.history.rows(at, 1)[0]);
     if (first !== second) {
       historyDivergence = { kind: 'parts', index: at, one: first, other: second, before };
       return 'stop';

@@ -65,7 +65,9 @@ async function expectSnapshot(screen: string, name: string): Promise<void> {
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot(`screens/${name}.txt`);
 }
 
-const [LEFT, HOME, DOWN] = ['\x1b[D', '\x1b[H', '\x1b[B'];
+const LEFT = '\x1b[D';
+const HOME = '\x1b[H';
+const DOWN = '\x1b[B';
 
 test('the inspector navigates from the list of runs to the counterexample, and steps through it', async () => {
   const terminal = startInspector();

@@ -232,7 +232,8 @@ function sliceColumns(spans: readonly Span[], from: number, columns: number): Li
   const keptSpans: Span[] = [];
   let at = 0;
   for (const one of spans) {
-    const [left, right] = [at, at + one.width];
+    const left = at;
+    const right = at + one.width;
     at = right;
     if (right <= from) continue;
     if (left >= from) keptSpans.push(one);

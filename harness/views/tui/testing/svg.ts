@@ -59,7 +59,8 @@ function coloursOf({ foreground, background, inverse }: CellStyle): {
   foreground: string;
   background: string | undefined;
 } {
-  const [front, back] = [toCssColour(foreground), toCssColour(background)];
+  const front = toCssColour(foreground);
+  const back = toCssColour(background);
   if (inverse) return { foreground: back ?? BACKGROUND_COLOUR, background: front ?? FOREGROUND_COLOUR };
   return { foreground: front ?? FOREGROUND_COLOUR, background: back };
 }

@@ -86,7 +86,9 @@ describe.runIf(isSupported)('a program’s clock', () => {
       await clock.set({ offset: 1000, rate });
       const after = Date.now();
       await expect.poll(() => Date.now() - after).toBeGreaterThan(200);
-      const [begin, [min, max], end] = [Date.now(), await error(), Date.now()];
+      const begin = Date.now();
+      const [min, max] = await error();
+      const end = Date.now();
       const gains = [begin - after - 2, end - before + 2].map((elapsed) => 1000 + elapsed * (rate - 1));
       expect(max).toBeGreaterThanOrEqual(Math.min(...gains));
       expect(min).toBeLessThanOrEqual(Math.max(...gains));
@@ -102,7 +104,9 @@ describe.runIf(isSupported)('a program’s clock', () => {
     );
     await createProgramClock(() => [pid]).set({ offset: 1e7, rate: 2 });
     const now = (): number => Number(process.hrtime.bigint()) / 1e6;
-    const [before, wall, after] = [now(), Date.now(), now()];
+    const before = now();
+    const wall = Date.now();
+    const after = now();
     const [min, max] = await error();
     expectInRange([min - (after - wall) - 5, max - (before - wall) + 5], 0);
   });

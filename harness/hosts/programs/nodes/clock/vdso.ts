@@ -206,11 +206,9 @@ function readImage(): VdsoImage {
 
 /** Returns the end offset of the last loadable segment of an ELF file. */
 function endOfSegments(elf: Buffer): number {
-  const [headers, size, count] = [
-    Number(elf.readBigUInt64LE(0x20)),
-    elf.readUInt16LE(0x36),
-    elf.readUInt16LE(0x38),
-  ];
+  const headers = Number(elf.readBigUInt64LE(0x20));
+  const size = elf.readUInt16LE(0x36);
+  const count = elf.readUInt16LE(0x38);
   const ends = Array.from({ length: count }, (_, index) => {
     const at = headers + index * size;
     const isLoaded = elf.readUInt32LE(at) === 1;

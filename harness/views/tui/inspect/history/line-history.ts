@@ -84,7 +84,8 @@ export class LineHistory implements HistorySource {
 
   rowAt(time: number): number {
     // Binary search for the last indexed row before `time`, then scan forward from it.
-    let [low, high] = [0, this.#times.length];
+    let low = 0;
+    let high = this.#times.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#times[middle]! < time) low = middle + 1;
@@ -197,7 +198,8 @@ export class LineHistory implements HistorySource {
   }> {
     let buffer = Buffer.allocUnsafe(first);
     /** The file offset of the buffer, and the number of bytes that it holds. */
-    let [before, held] = [start, 0];
+    let before = start;
+    let held = 0;
     for (;;) {
       const room = Math.min(buffer.length - held, this.#size - before - held);
       const read = room > 0 ? this.#content.read(buffer, held, room, before + held) : 0;
@@ -207,7 +209,8 @@ export class LineHistory implements HistorySource {
       let from = 0;
       let next = filled.indexOf(NEWLINE);
       while (next >= 0) {
-        const [begin, to] = [from, next];
+        const begin = from;
+        const to = next;
         from = next + 1;
         next = filled.indexOf(NEWLINE, from);
         if (isBlank(buffer, begin, to)) continue;

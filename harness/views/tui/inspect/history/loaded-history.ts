@@ -114,7 +114,8 @@ export class LoadedHistory implements HistorySource {
 
   /** Binary search for the first op that satisfies `holds`, which must be monotonic. */
   #findFirst(holds: (op: Op) => boolean): number {
-    let [low, high] = [0, this.#ops.length];
+    let low = 0;
+    let high = this.#ops.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (holds(this.#ops[middle]!)) high = middle;

@@ -38,7 +38,8 @@ export class Search {
 
   /** Returns the position of the first match at or after `row`, or `length` if none has been found. */
   matchIndexOf(row: number): number {
-    let [low, high] = [0, this.length];
+    let low = 0;
+    let high = this.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#rows[middle]! < row) low = middle + 1;

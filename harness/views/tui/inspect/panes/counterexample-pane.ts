@@ -45,7 +45,8 @@ export class CounterexamplePane implements Pane {
 
   /** Loads the counterexamples and selects the last step. */
   #load(): void {
-    const [run, host] = [this.#run, this.#host];
+    const run = this.#run;
+    const host = this.#host;
     run.counterexamples().then(
       (all) => {
         this.#counterexamples = all;
