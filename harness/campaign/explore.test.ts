@@ -1,6 +1,6 @@
 /** Tests the exploration loop with fake runners that respond immediately or on demand. */
 import { describe, expect, test } from 'vitest';
-import { deriveFindingKind } from '../judge/findings/finding.ts';
+import { deriveFindingKind, signatureOf } from '../judge/findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions } from './explore.ts';
@@ -254,5 +254,55 @@ describe('steering', () => {
     expect(leader.seeds).toBe(50);
     expect(leader.hits).toBeGreaterThan(50);
     expect(coverage.reachedCount).toBe(coverage.size - 1);
+  });
+});
+
+describe('a stall after two leaders of one term', () => {
+  const cause = 'invariants: one-leader-a-term';
+  const stall = 'recovery: stuck';
+  const diverged = judgedSeed({
+    verdict: 'invalid',
+    findings: [
+      { checker: 'invariants', kind: 'one-leader-a-term', summary: 'two leaders' },
+      { checker: 'recovery', kind: 'stuck', summary: 'no answer' },
+    ],
+    undecided: [{ checker: 'non-vacuity', kind: 'no read', summary: 'no read succeeded' }],
+    divergence: { cause, consequences: [stall] },
+  });
+  const exploreDiverged = (fields: Partial<Plan>, overrides: Partial<ExploreOptions> = {}) =>
+    explore(
+      buildSpace({ ...planFrom(SMALL_PLAN), onViolation: 'continue', ...fields }, catalogue),
+      setUpExploration(() => diverged, { seeds: 1, ...overrides }).options,
+    );
+
+  test.each<[string, Partial<Plan>, string[], string[], string[]]>([
+    ['is not new', {}, [], [cause], []],
+    ['is not new if its cause is known', {}, [cause], [], [cause]],
+    ['still counts as known if it is listed', {}, [stall], [cause], [stall]],
+    ['counts in a plan that expects a finding', { expect: 'invalid' }, [], [cause, stall], []],
+  ])('%s', async (_, fields, listed, fresh, known) => {
+    const { failures, knownFailures, tally } = await exploreDiverged(fields, {
+      knownSignatures: new Set(listed),
+    });
+    expect(failures.groups.map(signatureOf)).toEqual(fresh);
+    expect(knownFailures.groups.map(signatureOf)).toEqual(known);
+    expect(tally.unknown).toBe(0);
+  });
+
+  test('is named in the summary of its cause', async () => {
+    const { failures } = await exploreDiverged({});
+    expect(failures.groups[0]!.summary).toBe('two leaders; followed by recovery: stuck');
+  });
+
+  test('remains if an earlier campaign has reported it', async () => {
+    const findings = [{ checker: 'recovery', kind: 'stuck', summary: '', cases: [] }];
+    const corpus = {
+      ...(await exploreDiverged({})).corpus,
+      command: 'explore',
+      subject: '',
+      findings,
+    } as const;
+    const { earlier } = await exploreDiverged({}, { earlier: { corpus, catalogue } });
+    expect(earlier?.findings).toMatchObject([{ signature: stall, status: 'remains' }]);
   });
 });

@@ -3,6 +3,7 @@
  * (*steering*). It ends at the seed or time limit, at the earliest failing seed, or when the user interrupts it.
  */
 import { isExpected } from '../judge/findings/expectation.ts';
+import { matchesAnySignature, signatureOf } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import { ReachedCode } from '../store/coverage/reached-code.ts';
@@ -10,7 +11,7 @@ import { runCampaign, type CampaignResults, type CountedCase } from './campaign.
 import { CarryOver } from './folder/carry-over.ts';
 import type { SavedCorpus } from './folder/corpus-file.ts';
 import type { Journal } from './folder/journal.ts';
-import type { JudgedSeed, PlanSubject } from './outcome.ts';
+import type { JudgedSeed, PlanSubject, SeedOutcome } from './outcome.ts';
 import { Coverage } from './report/coverage.ts';
 import type { EarlierFinding, EarlierReport } from './report/report.ts';
 import { SituationCoverage, type CoveredSituation } from './report/situation-coverage.ts';
@@ -25,7 +26,7 @@ import { placeInCampaign, seedAt, WHOLE_CAMPAIGN, type Shard } from './shards/sh
 import { restoreCandidate, saveCandidate } from './space/saved-candidate.ts';
 import type { SearchSpace } from './space/space.ts';
 import { freshCandidate, repeatPlanAsSeed, type Candidate, type Strategy } from './strategy.ts';
-import type { Triage } from './triage.ts';
+import { triage, type Triage } from './triage.ts';
 import { planOnFallbackHost } from './workers/fallback.ts';
 import { omitPlanPart } from './workers/omissions.ts';
 
@@ -148,13 +149,23 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     traits.add(candidate, outcome, counted);
   }
 
+  const earlierSignatures = new Set(earlier?.corpus.findings.map(signatureOf));
+
+  /** A finding that is expected, known or from an earlier campaign stays, or it would be reported as gone. */
+  async function runSeed({ plan, space: own }: Candidate, signal: AbortSignal): Promise<SeedOutcome> {
+    const outcome = await runner.run(plan, signal);
+    if (outcome.kind !== 'judged' || plan.onViolation === 'stop' || plan.expect !== 'valid') return outcome;
+    const { failures } = triage(outcome, knownSignatures, own.documentedFindings);
+    return withoutConsequences(
+      outcome,
+      (finding) => failures.includes(finding) && !matchesAnySignature(finding, earlierSignatures),
+    );
+  }
+
   const results = await runCampaign<Candidate, JudgedSeed>({
     ...options,
     knownSignatures,
-    subject: {
-      run: async (candidate, signal) =>
-        withoutConsequences(candidate, await runner.run(candidate.plan, signal)),
-    },
+    subject: { run: runSeed },
     strategy: {
       caseAt: candidateAt,
       required: reruns.length,

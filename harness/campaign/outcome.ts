@@ -9,6 +9,7 @@ import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
+import { findDivergence, type Divergence } from './search/consequences.ts';
 import { undecidedChecks } from '../judge/findings/undecided.ts';
 
 export type SeedOutcome = Outcome<JudgedSeed>;
@@ -23,6 +24,7 @@ export interface JudgedSeed extends Judged {
   /** When each mark was first reached, in ms. Only simulations record this. */
   readonly markTimes?: TrialRun['markTimes'];
   readonly observed?: RunObservations;
+  readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
   readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
@@ -41,10 +43,13 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     kind: deriveFindingKind(summary),
     summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
   }));
+  const findings = findingsOf({ checks, explanation: recording?.verdict.explanation });
+  const divergence = findDivergence(run, findings);
   return {
     kind: 'judged',
     verdict,
-    findings: findingsOf({ checks, explanation: recording?.verdict.explanation }),
+    findings,
+    ...(divergence && { divergence }),
     undecided,
     ops,
     marks,

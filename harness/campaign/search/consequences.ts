@@ -1,12 +1,17 @@
 /**
- * Once a campaign has a finding, the seeds of a program no longer stop at a violation, which would mostly be the same one. Their
- * results count until the replicas have diverged. From then on, wrong reads, stalls and further broken rules are to be expected.
- * What the program itself reports, such as a crash, always counts.
+ * Decides which findings of a seed still mean something after an earlier one.
+ *
+ * A seed that goes on past a violation can reach a second bug, but it can also show the first bug in other ways. For example,
+ * two leaders of one term accept different writes; the replicas then differ, reads are stale, and a follower never catches up.
+ * Some consensus rules prove that the replicas have diverged. What other checks find after such a rule has broken is therefore
+ * a *consequence*, and is not counted as new. What the program itself reports, such as a crash, is never a consequence.
  */
+import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
-import type { Finding } from '../../judge/findings/finding.ts';
-import type { SeedOutcome } from '../outcome.ts';
-import type { Candidate } from '../strategy.ts';
+import { failureTimeOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
+import { explainsUnknown } from '../../judge/findings/expectation.ts';
+import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import type { Judged } from '../../run/subject.ts';
 
 const DIVERGENCE_RULES: readonly string[] = [
   'one-leader-a-term',
@@ -18,20 +23,43 @@ const DIVERGENCE_RULES: readonly string[] = [
 ] satisfies (keyof typeof CONSENSUS_RULES)[];
 const REPORTS_OF_PROGRAM = ['nodes', 'assertions', 'log-pattern'];
 
-export function pastFindings(candidate: Candidate): Candidate {
-  return { ...candidate, plan: { ...candidate.plan, onViolation: 'continue' } };
+/** Both fields hold signatures. */
+export interface Divergence {
+  readonly cause: string;
+  readonly consequences: readonly string[];
 }
 
-/** A plan that asks to continue keeps all its findings. */
-export function withoutConsequences({ plan, space }: Candidate, outcome: SeedOutcome): SeedOutcome {
-  if (outcome.kind !== 'judged' || plan.onViolation === space.base.onViolation) return outcome;
-  // These are in the order in which they broke.
-  const rules = outcome.findings.filter(({ checker }) => checker === 'invariants');
-  const divergence = rules.findIndex(({ kind }) => DIVERGENCE_RULES.includes(kind));
-  if (divergence < 0) return outcome;
-  const causes: readonly Finding[] = rules.slice(0, divergence + 1);
-  const findings = outcome.findings.filter(
-    (one) => causes.includes(one) || REPORTS_OF_PROGRAM.includes(one.checker),
-  );
-  return { ...outcome, findings };
+/** `findings` lists the broken rules in the order in which they broke. */
+export function findDivergence(run: CheckedHistory, findings: readonly Finding[]): Divergence | undefined {
+  const rules = findings.filter(({ checker }) => checker === 'invariants');
+  const cause = rules.find(({ kind }) => DIVERGENCE_RULES.includes(kind));
+  if (cause === undefined) return undefined;
+  const states = detailsOf(run.checks, 'invariants')?.invariants;
+  const time = states?.find(({ name }) => name === cause.kind)?.broken?.time ?? Infinity;
+  const isConsequence = (finding: Finding): boolean =>
+    finding.checker === 'invariants'
+      ? rules.indexOf(finding) > rules.indexOf(cause)
+      : !REPORTS_OF_PROGRAM.includes(finding.checker) && failureTimeOf(run, finding.checker) >= time;
+  return { cause: signatureOf(cause), consequences: findings.filter(isConsequence).map(signatureOf) };
+}
+
+/** Removes the consequences for which `isNew` is true, and names them in the summary of their cause. */
+export function withoutConsequences<Seed extends Judged & { readonly divergence?: Divergence | undefined }>(
+  seed: Seed,
+  isNew: (finding: Finding) => boolean,
+): Seed {
+  const { divergence, findings, undecided } = seed;
+  const removed = findings.filter((one) => divergence?.consequences.includes(signatureOf(one)) && isNew(one));
+  if (removed.length === 0) return seed;
+  const suffix = `; followed by ${removed.map(signatureOf).join(', ')}`;
+  return {
+    ...seed,
+    findings: findings
+      .filter((one) => !removed.includes(one))
+      .map((one) =>
+        signatureOf(one) === divergence!.cause ? { ...one, summary: one.summary + suffix } : one,
+      ),
+    // A removed stall still explains why other checks lacked operations.
+    undecided: explainsUnknown(removed, undecided) ? [] : undecided,
+  };
 }

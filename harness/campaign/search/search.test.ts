@@ -12,7 +12,6 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../space/swarm.ts';
-import { withoutConsequences } from './consequences.ts';
 import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
@@ -479,24 +478,13 @@ test.each([
   expect(report && { scale: report.scale, times: report.times }).toEqual(fit);
 });
 
-test('after a finding, seeds go on, and what follows a divergence of the replicas is left out', () => {
-  const findings = [
-    ['linearizable', 'stale read'],
-    ['invariants', 'next-above-match'],
-    ['invariants', 'one-leader-a-term'],
-    ['invariants', 'states-match'],
-    ['nodes', 'panic'],
-  ].map(([checker = '', kind = '']) => ({ checker, kind, summary: '' }));
-  const harmless = outcomeWith({ verdict: 'invalid', findings: findings.slice(0, 2) });
-  const diverged = { ...harmless, findings };
-  const search = new Search(buildTestSpace(), new Set());
+test.each([
+  [{}, 'continue'],
+  [{ isOnViolationFixed: true }, 'stop'],
+])('after a finding, the seeds of a space with %j %s at a violation', (fields, onViolation) => {
+  const findings = [{ checker: 'linearizable', kind: 'stale read', summary: '' }];
+  const search = new Search({ ...buildTestSpace(), ...fields }, new Set());
   const first = search.candidateFor(1);
-  search.learn(first, harmless);
-  const second = search.candidateFor(2);
-  expect([first.plan.onViolation, second.plan.onViolation]).toEqual(['stop', 'continue']);
-  expect(withoutConsequences(first, diverged)).toBe(diverged);
-  expect(withoutConsequences(second, harmless)).toBe(harmless);
-  expect(withoutConsequences(second, diverged)).toMatchObject({
-    findings: [findings[1], findings[2], findings[4]],
-  });
+  search.learn(first, outcomeWith({ verdict: 'invalid', findings }));
+  expect([first.plan.onViolation, search.candidateFor(2).plan.onViolation]).toEqual(['stop', onViolation]);
 });

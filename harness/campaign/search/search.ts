@@ -14,7 +14,6 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
-import { pastFindings } from './consequences.ts';
 import { Corpus, type FeatureShares } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
@@ -94,9 +93,7 @@ export class Search implements Strategy {
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const candidate = this.#stepLimits.apply(
-      this.#goesPastFindings ? pastFindings(chosen.candidate) : chosen.candidate,
-    );
+    const candidate = this.#stepLimits.apply(this.#pastFindings(chosen.candidate));
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
@@ -144,9 +141,11 @@ export class Search implements Strategy {
     for (const one of this.#mutators) one.learn?.(outcome, parent);
   }
 
-  /** With known findings, the plan already continues unless the user has said otherwise. A simulated seed is cheap to lose. */
-  get #goesPastFindings(): boolean {
-    return this.#space.isProgram && this.#signatures.size > 0 && this.#knownSignatures.size === 0;
+  /** After the first finding, a seed that stopped at a violation would mostly stop at the same one. A simulated seed is cheap to lose. */
+  #pastFindings(candidate: Candidate): Candidate {
+    const { isProgram, isOnViolationFixed } = this.#space;
+    if (!isProgram || isOnViolationFixed === true || this.#signatures.size === 0) return candidate;
+    return { ...candidate, plan: { ...candidate.plan, onViolation: 'continue' } };
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */

@@ -38,6 +38,8 @@ export interface SearchSpace {
   readonly time: Choice<number>;
   /** Whether the search may replace `time` with lengths that suit the system. */
   readonly isTimeFree?: boolean;
+  /** Whether the command line sets `onViolation`, so that the search must not change it. */
+  readonly isOnViolationFixed?: boolean;
   readonly options: { readonly [option: string]: Choice<OptionValue> };
   /** Names of the integer options. Other numeric options are durations. */
   readonly counts: readonly string[];

@@ -80,8 +80,12 @@ export function buildSwarmSpace(plan: Plan, options: SwarmOptions): SearchSpace 
   };
 }
 
-function spaceOf(plan: Plan, { catalogue, host, isTimeFixed }: SwarmOptions): SearchSpace {
-  return { ...buildSpace(plan, catalogue, host), ...(isTimeFixed === true && { isTimeFree: false }) };
+function spaceOf(plan: Plan, { catalogue, host, isTimeFixed, fixedPaths }: SwarmOptions): SearchSpace {
+  return {
+    ...buildSpace(plan, catalogue, host),
+    ...(isTimeFixed === true && { isTimeFree: false }),
+    ...(fixedPaths?.includes('onViolation') && { isOnViolationFixed: true }),
+  };
 }
 
 class Swarm {

@@ -14,7 +14,7 @@ import type { RunDimensions } from '../../plan/faults/drawing.ts';
 import type { Burst } from '../../plan/plan.ts';
 import type { StartupFaults } from '../../plan/schema/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
-import { drawLastAbsence, endBeforeCalmPeriod } from './dense/calm.ts';
+import { drawLastFault, endBeforeCalmPeriod } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
@@ -96,11 +96,13 @@ export function planForVariation(
 ): Plan {
   const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
-  const hasCalmPeriod =
-    isDense && faults?.program?.hasRoles === true && nodes > 1 && canHoldThreads(base.host);
+  // Only in virtual time is a lack of progress a finding.
+  const checksProgress = isDense && nodes > 1 && canHoldThreads(base.host);
+  const hasCalmPeriod = checksProgress && faults?.program?.hasRoles === true;
   const random = randomStream(seed, 'explore', 'calm');
   const calm = hasCalmPeriod ? (base.calm ?? pick(CALM_PERIODS, random)) : undefined;
-  const absence = calm === 'idle' && faults ? drawLastAbsence(nemesis, faults, variation, random) : [];
+  const dimensions = { nodes, time, isIdle: calm === 'idle' };
+  const lastFault = checksProgress && faults ? drawLastFault(nemesis, faults, dimensions, random) : [];
   const asked = base.workload.rate * base.time;
   const share = ((isDense ? DENSE_FAULTS_SUCCESS_FRACTION : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
@@ -121,7 +123,7 @@ export function planForVariation(
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
     nemesis: [
       ...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)),
-      ...absence,
+      ...lastFault,
       ...extra,
     ],
     ...(startup && { startup }),

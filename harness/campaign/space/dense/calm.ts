@@ -21,29 +21,32 @@ export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisE
 }
 
 /**
- * Makes one node miss the last writes, so that it has something to catch up on in an idle period. Uses only a type of fault
- * that the seed has already, and only in a cluster that can spare a node.
+ * Returns the fault from which the system must recover without help. The effects of earlier faults are often repaired by chance:
+ * the next write brings a node up to date, and the next restart or reset replaces a half-open connection.
+ *
+ * A seed with power losses ends with a silent one. Otherwise, before an idle period, one node misses the last writes if the
+ * cluster can spare it. Only a type of fault that the seed has already is used.
  */
-export function drawLastAbsence(
+export function drawLastFault(
   entries: readonly NemesisEntry[],
-  { modes }: FaultSpace,
-  { nodes, time }: RunDimensions,
+  { modes, program }: FaultSpace,
+  { nodes, time, isIdle }: RunDimensions & { readonly isIdle: boolean },
   random: Random,
 ): NemesisEntry[] {
-  const types = entries
-    .map(({ fault }) => fault)
-    .filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
-  if (nodes < 3 || types.length === 0) return [];
-  const fault = pick(types, random);
   const length = (time - faultEndTime(time)) / 4;
-  return [
-    nemesisEntry({
-      fault,
-      ...(fault === 'partition' && { shape: 'one', mode: pick(modes, random) }),
-      target: 'one',
-      after: formatRoundedDuration(time - length),
-      for: formatRoundedDuration(2 * length),
-      every: formatRoundedDuration(time),
-    }),
-  ];
+  const timing = {
+    after: formatRoundedDuration(time - length),
+    for: formatRoundedDuration(2 * length),
+    every: formatRoundedDuration(time),
+  };
+  const types = entries.map(({ fault }) => fault);
+  if (nodes > 1 && types.includes('power-loss')) {
+    const target = program?.hasRoles === true ? pick(['leader', 'one'], random) : 'one';
+    return [nemesisEntry({ fault: 'power-loss', target, silent: true, ...timing })];
+  }
+  const absences = types.filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
+  if (!isIdle || nodes < 3 || absences.length === 0) return [];
+  const fault = pick(absences, random);
+  const shape = fault === 'partition' && { shape: 'one', mode: pick(modes, random) };
+  return [nemesisEntry({ fault, ...shape, target: 'one', ...timing })];
 }

@@ -55,11 +55,22 @@ test('generated seeds range from one fault to more than one a second, and all en
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
-  // Before an idle period, one node misses the last writes.
-  const loaded = plans.filter(({ calm }) => calm !== 'idle');
-  expect(joinDistinctSorted(collectNemesisEntries(loaded).map(({ timing }) => String(timing.until)))).toBe(
-    '15000',
+  const allButLast = plans.flatMap(({ nemesis }) => nemesis.slice(0, -1));
+  expect(joinDistinctSorted(allButLast.map(({ timing }) => String(timing.until)))).toBe('15000');
+});
+
+test('a seed with power losses ends with a silent one, and another seed with an absence only before an idle period', () => {
+  const endings = plans.map(({ nemesis, calm }) => {
+    const last = nemesis.at(-1)!;
+    const isAtEnd = last.timing.until === undefined;
+    if (nemesis.some(({ fault }) => fault === 'power-loss'))
+      return `power:${isAtEnd && last.fault === 'power-loss' && last.silent && String(last.target)}`;
+    return `${calm}:${isAtEnd ? last.fault : 'none'}`;
+  });
+  expect(joinDistinctSorted(endings)).toBe(
+    'idle:crash idle:none idle:partition idle:shutdown loaded:none power:leader power:one',
   );
+  expect(endings.filter((one) => one.startsWith('power')).length).toBeGreaterThan(plans.length / 6);
 });
 
 test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
