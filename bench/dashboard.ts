@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { Op } from '../history/op.ts';
 import { runVerdictSchema } from '../harness/store/verdict.ts';
 import { Terminal } from '../harness/views/tui/testing/terminal.ts';
+import { statFields } from '../platform/os/process-table.ts';
 
 const resolveBuiltPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const selectedBenchmarkName = process.argv[process.argv.indexOf('--only') + 1] ?? '';
@@ -127,7 +128,6 @@ function startCli(...args: string[]): Terminal {
 
 /** CPU time of a process with all its threads. */
 function readCpuTicks(pid: number): number {
-  const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const fields = statFields(`/proc/${pid}/stat`);
   return Number(fields[11]) + Number(fields[12]);
 }

@@ -1,7 +1,7 @@
 /** The kinds of violation that a check reports, so that a known kind cannot hide a new one in the same run. */
 import { formatValue } from '../history/notation.ts';
 import type { Json } from '../history/op.ts';
-import { formatCount } from './listed.ts';
+import { plural } from '../history/wording.ts';
 
 export type Anomaly = {
   /** The name of the violation, such as `lost element`. It is the same in every run that shows the violation. */
@@ -34,7 +34,7 @@ export type ElementClass = keyof typeof ANOMALY_BY_ELEMENT_CLASS;
 export function elementAnomaly(name: ElementClass, count: number, example: Json): Anomaly {
   return {
     kind: ANOMALY_BY_ELEMENT_CLASS[name],
-    summary: `${formatCount(count, `${name} element`)} (${formatValue(example)})`,
+    summary: `${plural(count, `${name} element`)} (${formatValue(example)})`,
   };
 }
 

@@ -14,8 +14,3 @@ export function toTruncatedList<T, Shown extends Json>(
 ): TruncatedList<Shown> {
   return { count: items.length, first: items.slice(0, MAX_LISTED_ITEMS).map(show) };
 }
-
-/** Formats a count with its noun: `1 lost element`, `3 lost elements`. */
-export function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}

@@ -89,3 +89,12 @@ function descend(at: Json | undefined, steps: readonly string[]): Json | undefin
     rest,
   );
 }
+
+/** Returns undefined if the text is not JSON. */
+export function tryParseJson(text: string): Json | undefined {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return undefined;
+  }
+}

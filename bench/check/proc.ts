@@ -1,5 +1,6 @@
 /** Reads process statistics from Linux's `/proc`. They are undefined without `/proc` or if the process has exited. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { statFields } from '../../platform/os/process-table.ts';
 
 type MemoryField = 'VmRSS' | 'VmHWM';
 
@@ -47,12 +48,6 @@ export function childrenCpuMs(): number {
 
 /** Adds the user time in `field` and the system time after it. */
 function readCpuTime(pid: number, field: number): number | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the program's name in parentheses, which may itself contain spaces and parentheses.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return (Number(fields[field]) + Number(fields[field + 1])) * TICK_MS;
-  } catch {
-    return undefined;
-  }
+  const fields = statFields(`/proc/${pid}/stat`);
+  return fields.length === 0 ? undefined : (Number(fields[field]) + Number(fields[field + 1])) * TICK_MS;
 }

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { shippedPlans } from '../../harness/plan/catalogue/bug-plans.ts';
 import { loadCatalogue, loadPlan, type Catalogue } from '../../harness/plan/index.ts';
-import { componentCatalogue as small } from '../../harness/plan/catalogue/test-catalogue.ts';
+import { componentCatalogue as small } from '../../harness/plan/testing/catalogue.ts';
 import { listMatrixTargets, BadPlan } from './agenda.ts';
 
 const componentCatalogue: Catalogue = {

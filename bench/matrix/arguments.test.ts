@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { componentCatalogue } from '../../harness/plan/catalogue/test-catalogue.ts';
+import { componentCatalogue } from '../../harness/plan/testing/catalogue.ts';
 import { parseMatrixArguments, BadArguments } from './arguments.ts';
 
 const parseArguments = (text: string) =>

@@ -23,8 +23,9 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
@@ -160,7 +161,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       };
     }
     if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${formatCount(this.#readCount, 'read')}, each with an allowed value`;
+    const summary = `${plural(this.#readCount, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -246,5 +247,5 @@ function describeBadRead({ read, value, why, write, after, other }: BadRead): st
 }
 
 function formatExtraReadCount(count: number): string {
-  return count === 0 ? '' : `; and ${formatCount(count, 'more such read')}`;
+  return count === 0 ? '' : `; and ${plural(count, 'more such read')}`;
 }

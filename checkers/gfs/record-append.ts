@@ -16,8 +16,9 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
@@ -132,7 +133,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       };
     }
     if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${formatCount(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${formatCount(this.#readCount, 'read')}`;
+    const summary = `${plural(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${plural(this.#readCount, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 

@@ -5,10 +5,10 @@
  */
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches } from '../breaches.ts';
-import { formatCount } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { replayResourceAccesses, type Guard } from './guard.ts';
 import { LeaseLog } from './leases.ts';
 import { findPrematureGrants, hasToken, findTokenViolations } from './rules.ts';
@@ -62,8 +62,8 @@ export class LeaseChecker implements Checker {
     if (guard === 'token' && !hasTokens)
       return createCheckResult('unknown', '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refusedWriteCount, 0);
-    const guarded = guard === 'token' ? `; the guard refused ${formatCount(refused, 'late write')}` : '';
-    const count = formatCount(handovers, 'handover');
+    const guarded = guard === 'token' ? `; the guard refused ${plural(refused, 'late write')}` : '';
+    const count = plural(handovers, 'handover');
     if (isTimed)
       return createCheckResult(
         'valid',

@@ -8,8 +8,8 @@ import type {
 } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, ProcessId } from '../../history/op.ts';
-import { formatCount } from '../listed.ts';
 import type { CheckResult, Verdict } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import type { RecordedOperations } from './recorded-operations.ts';
 
 export type LinearizableDetails = {
@@ -175,7 +175,7 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
   const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
     case 'valid':
-      return `${formatCount(operations, 'operation')} on ${formatCount(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
+      return `${plural(operations, 'operation')} on ${plural(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
     case 'invalid': {
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const moreSuffix = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';

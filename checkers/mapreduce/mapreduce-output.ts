@@ -8,9 +8,9 @@
  * `MapReduceDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { formatCount } from '../listed.ts';
 import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
+import { plural } from '../../history/wording.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
@@ -112,7 +112,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     );
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
-    const summary = `${formatCount(details.runs, 'run')} and ${formatCount(details.outputs, 'output read')}, all equal to the sequential run`;
+    const summary = `${plural(details.runs, 'run')} and ${plural(details.outputs, 'output read')}, all equal to the sequential run`;
     return { verdict: 'valid', summary, details };
   }
 

@@ -15,7 +15,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
@@ -113,11 +113,11 @@ class AckedQueueJudge implements ObjectJudge {
         drain === undefined
           ? 'no final receive found the queue empty'
           : `the queue was not seen empty for ${REDELIVERY_WAIT_MS / 1000} s; a longer \`settle\` waits for redelivery`;
-      const summary = `${formatCount(missing.length, 'message')} (${formatValue(missing[0]!.element)}) may still be in the queue: ${reason}`;
+      const summary = `${plural(missing.length, 'message')} (${formatValue(missing[0]!.element)}) may still be in the queue: ${reason}`;
       return { verdict: 'unknown', summary, details: null };
     }
     if (confirmed.length === 0) return { verdict: 'unknown', summary: 'no enqueue succeeded', details: null };
-    const summary = `nothing lost of ${formatCount(confirmed.length, 'message')}; redeliveries: ${this.#redeliveryCount}; messages delivered after their ack: ${afterAck.length}`;
+    const summary = `nothing lost of ${plural(confirmed.length, 'message')}; redeliveries: ${this.#redeliveryCount}; messages delivered after their ack: ${afterAck.length}`;
     return { verdict: 'valid', summary, details: null };
   }
 

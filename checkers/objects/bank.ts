@@ -7,7 +7,8 @@
  * account counts as 0. `details`: `BankDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
@@ -87,7 +88,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
     }
     if (this.#transferCount === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
     const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
-    const summary = `a total of ${first.total} in all of ${formatCount(this.#readCount, 'read')}${negative}`;
+    const summary = `a total of ${first.total} in all of ${plural(this.#readCount, 'read')}${negative}`;
     return { verdict: 'valid', summary, details };
   }
 }

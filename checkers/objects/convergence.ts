@@ -11,8 +11,9 @@ import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
 import { createSetFullChecker, stabilitySummary, type SetFullDetails } from './set-full.ts';
@@ -89,7 +90,7 @@ export class ConvergenceChecker implements Checker {
       ...anomalyKinds.map((kind) => {
         const { count, first } = found[kind];
         const { element } = first[0]!;
-        const summary = `${formatCount(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
+        const summary = `${plural(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
         return { ...elementAnomaly(kind, count, element), summary };
       }),
     ];
@@ -101,7 +102,7 @@ export class ConvergenceChecker implements Checker {
       if (dropped !== undefined)
         return result(
           'invalid',
-          `${formatCount(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
+          `${plural(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
         );
       const [late] = missing;
       if (late !== undefined)
@@ -153,7 +154,7 @@ const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: '
 
 function describeLostElements(lost: readonly LostElement[], elementCount: number): string {
   const { element, missing } = lost[0]!;
-  return `${lost.length} of ${formatCount(elementCount, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
+  return `${lost.length} of ${plural(elementCount, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }
 
 function convergedText(elementCount: number, nodes: number, latency: Quantiles | null): string {
@@ -161,7 +162,7 @@ function convergedText(elementCount: number, nodes: number, latency: Quantiles |
     latency === null
       ? ''
       : `; propagation took ${formatMs(latency.p50)} (median), at most ${formatMs(latency.max)}`;
-  return `${formatCount(elementCount, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${latencyText}`;
+  return `${plural(elementCount, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${latencyText}`;
 }
 
 function formatMs(value: number): string {

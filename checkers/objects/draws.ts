@@ -20,9 +20,9 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from '../linearizable/linearizable.ts';
-import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 
 export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
 
@@ -81,7 +81,7 @@ export class TokenDrawChecker implements Checker {
       if (written !== undefined) registers.push(written);
     }
     const { verdict, summary, details } = await registers.finish();
-    const tokens = formatCount(this.#drawByToken.size, 'token');
+    const tokens = plural(this.#drawByToken.size, 'token');
     return { checker: 'draws', verdict, summary: `${tokens} drawn; ${summary}`, details };
   }
 

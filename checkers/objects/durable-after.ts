@@ -12,10 +12,10 @@
  */
 import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { formatCount } from '../listed.ts';
 import { hasLostData, parseLosses } from '../run/data-losses.ts';
 import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
 import type { ElementLoss, SetOptions } from './set.ts';
 
@@ -68,7 +68,7 @@ class DelayedDurabilityChecker implements Checker {
     const result = await this.#checker.finish();
     if (result.verdict !== 'valid' || this.#possibleReplicaByAdd.size === 0) return result;
     const nodes = [...new Set(this.#possibleReplicaByAdd.values())].join(', ');
-    const summary = `\`durableAfter\` excuses ${formatCount(this.#possibleReplicaByAdd.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
+    const summary = `\`durableAfter\` excuses ${plural(this.#possibleReplicaByAdd.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
     return { ...result, verdict: 'unknown', summary };
   }
 

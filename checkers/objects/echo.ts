@@ -2,7 +2,8 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
@@ -48,13 +49,13 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
     const [first] = wrongAnswers.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrongAnswers.count} of ${formatCount(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
+      const summary = `${wrongAnswers.count} of ${plural(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#answeredCount === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
     return {
       verdict: 'valid',
-      summary: `${formatCount(this.#answeredCount, 'answer')}, each equal to its request`,
+      summary: `${plural(this.#answeredCount, 'answer')}, each equal to its request`,
       details,
     };
   }

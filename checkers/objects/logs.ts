@@ -17,8 +17,9 @@ import { isList, isObject } from '../../history/json.ts';
 import { parseInteger, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { invalidResultFields } from '../anomalies.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
 
 export const LOGS_FUNCTIONS = ['send', 'poll', 'poll-all', 'assign', 'commit'] as const;
@@ -115,7 +116,7 @@ export class MessageLogChecker implements Checker {
     if (polled === 0) return result('unknown', 'no message was polled');
     return result(
       'valid',
-      `${formatCount(sent, 'message')} in ${formatCount(this.#logs.size, 'log')}, each at its acknowledged offset`,
+      `${plural(sent, 'message')} in ${plural(this.#logs.size, 'log')}, each at its acknowledged offset`,
     );
   }
 

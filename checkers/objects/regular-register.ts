@@ -15,7 +15,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const REGULAR_REGISTER_FUNCTIONS = ['read', 'write', 'get', 'put', 'cas', 'delete'] as const;
@@ -101,7 +101,7 @@ class RegularRegisterJudge implements ObjectJudge {
       if (breach !== undefined) breaches.push(breach);
     }
     if (breaches.length > 0) return judgementOfBreaches(breaches);
-    const summary = `${formatCount(this.#reads.length, 'read')} returned the latest write or a concurrent one`;
+    const summary = `${plural(this.#reads.length, 'read')} returned the latest write or a concurrent one`;
     return { verdict: 'valid', summary, details: null };
   }
 }

@@ -10,7 +10,7 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { SET_FUNCTIONS } from './set.ts';
@@ -70,7 +70,7 @@ class RegularSetJudge implements ObjectJudge {
     );
     const breaches = [...misses, ...this.#additions.breaches()];
     if (breaches.length > 0) return judgementOfBreaches(breaches);
-    const summary = `${formatCount(this.#readCount, 'read')} of ${formatCount(this.#acknowledged.size, 'acknowledged element')} missed none that came before`;
+    const summary = `${plural(this.#readCount, 'read')} of ${plural(this.#acknowledged.size, 'acknowledged element')} missed none that came before`;
     return { verdict: 'valid', summary, details: null };
   }
 

@@ -24,7 +24,8 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
 import { elementsReadBy, TrackedElement, ElementTable, type Provenance } from './set-elements.ts';
@@ -302,8 +303,8 @@ export function stabilitySummary({
   linearizable,
   excused,
 }: SetFullDetails): string {
-  if (stable === 0) return `no element became stable in ${formatCount(reads, 'read')}`;
-  const parts = [`${formatCount(stable, 'element')} stable in ${formatCount(reads, 'read')}`];
+  if (stable === 0) return `no element became stable in ${plural(reads, 'read')}`;
+  const parts = [`${plural(stable, 'element')} stable in ${plural(reads, 'read')}`];
   if (linearizable) parts.push('linearizable');
   if (stale.count > 0) parts.push(`${stale.count} stale for up to ${stale.first[0]!.latency!.toFixed(1)} ms`);
   if (excused !== undefined) parts.push(`${excused} lost within \`durableAfter\``);

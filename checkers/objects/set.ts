@@ -19,7 +19,8 @@
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { elementsReadBy, TrackedElement, ElementTable } from './set-elements.ts';
 
@@ -99,8 +100,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
-    if (unproven > 0)
-      return unknown(`the last read was invoked before ${formatCount(unproven, 'add')} succeeded`);
+    if (unproven > 0) return unknown(`the last read was invoked before ${plural(unproven, 'add')} succeeded`);
     return { verdict: 'valid', summary: summaryOf(details), details };
   }
 
@@ -173,7 +173,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
 }
 
 function summaryOf({ attempted, acknowledged, ok, recovered, excused }: SetDetails): string {
-  const countText = `${formatCount(acknowledged, 'acknowledged element')} of ${attempted}`;
+  const countText = `${plural(acknowledged, 'acknowledged element')} of ${attempted}`;
   const lost = excused === undefined ? 'nothing lost' : `${excused} lost within \`durableAfter\``;
   return `${lost} of ${countText}; ${ok} read, ${recovered.count} of them recovered`;
 }

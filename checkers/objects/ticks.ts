@@ -9,7 +9,8 @@
  * Function: `tick` returns a number. `details`: `TicksDetails`.
  */
 import type { Op } from '../../history/op.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
@@ -81,7 +82,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
       return { verdict: 'unknown', summary: 'no timestamp was returned', details };
     return {
       verdict: 'valid',
-      summary: `${formatCount(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
+      summary: `${plural(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
       details,
     };
   }

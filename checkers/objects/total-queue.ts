@@ -22,7 +22,8 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
@@ -135,12 +136,12 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     const violations = this.#anomaliesOf(details, lost);
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (lost > 0) {
-      const countText = `${formatCount(lost, 'acknowledged element')} never dequeued`;
+      const countText = `${plural(lost, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${countText}; dequeues with an unknown outcome may have removed them`);
     }
     const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
-      const countText = `${formatCount(remaining, 'acknowledged element')} never dequeued`;
+      const countText = `${plural(remaining, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${countText}; no later drain shows whether they are still queued`);
     }
     if (details.acknowledged === 0) return judgement('unknown', 'no enqueue was acknowledged');
@@ -259,7 +260,7 @@ function recoveredDequeueCount({
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {
   const parts = [
-    `${formatCount(acknowledged, 'acknowledged element')} dequeued and none lost, ${dequeued} dequeued in total`,
+    `${plural(acknowledged, 'acknowledged element')} dequeued and none lost, ${dequeued} dequeued in total`,
   ];
   if (recovered.count > 0) parts.push(`${recovered.count} recovered`);
   if (duplicated.count > 0) parts.push(`${duplicated.count} more than once`);

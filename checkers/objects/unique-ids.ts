@@ -7,7 +7,8 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
@@ -91,13 +92,13 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     const worst = duplicates[0];
     if (worst) {
       const to = worst.to.map(({ index }) => index).join(', ');
-      const summary = `${formatCount(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
+      const summary = `${plural(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0) return { verdict: 'unknown', summary: 'no id was generated', details };
     return {
       verdict: 'valid',
-      summary: `${formatCount(this.#acknowledgedCount, 'id')}, all distinct`,
+      summary: `${plural(this.#acknowledgedCount, 'id')}, all distinct`,
       details,
     };
   }

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Op } from '../../history/op.ts';
 import { parseNodeSample } from '../invariants/samples.ts';
-import { joinWithAnd } from '../wording.ts';
+import { joinWithAnd } from '../../history/wording.ts';
 import type { ErrorCounts } from './function-outcomes.ts';
 import { NODE_LOG, formatLogLine, type LogLines } from './crashes/log-lines.ts';
 import { templateOf } from './crashes/log-template.ts';

@@ -5,8 +5,8 @@
  * those two times. They report what coincided with the violation and do not claim that it was the cause.
  */
 import { isList, getOwnProperty } from '../../history/json.ts';
-import { formatCount } from '../listed.ts';
-import { joinWithAnd, formatNsAsSeconds } from '../wording.ts';
+import { formatNsAsSeconds } from '../wording.ts';
+import { plural, joinWithAnd } from '../../history/wording.ts';
 import { parseLosses } from './data-losses.ts';
 import { wasActive, type Fault, type OpPosition } from './faults.ts';
 
@@ -72,7 +72,7 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
   const omitted = relevant.length - chosen.length;
   return [
     ...chosen.map((fault) => describeFault(fault, started, span)),
-    ...(omitted === 0 ? [] : [`The same period had ${formatCount(omitted, 'more fault')}.`]),
+    ...(omitted === 0 ? [] : [`The same period had ${plural(omitted, 'more fault')}.`]),
   ];
 }
 

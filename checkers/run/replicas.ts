@@ -9,8 +9,8 @@ import { isList, listAt } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { reportsAbsence } from './error-kind.ts';
 
 export type ReplicaDifference = {
@@ -74,7 +74,7 @@ export class ReplicasChecker implements Checker {
         ? { checker, details, verdict: 'unknown', summary: [...warnings, summary].join('; ') }
         : { ...common, verdict: 'valid', summary };
     }
-    const summary = `replicas differ on ${differing} of ${formatCount(keys, 'key')}: ${describeDifference(first)}`;
+    const summary = `replicas differ on ${differing} of ${plural(keys, 'key')}: ${describeDifference(first)}`;
     return first.isLasting
       ? { ...common, verdict: 'invalid', summary, anomalies: [{ kind: 'replicas differ', summary }] }
       : {
@@ -96,10 +96,10 @@ export class ReplicasChecker implements Checker {
 
 function describeAgreement({ keys, nodes, unread, comparedKeys = 0 }: ReplicaReport): string {
   const complete = nodes.filter((node) => !Object.hasOwn(unread, node));
-  if (complete.length > 1) return `${complete.join(', ')} agree on ${formatCount(keys, 'key')}`;
+  if (complete.length > 1) return `${complete.join(', ')} agree on ${plural(keys, 'key')}`;
   return comparedKeys === 0
     ? 'no two nodes were compared'
-    : `the copies that were read agree, for ${comparedKeys} of ${formatCount(keys, 'key')}`;
+    : `the copies that were read agree, for ${comparedKeys} of ${plural(keys, 'key')}`;
 }
 
 /** Shows lists by the first element that some lack, or else by the first position at which they differ. */

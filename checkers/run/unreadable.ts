@@ -16,8 +16,9 @@
  */
 import { isList, getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { errorKind, reportsAbsence } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 
@@ -95,7 +96,7 @@ export class UnreadableKeysChecker implements Checker {
         details,
       };
     const { key, error, failed } = first;
-    const others = found.length > 1 ? ` and ${formatCount(found.length - 1, 'other key')}` : '';
+    const others = found.length > 1 ? ` and ${plural(found.length - 1, 'other key')}` : '';
     const summary = `unreadable data: ${key || 'the object'}${others} had acknowledged writes, but could not be read after the heal although the system answered; op ${failed} got “${error}”`;
     return {
       checker: 'unreadable',

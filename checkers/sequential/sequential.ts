@@ -19,7 +19,6 @@ import { checkRecording, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { timeLeft } from '../limits.ts';
-import { formatCount } from '../listed.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
@@ -32,6 +31,7 @@ import {
   type FurthestPoint,
 } from './sequential-search.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -193,12 +193,12 @@ class SequentialCheck {
   #validResult(method: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
     const details = { ...this.#commonDetails(method), order, blocked: [], conflict: null };
     const { operations, processes } = details;
-    const countText = `${formatCount(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
+    const countText = `${plural(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
     return createCheckResult('valid', `${countText} are sequentially consistent`, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
-    const longestOrderText = `the longest order found has ${formatCount(found.longestOrder.length, 'operation')}`;
+    const longestOrderText = `the longest order found has ${plural(found.longestOrder.length, 'operation')}`;
     return createCheckResult('unknown', `no verdict: ${found.reason}; ${longestOrderText}`, {
       ...this.#commonDetails('search'),
       order: operationIds(found.longestOrder),

@@ -7,11 +7,11 @@
 import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches, type RuleViolation } from '../breaches.ts';
-import { formatCount } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import { FaultLog, wasActive } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { ChangeTracker } from './changes.ts';
 import { parseItems, parsePosition, type StreamItem } from './items.ts';
 import { Stream, type Delivery, type StreamCheckContext } from './stream.ts';
@@ -98,18 +98,18 @@ export class WatchChecker implements Checker {
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
       return createCheckResult('unknown', 'no stream was open when a fault began');
-    const changes = formatCount(this.#changes.knownPositions.size, 'change');
+    const changes = plural(this.#changes.knownPositions.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.redeliveryCount, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
-    const excused = gaps > 0 && `with ${formatCount(gaps, 'gap')} after a poll of unknown outcome`;
+    const excused = gaps > 0 && `with ${plural(gaps, 'gap')} after a poll of unknown outcome`;
     const deliveryText = {
       'exactly-once': `in order and ${excused || 'without gaps'}`,
-      'at-least-once': `${excused || 'without gaps'} and with ${formatCount(repeats, 'repeat')}`,
+      'at-least-once': `${excused || 'without gaps'} and with ${plural(repeats, 'repeat')}`,
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
     return createCheckResult(
       'valid',
-      `${formatCount(streams.length, 'stream')} delivered ${formatCount(events, 'event')} of ${changes}, ${deliveryText}`,
+      `${plural(streams.length, 'stream')} delivered ${plural(events, 'event')} of ${changes}, ${deliveryText}`,
     );
   }
 

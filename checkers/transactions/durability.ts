@@ -11,9 +11,10 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
-import { formatCount, toTruncatedList, type TruncatedList } from '../listed.ts';
+import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import { keyOf, type RawStep } from './steps.ts';
 
 export type LostAppend = {
@@ -107,7 +108,7 @@ export class DurabilityChecker implements Checker {
       const example = `${formatValue(first.element)} in ${first.key} (op ${first.op})`;
       return result(
         'invalid',
-        `${lost.length} of ${formatCount(acknowledged, 'acknowledged append')} lost, first ${example}`,
+        `${lost.length} of ${plural(acknowledged, 'acknowledged append')} lost, first ${example}`,
       );
     }
     if (acknowledged === 0)
@@ -116,7 +117,7 @@ export class DurabilityChecker implements Checker {
     const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
     return result(
       'valid',
-      `${formatCount(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
+      `${plural(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
     );
   }
 

@@ -1,10 +1,10 @@
 /** Suggests `--init` for a history whose reads show values that no transaction wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { formatCount } from '../listed.ts';
 import { isPerKey } from './initial-values.ts';
 import type { Recording } from './recording.ts';
 import { shellWord } from '../../history/shell-word.ts';
+import { plural } from '../../history/wording.ts';
 
 /** A longer option is described instead of quoted. */
 const MAX_OPTION_LENGTH = 200;
@@ -21,7 +21,7 @@ export function initialValueHint(recording: Recording): string | undefined {
     isUniform ? first : Object.fromEntries(needed.map(([key, value]) => [recording.keys[key]!.name, value])),
   );
   if (text.length > MAX_OPTION_LENGTH)
-    return `If ${formatCount(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
+    return `If ${plural(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
   return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${shellWord(text)}.`;
 }
 

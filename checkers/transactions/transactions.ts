@@ -9,10 +9,10 @@
  */
 import type { Op } from '../../history/op.ts';
 import { OutOfBudget, catchOutOfBudget } from '../budget.ts';
-import { formatCount } from '../listed.ts';
 import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { plural } from '../../history/wording.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
 import { implies, type Level, LEVELS, type RequestedLevel, strongestLevels } from './levels.ts';
@@ -116,11 +116,11 @@ export class TransactionsChecker implements Checker {
     );
     const details = this.#buildDetails(levelCheckResult, decision);
     const { committed, transactions } = details;
-    const countText = `${formatCount(committed, 'transaction')} on ${formatCount(details.keys, this.#predicates ? 'row' : 'key')}`;
+    const countText = `${plural(committed, 'transaction')} on ${plural(details.keys, this.#predicates ? 'row' : 'key')}`;
     const others =
       details.holds.length === 0
         ? 'no level holds'
-        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${formatCount(committed, 'committed transaction')}`;
+        : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${plural(committed, 'committed transaction')}`;
     if (decision.outcome === 'broken') {
       const anomalies = listViolatingAnomalies(
         details,

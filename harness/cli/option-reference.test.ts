@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, type FormatConfig } from 'oxfmt';
 import { expect, test } from 'vitest';
-import { optionReference, OPTIONS_HEADING, withCommandTable } from './option-reference.ts';
+import { optionReference, OPTIONS_HEADING, withCommandTable } from './testing/option-reference.ts';
 import { commandStubs } from './program.ts';
 
 const referencePath = fileURLToPath(new URL('../../docs/reference/commands.md', import.meta.url));

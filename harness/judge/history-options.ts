@@ -15,7 +15,7 @@ import {
   type OpConversion,
 } from './interpret/edn-words.ts';
 import type { JudgeOptions } from './judge.ts';
-import { goalsOf, requirementsOf } from './plan-options.ts';
+import { sharedOptionsOf } from './plan-options.ts';
 import type { FailedCas, Interpretation } from './interpret/interpretation.ts';
 import { MODELS, unsupportedOpDetector } from './interpret/models.ts';
 import type { TranslationSettings } from './interpret/operations/translator.ts';
@@ -45,14 +45,7 @@ export function historyJudgeOptions(
     workload: { ...(model && { model }) },
     invariants,
     checks,
-    require: plan && requirementsOf(plan),
-    ...(plan && {
-      goals: goalsOf(plan),
-      logPattern: plan.logPattern,
-      durableAfter: plan.durableAfter,
-      delivery: plan.delivery,
-      guard: plan.guard,
-    }),
+    ...(plan ? sharedOptionsOf(plan) : { require: undefined }),
     timeout,
     ...(interpretation.level && { level: interpretation.level.value }),
     linearizable: { modelOptions },

@@ -15,26 +15,36 @@ export function planJudgeOptions(
   system: Pick<SystemTraits, 'name' | 'invariants'>,
   workload: Workload,
 ): JudgeOptions {
-  const goals = goalsOf(plan);
   return {
     workload,
     invariants: { system: system.name, invariants: system.invariants ?? [] },
     checks: plan.checks,
-    require: requirementsOf(plan),
-    ...(goals && { goals }),
+    ...sharedOptionsOf(plan),
     expect: plan.expect,
-    logPattern: plan.logPattern,
-    durableAfter: plan.durableAfter,
-    delivery: plan.delivery,
-    guard: plan.guard,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
     isTimeoutDefault: plan.checkTimeout === undefined,
   };
 }
 
+/** The options that `run` and `check` both take from a plan, so that they reach the same verdict. */
+export function sharedOptionsOf(
+  plan: Plan,
+): Pick<JudgeOptions, 'require' | 'goals' | 'logPattern' | 'durableAfter' | 'delivery' | 'guard'> {
+  const { logPattern, durableAfter, delivery, guard } = plan;
+  const goals = goalsOf(plan);
+  return {
+    require: requirementsOf(plan),
+    ...(goals && { goals }),
+    logPattern,
+    durableAfter,
+    delivery,
+    guard,
+  };
+}
+
 /** The minimum that a run of this plan must show to be valid. */
-export function requirementsOf(plan: Plan): Requirements {
+function requirementsOf(plan: Plan): Requirements {
   const { require, workload } = plan;
   return {
     okOps: require.okOps,
@@ -55,7 +65,7 @@ export function requirementsOf(plan: Plan): Requirements {
  * Returns the plan's goals for messages, latency and availability. Maelstrom runs report these measurements even if the
  * plan sets no limit.
  */
-export function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
+function goalsOf({ host, require: { messagesPerOp, stable, availability } }: Plan): Goals | undefined {
   const isAsked = [messagesPerOp, stable, availability].some((goal) => goal !== undefined);
   return isAsked || hosts[host].runs === 'maelstrom' ? { messagesPerOp, stable, availability } : undefined;
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { printable, printableLine } from '../../platform/text/printable.ts';
 import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';
-import { componentCatalogue } from './catalogue/test-catalogue.ts';
+import { componentCatalogue } from './testing/catalogue.ts';
 
 function formatPlanText(text: string, set: readonly string[] = []): string {
   const resolved = resolvePlan(text, 'plans/p.yaml', { set }, componentCatalogue);

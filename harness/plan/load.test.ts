@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { PlanProblem } from './problem.ts';
 import { loadPlan } from './load.ts';
-import { componentCatalogue } from './catalogue/test-catalogue.ts';
+import { componentCatalogue } from './testing/catalogue.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -1,6 +1,6 @@
 /** Tests the errors for invalid plans: position, field, message and hint. */
 import { describe, expect, test } from 'vitest';
-import { componentCatalogue } from './catalogue/test-catalogue.ts';
+import { componentCatalogue } from './testing/catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 import type { Overrides } from './overrides.ts';
 

@@ -1,7 +1,7 @@
 /** Tells which faults an unvalidated plan needs of its host, and removes the others from a built-in swarm. */
 import { dirname, join, resolve } from 'node:path';
 import { isFileMoment } from '../../nemesis/moments/moment.ts';
-import { formatList } from '../../platform/text/text.ts';
+import { joinWithAnd } from '../../history/wording.ts';
 import { shippedPlans } from './catalogue/bug-plans.ts';
 import { rawOperationOf } from './faults/moment-fields.ts';
 import { faultDefinitions } from './faults/index.ts';
@@ -26,7 +26,7 @@ export function lackedFaults(faults: readonly string[], host: HostEntry | undefi
 /** Such as `cannot inject disk and flip here, because /dev/fuse cannot be opened`. */
 export function lackText(faults: readonly string[], host: HostEntry | undefined): string {
   const reasons = new Set(faults.flatMap((fault) => (host?.available && host.lacks?.[fault]) || []));
-  return `cannot inject ${formatList(faults)}${reasons.size === 0 ? '' : ` here, because ${formatList([...reasons])}`}`;
+  return `cannot inject ${joinWithAnd(faults)}${reasons.size === 0 ? '' : ` here, because ${joinWithAnd([...reasons])}`}`;
 }
 
 export function isBuiltInSwarm(file: string): boolean {

@@ -7,7 +7,7 @@ import type { Plan } from './plan.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
 import { HEALTHY_SETTINGS } from '../hosts/javascript/sim/settings.ts';
-import { componentCatalogue } from './catalogue/test-catalogue.ts';
+import { componentCatalogue } from './testing/catalogue.ts';
 import type { Overrides } from './overrides.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 

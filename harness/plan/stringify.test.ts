@@ -11,7 +11,7 @@ import type { PlanOperation } from './schema/operation-fields.ts';
 import { resolvePlan } from './resolve.ts';
 import { normalizeScheduledFault } from './schema/schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
-import { componentCatalogue as small } from './catalogue/test-catalogue.ts';
+import { componentCatalogue as small } from './testing/catalogue.ts';
 import { caseCount } from '../../testing/same-draws.ts';
 
 /** A catalogue whose `process` host supports every fault. */

@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { readChunksSync } from '../../history/chunks.ts';
+import { parseLogEntry } from '../../platform/os/node-log.ts';
 import { listNodes, timestampedLogPath } from './node-logs.ts';
 import { isSafeFile } from './run-files.ts';
 
@@ -55,15 +56,9 @@ export function* logLines(file: string, epoch: number): Generator<LogLine> {
 }
 
 function parseLogLine(line: string, epoch: number): LogLine[] {
-  if (!line.startsWith('{')) return [];
-  let entry: { readonly time?: unknown; readonly event?: unknown; readonly data?: unknown };
-  try {
-    entry = JSON.parse(line) as typeof entry;
-  } catch {
-    return [];
-  }
+  const entry = parseLogEntry(line);
+  if (entry === undefined) return [];
   const { time, event, data } = entry;
-  if (typeof time !== 'number' || typeof event !== 'string') return [];
   const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
   return [
     { time: time - epoch, text: text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text },

@@ -6,11 +6,26 @@
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import type { Json } from '../../systems/contract.ts';
 import { escapeControls } from '../text/escape.ts';
+import { isObject, tryParseJson } from '../../history/json.ts';
 import type { EndOfTurn } from './end-of-turn.ts';
 
 const MAX_LOG_BYTES = 64 * 1024 * 1024;
 
 export const machineTime = (): number => performance.timeOrigin + performance.now();
+
+export interface LogEntry {
+  readonly time: number;
+  readonly event: string;
+  readonly data: Json | undefined;
+}
+
+/** Parses a line of such a log. Returns undefined for any other line, such as one that a kill has cut off. */
+export function parseLogEntry(line: string): LogEntry | undefined {
+  const entry = line.startsWith('{') ? tryParseJson(line) : undefined;
+  if (!isObject(entry)) return undefined;
+  const { time, event, data } = entry;
+  return typeof time === 'number' && typeof event === 'string' ? { time, event, data } : undefined;
+}
 
 export class NodeLog {
   readonly #file: number;

@@ -7,30 +7,34 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 /** Returns a process's start time in clock ticks, or '' if the process or `/proc` does not exist. */
 export function startTime(pid: number): string {
-  return statFields(`/proc/${pid}/stat`)?.[19] ?? '';
+  return statFields(`/proc/${pid}/stat`)[19] ?? '';
 }
 
 /** Returns a process's state letter (R, S, D, T, Z, …), or undefined if the process or `/proc` does not exist. */
 export function readProcessState(pid: number): string | undefined {
-  return statFields(`/proc/${pid}/stat`)?.[0];
+  return statFields(`/proc/${pid}/stat`)[0];
 }
 
 /** Returns `loading` while `exec` maps a program, and `none` for a kernel thread or a process that has ended. */
 export function readProgramState(pid: number): 'none' | 'loading' | 'loaded' {
   const fields = statFields(`/proc/${pid}/stat`);
-  const memorySize = fields?.[20] ?? '0';
-  const codeStart = fields?.[23];
+  const memorySize = fields[20] ?? '0';
+  const codeStart = fields[23];
   if (memorySize === '0') return 'none';
   return codeStart === '0' ? 'loading' : 'loaded';
 }
 
 /** Returns the state letters of a process's threads, or only of the process itself if there is no `/proc`. */
 export async function threadStates(pid: number): Promise<readonly string[]> {
-  if (process.platform !== 'linux') return await readStatesWithPs(pid);
+  return process.platform === 'linux' ? readThreadStates(pid) : await readStatesWithPs(pid);
+}
+
+/** Returns the state letters of a process's threads from `/proc`, or none if the process is gone. */
+export function readThreadStates(pid: number): readonly string[] {
   try {
     const threads = readdirSync(`/proc/${pid}/task`);
     // A thread that ended meanwhile has no state.
-    return threads.flatMap((thread) => statFields(`/proc/${pid}/task/${thread}/stat`)?.[0] ?? []);
+    return threads.flatMap((thread) => statFields(`/proc/${pid}/task/${thread}/stat`)[0] ?? []);
   } catch {
     return [];
   }
@@ -41,20 +45,23 @@ export function processTable(): ReadonlyMap<number, { readonly parent: number; r
   const table = new Map<number, { readonly parent: number; readonly startTime: string }>();
   if (process.platform !== 'linux') return table;
   for (const name of readdirSync('/proc')) {
-    const fields = /^\d+$/.test(name) ? statFields(`/proc/${name}/stat`) : undefined;
-    if (fields !== undefined)
+    const fields = /^\d+$/.test(name) ? statFields(`/proc/${name}/stat`) : [];
+    if (fields.length > 0)
       table.set(Number(name), { parent: Number(fields[1]), startTime: fields[19] ?? '' });
   }
   return table;
 }
 
-/** Returns the `stat` fields after the command name, which is in parentheses and may contain any character. */
-function statFields(path: string): readonly string[] | undefined {
+/**
+ * Returns the fields of a `stat` file from the state on, or none if the process is gone. The command name before them is in
+ * parentheses and may contain any character.
+ */
+export function statFields(path: string): string[] {
   try {
-    const stat = readFileSync(path, 'utf8');
+    const stat = readFileSync(path, 'latin1');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   } catch {
-    return undefined;
+    return [];
   }
 }
 

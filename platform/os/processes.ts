@@ -2,8 +2,9 @@
  * Signals all processes of a node. A process group is not enough to find them, because programs start their own
  * sessions, as PostgreSQL does for each connection.
  */
-import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { readdirSync, readlinkSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readThreadStates } from './process-table.ts';
 
 /** Timeout for a signal to take effect, in ms, generous for loaded machines. */
 const SIGNAL_TIMEOUT_MS = 10_000;
@@ -38,7 +39,7 @@ export class Processes {
   }
 
   resume(): Promise<void> {
-    return this.#signalUntilDone('SIGCONT', (pid) => !threadStates(pid).includes('T'));
+    return this.#signalUntilDone('SIGCONT', (pid) => !readThreadStates(pid).includes('T'));
   }
 
   /** Kills all processes and resolves when none is left. */
@@ -72,23 +73,7 @@ function sendSignal(pid: number, signal: NodeJS.Signals): void {
 }
 
 function areAllThreadsInStates(pid: number, states: string): boolean {
-  return threadStates(pid).every((state) => states.includes(state));
-}
-
-/** Returns the state letters of a process's threads; empty if the process is gone. */
-function threadStates(pid: number): readonly string[] {
-  try {
-    return readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
-      try {
-        const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8');
-        return stat.charAt(stat.lastIndexOf(')') + 2); // the command name may contain ')'
-      } catch {
-        return [];
-      }
-    });
-  } catch {
-    return [];
-  }
+  return readThreadStates(pid).every((state) => states.includes(state));
 }
 
 function namespaceOf(pid: string): string | undefined {

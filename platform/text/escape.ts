@@ -9,3 +9,8 @@ export function escapeControls(text: string): string {
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }
+
+/** Returns a regular expression, as source text, that matches `text` literally. Not for use inside a character class. */
+export function escapeRegExp(text: string): string {
+  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+}

@@ -1,4 +1,7 @@
 /** Number and text formatting shared by all output. */
+import { formatWithCommas } from '../../history/wording.ts';
+
+export { formatWithCommas, plural } from '../../history/wording.ts';
 
 /** Formats a duration: `1234.5` becomes `1.23 s` and `0.4` becomes `0.40 ms`. */
 export function formatMilliseconds(ms: number): string {
@@ -9,16 +12,6 @@ export function formatMilliseconds(ms: number): string {
 /** Formats a time in ms since the start of the run, such as `12.034 s`. */
 export function formatRunTime(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`;
-}
-
-export function formatWithCommas(n: number): string {
-  // The first call of `toLocaleString` takes tens of milliseconds.
-  return Number.isSafeInteger(n) ? String(n).replace(/\B(?=(\d{3})+$)/g, ',') : n.toLocaleString('en-US');
-}
-
-/** Formats a count with its noun: `1 op`, `2 ops`. */
-export function plural(n: number, noun: string): string {
-  return `${formatWithCommas(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 const MAX_TEXT_LENGTH = 160;
@@ -38,9 +31,4 @@ const MAX_SUMMARY_LENGTH = 280;
 /** Shortens the summary of a check, which may quote a value of any size. */
 export function elidedSummary(summary: string): string {
   return elideMiddle(summary, MAX_SUMMARY_LENGTH);
-}
-
-/** Returns `a, b and c`. */
-export function formatList(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }

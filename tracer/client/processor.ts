@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { statFields } from '../../platform/os/process-table.ts';
 
 /** How many tracers may claim a processor. When all processors have this many, further tracers have no lock. */
 const MAX_CLAIMS_PER_PROCESSOR = 8;
@@ -101,8 +102,7 @@ function readIdleTicks(): ReadonlyMap<number, number> {
 
 /** Returns field 39 of proc_pid_stat(5). */
 function currentProcessor(): number {
-  const stat = readFileSync('/proc/self/stat', 'utf8');
-  return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[39 - 3]);
+  return Number(statFields('/proc/self/stat')[39 - 3]);
 }
 
 function allowedProcessors(): readonly number[] {

@@ -1,6 +1,6 @@
 /** Waits for traced threads to stop, and detects a thread that never does. */
 import { existsSync, readFileSync } from 'node:fs';
-import { processTable } from '../../platform/os/process-table.ts';
+import { processTable, statFields } from '../../platform/os/process-table.ts';
 import { throwIfError, errno, interruptCallsWith, signals, sys } from './libc.ts';
 import { encodeLongs, SECOND, onMemoryChanged } from './memory.ts';
 
@@ -132,16 +132,6 @@ function readThreadActivity(tid: number): { readonly cpu: number; readonly isAsl
   const fields = statFields(`/proc/${tid}/task/${tid}/stat`);
   const ticks = Number(fields[11] ?? 0) + Number(fields[12] ?? 0);
   return { cpu: (ticks * SECOND) / 100, isAsleep: fields[0] === 'S' };
-}
-
-/** Returns the fields of a `stat` file after the command name, or none if the thread is gone. */
-export function statFields(path: string): string[] {
-  try {
-    const stat = readFileSync(path, 'latin1');
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  } catch {
-    return [];
-  }
 }
 
 /** Returns the children of a process's main thread. */

@@ -10,10 +10,10 @@ import { throwIfError } from '../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../kernel/maps.ts';
 import { encodeInts, encodeLongs, readLong } from '../kernel/memory.ts';
 import { ADDRESS_LIMIT, alignDown, PAGE_BYTES } from '../kernel/pages.ts';
-import { statFields } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Clock } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
+import { statFields } from '../../platform/os/process-table.ts';
 import { highestGap, LAYOUT, MREMAP } from './placement.ts';
 
 const AT = {

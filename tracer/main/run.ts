@@ -32,7 +32,7 @@ import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
 import { useFileNames } from '../kernel/file-names.ts';
 import { POLLIN } from '../kernel/libc.ts';
-import { statFields, ThreadStopWaiter } from '../kernel/stops.ts';
+import { ThreadStopWaiter } from '../kernel/stops.ts';
 import { startRoot } from './root.ts';
 import { GoMonitors } from '../schedule/go-monitor.ts';
 import { RandomWalk } from '../schedule/policy.ts';
@@ -48,6 +48,7 @@ import { MemoryFolders } from '../world/files/memory-folders.ts';
 import { UnsupportedError, World } from '../world/world.ts';
 import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
 import { BreakpointTrial } from '../tools/breakpoint-trial.ts';
+import { statFields } from '../../platform/os/process-table.ts';
 import { OutsideLocks } from './outside-locks.ts';
 import { OutputCutter } from './output-cutter.ts';
 

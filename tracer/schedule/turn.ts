@@ -11,17 +11,11 @@ import { CallError, signals, sys } from '../kernel/libc.ts';
 import { prepareRobustLocks } from '../world/robust-locks.ts';
 import { isFatal, isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE_STATUS, spinSleep, watchForSpin } from './spin.ts';
-import {
-  PTRACE_EVENT,
-  isStop,
-  StalledThreadError,
-  statFields,
-  stopEvent,
-  stopSignal,
-} from '../kernel/stops.ts';
+import { PTRACE_EVENT, isStop, StalledThreadError, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS_THROUGH, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
 import { UnsupportedError, type World } from '../world/world.ts';
+import { statFields } from '../../platform/os/process-table.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
 

@@ -3,7 +3,8 @@
  * numbers threads as the kernel would there, and programs cannot name a process outside the run.
  */
 import { sys } from '../kernel/libc.ts';
-import { childrenOf, statFields } from '../kernel/stops.ts';
+import { childrenOf } from '../kernel/stops.ts';
+import { statFields } from '../../platform/os/process-table.ts';
 
 /** Above the kernel's limit, so that a call that is given this id finds no process. */
 const NO_PROCESS = 0x3fffffff;

@@ -1,7 +1,7 @@
 /** Describes acknowledged appends that disappeared from a list. */
-import { formatCount } from '../../listed.ts';
-import { joinWithAnd, formatNsAsSeconds } from '../../wording.ts';
+import { formatNsAsSeconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
+import { plural, joinWithAnd } from '../../../history/wording.ts';
 import type { ProofLabels, ListRead } from './labels.ts';
 
 export interface LostElements {
@@ -61,7 +61,7 @@ export function lossSentences(
   const seen = listed.filter((element) => earlier?.elements.includes(element));
   const isOne = elements.length === 1;
   return [
-    `${formatCount(elements.length, 'acknowledged append')} to ${labels.keyName(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
+    `${plural(elements.length, 'acknowledged append')} to ${labels.keyName(key)} ${isOne ? 'is' : 'are'} lost: ${values(listed, elements.length)}.`,
     ...acknowledgements,
     ...(earlier === undefined || seen.length === 0
       ? []

@@ -3,7 +3,6 @@
  * premises.
  */
 import { CYCLE_SENTENCE, displayValue } from '../words.ts';
-import { joinWithAnd } from '../../wording.ts';
 import {
   AUXILIARY_EDGE,
   READ_WRITE,
@@ -17,6 +16,7 @@ import type { Proof } from '../judge.ts';
 import type { AnomalyText } from '../proofs/anomaly-text.ts';
 import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import { type Constraints, type Isolation, BEGIN_COMMIT_EDGE } from './constraints.ts';
 import { findPathToTargets, findOrderingReason } from './reasons.ts';
 

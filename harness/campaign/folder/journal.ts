@@ -12,6 +12,7 @@ import { readChunksSync } from '../../../history/chunks.ts';
 import type { Judged, Outcome } from '../../run/subject.ts';
 import type { InputDigests } from '../../store/inputs.ts';
 import { isSafeFile, replaceFile } from '../../store/run-files.ts';
+import { tryParseJson } from '../../../history/json.ts';
 
 const JOURNAL_FILE = 'campaign.jsonl';
 
@@ -62,7 +63,7 @@ export class Journal {
     let bytes = 0;
     for (const line of readCompleteLines(this.#file)) {
       if (bytes > 0) {
-        const entry = parseJson(line);
+        const entry = tryParseJson(line) as unknown;
         if (!Array.isArray(entry)) break;
         this.size++;
         this.caseCount = Math.max(this.caseCount, entry[0] + 1);
@@ -88,7 +89,7 @@ export class Journal {
   static readHeader(folder: string): JournalHeader | undefined {
     const file = join(folder, JOURNAL_FILE);
     const [first] = isSafeFile(folder, file) ? readCompleteLines(file) : [];
-    return journalHeaderSchema.safeParse(parseJson(first ?? '')).data;
+    return journalHeaderSchema.safeParse(tryParseJson(first ?? '')).data;
   }
 
   get isEmpty(): boolean {
@@ -152,13 +153,5 @@ function* readCompleteLines(file: string): Generator<string> {
     const lines = (rest + decoder.write(chunk)).split('\n');
     rest = lines.pop()!;
     yield* lines;
-  }
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
   }
 }

@@ -1,6 +1,7 @@
 /** How far `exec --faults` has searched. */
 import { z } from 'zod';
-import { formatList, formatWithCommas } from '../../../platform/text/text.ts';
+import { formatWithCommas } from '../../../platform/text/text.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 
 const MAX_SHOWN_COUNT = 1e6;
 const count = z.int().min(0);
@@ -56,6 +57,6 @@ export function stateNotes({ seeds, tried, leftOut }: SearchedStates): readonly 
       ? 'Over a million combinations were'
       : `Up to ${formatWithCommas(leftOut)} ${leftOut === 1 ? 'was' : 'were'}`;
   return [
-    `States: ${formatList(counts)}. ${leftOut === 0 ? 'None was left out.' : `${rest} left out; --for DURATION tries more.`}`,
+    `States: ${joinWithAnd(counts)}. ${leftOut === 0 ? 'None was left out.' : `${rest} left out; --for DURATION tries more.`}`,
   ];
 }

@@ -3,13 +3,14 @@ import { basename, join } from 'node:path';
 import { FaultLog, wasActive, type Fault } from '../../../checkers/run/faults.ts';
 import { isList, getOwnProperty } from '../../../history/json.ts';
 import { formatValue } from '../../../history/notation.ts';
-import { isClientOp, type Json, type Op } from '../../../history/op.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import { describeFault } from '../../plan/faults/describe.ts';
 import { holdText, readDumps, type HeldThread } from '../../../tracer/index.ts';
 import { readLogLines } from '../../judge/logs.ts';
 import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
+import { parseLogEntry } from '../../../platform/os/node-log.ts';
 import type { TraceEvent } from './event.ts';
 
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
@@ -94,20 +95,12 @@ const joinParts = (...parts: readonly (string | undefined)[]): string => parts.f
 /** `epoch` is the logs' time at the start of the run, in ms. */
 export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
   for (const line of readLogLines(run.path, timestampedLogPath(join(run.nodes, node)))) {
-    const entry = parseLogLine(line);
-    const [time, event, data] = ['time', 'event', 'data'].map((name) => getOwnProperty(entry, name));
-    if (typeof time !== 'number' || typeof event !== 'string') continue;
+    const entry = parseLogEntry(line);
+    if (entry === undefined) continue;
+    const { time, event, data } = entry;
     const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
     // A time since 1970 has too few digits left for more than µs.
     yield { time: Math.max(0, Math.round((time - epoch) * 1e3) * 1e3), kind: 'log', nodes: [node], text };
-  }
-}
-
-function parseLogLine(line: string): Json {
-  try {
-    return JSON.parse(line) as Json;
-  } catch {
-    return null;
   }
 }
 

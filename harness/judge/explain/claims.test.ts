@@ -8,8 +8,8 @@ import { randomOps } from './testing/broken.ts';
 import { explainHistory } from './testing/explained.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
-import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
-import { recordsOf, unverifiedSentences, type Record } from './claims/records.ts';
+import { FAULT_CLAIMS, withFaults } from './testing/faults.ts';
+import { recordsOf, unverifiedSentences, type Record } from './testing/records.ts';
 
 const WRITE_FUNCTIONS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 

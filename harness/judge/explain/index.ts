@@ -12,6 +12,7 @@ import { explanationOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
+import { tryParseJson } from '../../../history/json.ts';
 import { observedOperationOf, type ObservedOperation } from './operation.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
@@ -139,11 +140,7 @@ export function objectKeyOf(
 function parseInitialState(state: string | undefined): Json | undefined {
   if (state === undefined) return undefined;
   const jsonState = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
-  try {
-    return JSON.parse(jsonState) as Json;
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(jsonState);
 }
 
 /** Explains the violation, and adds what power losses undid. */

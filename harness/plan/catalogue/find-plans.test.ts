@@ -7,7 +7,7 @@ import { shippedPlans } from './bug-plans.ts';
 import { findPlans } from './find-plans.ts';
 import { loadPlan } from '../load.ts';
 import { planNames } from './plan-names.ts';
-import { componentCatalogue } from './test-catalogue.ts';
+import { componentCatalogue } from '../testing/catalogue.ts';
 
 const originalCwd = process.cwd();
 let folder: string;

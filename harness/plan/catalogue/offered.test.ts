@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatProblems } from '../format.ts';
 import { resolvePlan } from '../resolve.ts';
-import { componentCatalogue as usual } from './test-catalogue.ts';
+import { componentCatalogue as usual } from '../testing/catalogue.ts';
 
 const componentCatalogue = {
   ...usual,

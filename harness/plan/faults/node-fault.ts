@@ -1,7 +1,21 @@
-/** Shared definition of faults that hit whole nodes and have no parameter except the target. */
+/** Defines the faults that hit whole nodes and have no parameter except the target. */
+import { faults } from '../../../nemesis/faults/index.ts';
+import { strictObjectSchema } from '../fields/fields.ts';
+import type { FaultEvidence } from './definition.ts';
 import { drawTarget, type FaultDrawContext, type DrawnFields } from './drawing.ts';
+import {
+  commonScheduleFields,
+  faultField,
+  scheduledNodesSchema,
+  TARGET_HELP,
+  targetSchema,
+  timingFields,
+} from './fields.ts';
+import { choicesForTargets, MANUAL_TIMING, type ManualFaultContext } from './manual.ts';
+import { describeTarget } from './words.ts';
+import type { Target } from '../../../nemesis/entry.ts';
 
-interface NodeFaultEffect<Name> {
+export interface NodeFaultEffect<Name> {
   readonly fault: Name;
   readonly nodes: readonly string[];
 }
@@ -16,4 +30,49 @@ export const nodeFaultEffect = {
   toScheduleFields: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, nodes: [...nodes] }),
 };
 
-export const drawNodeFault = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });
+const drawNodeFault = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });
+
+interface NodeFaultTraits {
+  /** Starts the description of an entry: `shut down` in `shut down the leader`. */
+  readonly verb: string;
+  /** Whether the fault has an effect even if it is healed at once. */
+  readonly mayBeInstant: boolean;
+  readonly evidence?: (evidence: FaultEvidence) => string;
+  /** The fault's line in the dashboard's menu. Without one, the dashboard does not offer it. */
+  readonly menuLabel?: string;
+}
+
+export function defineNodeFault<Name extends 'crash' | 'pause' | 'shutdown'>(
+  fault: Name,
+  { verb, mayBeInstant, evidence = () => '', menuLabel }: NodeFaultTraits,
+) {
+  return {
+    ...nodeFaultEffect,
+    entrySchema: strictObjectSchema({
+      fault: faultField(fault),
+      target: targetSchema.prefault(faults[fault].defaults.target).describe(TARGET_HELP),
+      ...timingFields(fault, mayBeInstant ? {} : { positive: true }),
+    }),
+    toPlanFields: <Entry extends { readonly timing: unknown }>({ timing: _, ...entry }: Entry) => entry,
+    scheduleSchema: strictObjectSchema({
+      ...commonScheduleFields(fault, !mayBeInstant),
+      nodes: scheduledNodesSchema,
+    }),
+    describe: ({ target }: { readonly target: Target }) => `${verb} ${describeTarget(target)}`,
+    evidence,
+    exploration: {
+      takesEffectAtOnce: true,
+      ...(mayBeInstant && { mayBeInstant }),
+      draw: drawNodeFault,
+    } as const,
+    manualFaults: (offer: ManualFaultContext) =>
+      menuLabel === undefined
+        ? []
+        : [
+            {
+              label: menuLabel,
+              choices: choicesForTargets(offer, (target) => ({ fault, target, timing: MANUAL_TIMING })),
+            },
+          ],
+  };
+}

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { format, type FormatConfig } from 'oxfmt';
 import { expect, test } from 'vitest';
-import { planReference } from './reference.ts';
+import { planReference } from '../testing/reference.ts';
 
 const referencePath = new URL('../../../docs/reference/plan-fields.md', import.meta.url).pathname;
 const formatConfig = JSON.parse(

@@ -10,12 +10,3 @@ export function memberAt(json: Json, path: readonly string[]): Json | undefined 
     json,
   );
 }
-
-/** Returns undefined if the text is not JSON. */
-export function tryParseJson(text: string): Json | undefined {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return undefined;
-  }
-}

@@ -5,8 +5,9 @@ import type { Loss } from '../../../platform/disk/log/loss.ts';
 import type { Operation } from '../../../platform/disk/log/operations.ts';
 import { groupBy } from '../../../platform/disk/log/order.ts';
 import { PAGE_BYTES } from '../../../platform/disk/pages.ts';
-import { formatList, formatWithCommas, plural } from '../../../platform/text/text.ts';
+import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { CrashExplanation, Interruption } from '../../store/crash.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import type { CrashCause } from './cause.ts';
 
 const MAX_LOSS_LINES = 4;
@@ -192,7 +193,8 @@ export function describeFileSystems(losses: readonly Loss[]): string {
   const common = losses[0]!.fileSystems.filter((name) =>
     losses.every(({ fileSystems }) => fileSystems.includes(name)),
   );
-  const names = common.length === 0 ? 'none of ext4, XFS and btrfs with default options' : formatList(common);
+  const names =
+    common.length === 0 ? 'none of ext4, XFS and btrfs with default options' : joinWithAnd(common);
   return losses.some(({ isPreventedByExt4 }) => isPreventedByExt4)
     ? `${names}; ext4 writes the data before such a rename, unless it is mounted with noauto_da_alloc`
     : names;

@@ -1,6 +1,6 @@
 /** Decides from a seed's normal run whether faults can test anything, and lists the faults that follow from others. */
-import { formatList } from '../../../platform/text/text.ts';
 import type { Fault, FaultName } from '../../store/crash.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import {
   faultsAfterFailedSync,
   faultsInRecovery,
@@ -121,6 +121,6 @@ export class Survey {
 
   #list(paths: readonly string[]): string {
     const more = paths.length > MAX_NAMED_FILES ? [`${paths.length - MAX_NAMED_FILES} more`] : [];
-    return formatList([...paths.slice(0, MAX_NAMED_FILES).map(this.trials.runner.nameOf), ...more]);
+    return joinWithAnd([...paths.slice(0, MAX_NAMED_FILES).map(this.trials.runner.nameOf), ...more]);
   }
 }

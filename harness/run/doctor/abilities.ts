@@ -1,6 +1,6 @@
 /** Sums up the diagnostics as what a user can and cannot do on this machine. */
-import { formatList } from '../../../platform/text/text.ts';
 import { hosts } from '../../hosts/registry.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import type { Diagnostic } from './finding.ts';
 
 export interface Abilities {
@@ -31,14 +31,14 @@ export function summarizeAbilities(findings: readonly Diagnostic[]): Abilities {
     ? [
         ability('test programs in real time, on host netns', 'host netns'),
         ...(netns?.limits ?? []).map(({ faults, hint }) => ({
-          action: `inject ${formatList(faults)} on host netns`,
+          action: `inject ${joinWithAnd(faults)} on host netns`,
           works: false,
           change: hint,
         })),
       ]
     : [
         ability(
-          `test programs in real time, on host proxies, without ${formatList(proxyLimits)}`,
+          `test programs in real time, on host proxies, without ${joinWithAnd(proxyLimits)}`,
           'host proxies',
         ),
         ability('give programs their own networks and all faults in real time, on host netns', 'host netns'),

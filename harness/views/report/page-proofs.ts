@@ -1,5 +1,5 @@
 import { describeOrigin } from '../../../checkers/transactions/explain.ts';
-import { cycleDrawing } from '../../../platform/text/circle.ts';
+import { cycleDrawing } from '../terminal/cycle-drawing.ts';
 import type { TransactionProof } from '../page/data.ts';
 import { extractTransactionProofs, headingOf, similarCountSuffix } from '../../judge/explain/proofs.ts';
 

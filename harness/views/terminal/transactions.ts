@@ -4,7 +4,7 @@ import { describeOrigin } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { headingOf, similarCountSuffix, extractTransactionProofs } from '../../judge/explain/proofs.ts';
 import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './terminal-size.ts';
-import { cycleDrawing } from '../../../platform/text/circle.ts';
+import { cycleDrawing } from './cycle-drawing.ts';
 import { printable } from '../../../platform/text/printable.ts';
 
 export function transactionLines(

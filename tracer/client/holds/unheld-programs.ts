@@ -3,7 +3,7 @@
  * That is certain if a program has no site. It may also have sites only in code that its threads never run, as a stripped one
  * without unwinding tables does. One seed can miss by chance, so such a program is named only after several.
  */
-import { formatList } from '../../../platform/text/text.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 
 /** `hit`: a thread reached a breakpoint. `missed`: none did. */
 export type SiteReach = 'hit' | 'missed' | 'no sites';
@@ -39,7 +39,7 @@ export class UnheldPrograms {
 export function unheldProgramLines(names: readonly string[] = []): string[] {
   if (names.length === 0) return [];
   return [
-    `No hold could be placed in the threads of ${formatList(names)}, so races between them were probably missed. ` +
+    `No hold could be placed in the threads of ${joinWithAnd(names)}, so races between them were probably missed. ` +
       'Holds need a readable executable with symbols or unwinding tables.',
   ];
 }

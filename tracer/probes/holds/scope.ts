@@ -5,6 +5,7 @@ import { functionMatcher } from '../../binaries/function-names.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { escapeRegExp } from '../../../platform/text/escape.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
 const COMPILER_PATH =
@@ -108,7 +109,7 @@ export class Scope {
     const original = originalPath(path);
     return (this.#patterns ?? []).filter((pattern) => {
       const parts = pattern.replace(/^\.\//, '').split('*');
-      const source = parts.map((text) => text.replaceAll(/[^\w]/g, '\\$&')).join('[^/]*');
+      const source = parts.map(escapeRegExp).join('[^/]*');
       return new RegExp(`(?:^|/)${source}(?:\\.so)?(?:(?<=\\.so[.\\d]*)[.\\d]+)?$`).test(original);
     });
   }

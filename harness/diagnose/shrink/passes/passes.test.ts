@@ -1,7 +1,7 @@
 /** Tests each shrinking pass alone: what it removes, what it keeps, and that its candidates are valid plans. */
 import { describe, expect, test } from 'vitest';
 import { resolvePlan } from '../../../plan/resolve.ts';
-import { componentCatalogue } from '../../../plan/catalogue/test-catalogue.ts';
+import { componentCatalogue } from '../../../plan/testing/catalogue.ts';
 import { normalizeScheduledFault, stringifyPlan, type Plan } from '../../../plan/index.ts';
 import { eventTimesOf, replaceSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';

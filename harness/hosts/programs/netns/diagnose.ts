@@ -2,7 +2,7 @@
 import { resolveSandboxRuntime } from '../containers/place.ts';
 import { checkSandboxSupport } from '../../../../platform/sandbox/support.ts';
 import type { Diagnosis } from '../../../../platform/os/availability.ts';
-import { formatList } from '../../../../platform/text/text.ts';
+import { joinWithAnd } from '../../../../history/wording.ts';
 import { faultLimits } from './support.ts';
 
 export async function diagnose(): Promise<Diagnosis> {
@@ -21,7 +21,7 @@ export async function diagnose(): Promise<Diagnosis> {
   const limits = faultLimits();
   const found = `can run programs such as etcd, each node in its own network namespace`;
   if (limits.length === 0) return { state: 'ok', found };
-  const lacks = limits.map(({ faults, why }) => `without ${formatList(faults)}, because ${why}`);
+  const lacks = limits.map(({ faults, why }) => `without ${joinWithAnd(faults)}, because ${why}`);
   const hints = limits.map((limit) => limit.hint);
   return {
     state: 'poor',

@@ -1,5 +1,6 @@
 /** Translates the harness's paths to those on a machine. */
 import { resolve } from 'node:path';
+import { escapeRegExp } from '../../../../platform/text/escape.ts';
 
 export interface PathOptions {
   /** The run's folder on the machine. */
@@ -24,7 +25,7 @@ export function createPathTranslator({
 }: PathOptions): (text: string) => string {
   const roots = [localFolder, planFolder, ...uploads]
     .toSorted((a, b) => b.length - a.length)
-    .map((root) => root.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+    .map(escapeRegExp);
   // A path starts a word, or follows a separator, a short option such as `-I`, or `file://`.
   const paths = new RegExp(
     String.raw`(?<=^|[^\w./-]|(?:^|\s)-\w|file://)(?:${roots.join('|')})[^\s'",:;)<>|&]*`,

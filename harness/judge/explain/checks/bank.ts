@@ -1,11 +1,11 @@
 /** Explains a read of all accounts whose total is wrong. */
 import { worstObjectOf } from '../../../../checkers/details.ts';
-import { formatCount } from '../../../../checkers/listed.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
+import { plural } from '../../../../history/wording.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
@@ -54,7 +54,7 @@ export function bankExplainer(check: CheckResult): ViolationExplainer {
           `The difference is the amount of ${describeOperation(half)}, which had not been acknowledged when the read began.`,
         );
       if (last !== read) {
-        const count = formatCount(details.errors.count, 'read');
+        const count = plural(details.errors.count, 'read');
         sentences.push(
           `The total is wrong in ${count}, and is ${sumBalances(last!)} in the last read (op ${last!.op}).`,
         );

@@ -1,9 +1,9 @@
 /** Explains a counter's value that the additions cannot produce. */
 import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
-import { formatCount } from '../../../../checkers/listed.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
+import { plural } from '../../../../history/wording.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
@@ -42,10 +42,10 @@ class AdditionSums {
     return [
       this.lastAcknowledgedAddition === undefined
         ? `No addition was acknowledged ${timeText}.`
-        : `The ${formatCount(count, 'addition')} acknowledged ${timeText} totaled ${sum}; the last was ${describeOperation(this.lastAcknowledgedAddition)}.`,
+        : `The ${plural(count, 'addition')} acknowledged ${timeText} totaled ${sum}; the last was ${describeOperation(this.lastAcknowledgedAddition)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
-        : `The ${formatCount(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
+        : `The ${plural(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
     ];
   }
 }

@@ -1,11 +1,11 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
 import { detailsOf } from '../../../../checkers/details.ts';
-import { formatCount } from '../../../../checkers/listed.ts';
-import { joinWithAnd, formatNsAsSeconds } from '../../../../checkers/wording.ts';
+import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
+import { plural, joinWithAnd } from '../../../../history/wording.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_NODES = 3;
@@ -45,7 +45,7 @@ export function lossSentences(
     total,
   );
   return [
-    `${formatCount(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
+    `${plural(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
     ...acknowledgements,
   ];
 }

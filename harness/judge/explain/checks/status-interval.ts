@@ -5,7 +5,6 @@
 import { dirname, join } from 'node:path';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
-import { formatCount } from '../../../../checkers/listed.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
 import { getOwnProperty, isObject, listAt, unwrapTag } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
@@ -13,6 +12,7 @@ import type { Json, Op } from '../../../../history/op.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { logFilesIn, logLines } from '../../../store/read-node-logs.ts';
 import type { BrokenInterval, FieldChange } from '../../../store/why.ts';
+import { plural } from '../../../../history/wording.ts';
 
 const MAX_LINES = 8;
 const MAX_CHANGES = 10;
@@ -87,9 +87,7 @@ export class StatusInterval {
     const { node, before, after, changes, lines, lineCount: count } = contents;
     const period = `Between ${this.#first ? 'these statuses' : `op ${before.index} and op ${after.index}`}`;
     const shown =
-      count > lines.length
-        ? `${formatCount(count, 'line')}, the last of which are`
-        : formatCount(count, 'line');
+      count > lines.length ? `${plural(count, 'line')}, the last of which are` : plural(count, 'line');
     return [
       ...(changes.length > 0 ? [`${period}, ${node} changed ${describeChanges(changes)}.`] : []),
       ...(count > 0
@@ -118,7 +116,7 @@ export function changedFields(before: Op, after: Op, cited: readonly string[] = 
 export function describeChanges(changes: readonly FieldChange[]): string {
   const texts = changes.slice(0, MAX_CHANGES).map(({ field, from, to }) => `${field} from ${from} to ${to}`);
   const omitted = changes.length - texts.length;
-  return [...texts, ...(omitted > 0 ? [`and ${formatCount(omitted, 'more field')}`] : [])].join(', ');
+  return [...texts, ...(omitted > 0 ? [`and ${plural(omitted, 'more field')}`] : [])].join(', ');
 }
 
 /** Returns the text of each field by its path. */

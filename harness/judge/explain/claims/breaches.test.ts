@@ -10,8 +10,8 @@ import { caseCount } from '../../../../testing/same-draws.ts';
 import { workloads } from '../../../../workloads/index.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import { CheckExplainer } from '../checks/index.ts';
-import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
+import { FAULT_CLAIMS, withFaults, type FaultContext } from '../testing/faults.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from '../testing/records.ts';
 
 type RandomInt = (bound: number) => number;
 /** Performs an operation. Returns undefined if the operation fails. */

@@ -6,8 +6,8 @@ import type { Json, Op } from '../../../../history/op.ts';
 import { createRandom } from '../../../../nemesis/random.ts';
 import { caseCount } from '../../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
-import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
+import { FAULT_CLAIMS, withFaults, type FaultContext } from '../testing/faults.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from '../testing/records.ts';
 
 type RandomInt = (bound: number) => number;
 /** Returns an operation, and a function that performs it on the server and returns the result. */

@@ -10,8 +10,8 @@ import {
 import type { Op } from '../../../../history/op.ts';
 import { createRandom } from '../../../../nemesis/random.ts';
 import { caseCount } from '../../../../testing/same-draws.ts';
-import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
+import { FAULT_CLAIMS, withFaults, type FaultContext } from '../testing/faults.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from '../testing/records.ts';
 
 type Step = readonly [f: string, key: string, value: number | readonly number[] | null];
 

@@ -8,9 +8,9 @@ import {
   type Outcome,
 } from '../../../../systems/programs/kit/outcome.ts';
 import type { ClientFields, HttpStep } from '../fields/fields.ts';
-import { tryParseJson } from '../json-path.ts';
 import { select } from '../steps/selector.ts';
 import type { TemplateVars } from '../template-vars.ts';
+import { tryParseJson } from '../../../../history/json.ts';
 import { hasNoResult } from './results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */

@@ -11,7 +11,8 @@ import { shortLine } from '../../../../systems/programs/kit/outcome.ts';
 import { killGroup, killGroupOnParentExit } from '../../../../platform/os/tether.ts';
 import { isInSandbox } from '../../../../platform/sandbox/enter.ts';
 import { describeFailure } from '../../../../platform/text/failure-cause.ts';
-import { memberAt, tryParseJson } from '../json-path.ts';
+import { memberAt } from '../json-path.ts';
+import { tryParseJson } from '../../../../history/json.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 import { isIdleAndUnconnected } from './idle-process.ts';
 

@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { readTextFile } from '../../../../platform/node/text-file.ts';
+import { escapeRegExp } from '../../../../platform/text/escape.ts';
 import type { Service } from './project.ts';
 
 /** A larger file is data, not configuration. */
@@ -27,7 +28,7 @@ export function findSetting(service: Service, name: string): string | undefined 
     return environment[name] || value || (assigned?.includes('$') ? undefined : assigned);
   }
   // MySQL and others treat `-` and `_` in names alike.
-  const pattern = name.replaceAll(/[^\w -]/g, '\\$&').replaceAll(/[-_]/g, '[-_]');
+  const pattern = escapeRegExp(name).replaceAll(/[-_]/g, '[-_]');
   const words = commandWordsOf(service);
   const option = new RegExp(`^(?:--?${pattern}(?:[= ](.*))?|${pattern}=(.*))$`, 's');
   const index = words.findLastIndex((word) => option.test(word));

@@ -1,8 +1,7 @@
 /** Filters convert the value of a placeholder or selector, as in `{key|base64}` and `json.version | plus:1`. */
-import { isList } from '../../../../history/json.ts';
+import { isList, tryParseJson } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../systems/contract.ts';
-import { tryParseJson } from '../json-path.ts';
 
 interface Filter {
   /** The argument after the colon, if the filter takes one. */

@@ -6,6 +6,7 @@ import { kindOfMessage } from '../../command/message-pattern.ts';
 import { readSource, type ProjectFiles } from '../project-files.ts';
 import type { TestFailure } from '../test-failure.ts';
 import type { Sources } from '../sources.ts';
+import { escapeRegExp } from '../../../../platform/text/escape.ts';
 
 type Message = Pick<TestFailure, 'test' | 'message' | 'places'>;
 
@@ -58,9 +59,7 @@ function callsWithText(project: ProjectFiles): readonly { isLog: boolean; patter
         const parts = isFormat === '' ? [text] : text.split(/%[-+#.\d[\]*]*[a-zA-Z%]/);
         // A text such as "%s: %v" fits any message.
         if (!/\p{L}{3}/u.test(parts.join(' '))) return [];
-        const escaped = parts
-          .slice(0, 4)
-          .map((part) => part.trim().replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+        const escaped = parts.slice(0, 4).map((part) => escapeRegExp(part.trim()));
         return [{ isLog: method === 'Log', pattern: new RegExp(`^${escaped.join('.*')}`) }];
       },
     );

@@ -1,5 +1,6 @@
 /** The interface for listing the tests of a runner, and for making it run only some of them. */
 import type { TracerSummary } from '../../../../tracer/index.ts';
+import { escapeRegExp } from '../../../../platform/text/escape.ts';
 
 export type Activity = NonNullable<TracerSummary['activity']>;
 export type Words = readonly string[];
@@ -46,7 +47,7 @@ export interface TestSelector {
 
 /** Returns a regular expression for exactly these names, in the syntax that Go, CMake and JavaScript share. */
 export const exactPattern = (names: Words): string =>
-  names.map((name) => `^${name.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`).join('|');
+  names.map((name) => `^${escapeRegExp(name)}$`).join('|');
 
 /** Removes an option that is written as `NAME=VALUE` or `NAME VALUE`, and returns its last value. */
 export function takeOption(args: Words, name: RegExp): { value: string | undefined; rest: Words } {

@@ -1,13 +1,14 @@
 /** Formats a line of a node's JSON log. Lines that are not valid log entries are shown unchanged. */
 import { formatRunTime } from '../../../../platform/text/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
+import { parseLogEntry } from '../../../../platform/os/node-log.ts';
 
 /** Text is truncated to this length, which is more than any terminal can show. */
 const MAX_TEXT_LENGTH = 500;
 
 /** Formats one log line. `epoch` is the start of the run as a Unix time in ms. */
 export function logLine(text: string, epoch: number): Line {
-  const read = parseLogLine(text);
+  const read = parseLogEntry(text);
   if (read === undefined) return [span(text.slice(0, MAX_TEXT_LENGTH), 'dim')];
   const data = read.data === undefined ? '' : JSON.stringify(read.data).slice(0, MAX_TEXT_LENGTH);
   return [
@@ -16,19 +17,4 @@ export function logLine(text: string, epoch: number): Line {
     span(read.event.slice(0, MAX_TEXT_LENGTH), 'bold'),
     span(` ${data}`),
   ];
-}
-
-function parseLogLine(
-  text: string,
-): { readonly time: number; readonly event: string; readonly data: unknown } | undefined {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof json !== 'object' || json === null || !('time' in json) || !('event' in json)) return undefined;
-  const { time, event } = json;
-  if (typeof time !== 'number' || typeof event !== 'string') return undefined;
-  return { time, event, data: 'data' in json ? json.data : undefined };
 }

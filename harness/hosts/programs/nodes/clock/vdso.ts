@@ -6,7 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { arch } from '../../../../../tracer/index.ts';
-import { readProgramState } from '../../../../../platform/os/process-table.ts';
+import { readProgramState, statFields } from '../../../../../platform/os/process-table.ts';
 import { readOwnVdso, readVdso, vdsoSymbols } from '../../../../../platform/os/vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `startTime` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
@@ -155,11 +155,11 @@ export class ProcessClock {
   #threadStates(): readonly { readonly state: string; readonly place: number }[] {
     return readdirSync(`/proc/${this.#pid}/task`).map((thread) => {
       try {
-        const stat = readFileSync(`/proc/${this.#pid}/task/${thread}/stat`, 'utf8');
+        const [state = 'X'] = statFields(`/proc/${this.#pid}/task/${thread}/stat`);
         // The last field is the program counter. The file reads `running` while the thread runs.
         const call = readFileSync(`/proc/${this.#pid}/task/${thread}/syscall`, 'utf8');
         return {
-          state: stat.charAt(stat.lastIndexOf(')') + 2),
+          state,
           place: Number(call.trim().split(' ').at(-1)),
         };
       } catch {

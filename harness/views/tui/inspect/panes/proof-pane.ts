@@ -1,7 +1,7 @@
 /** The inspector pane that steps through the proof of an isolation violation. */
 import { describeOrigin } from '../../../../../checkers/transactions/explain.ts';
 import { headingOf, similarCountSuffix, type Proof } from '../../../../judge/explain/proofs.ts';
-import { cycleDrawing } from '../../../../../platform/text/circle.ts';
+import { cycleDrawing } from '../../../terminal/cycle-drawing.ts';
 import type { KeyHint } from '../../key-bar.ts';
 import type { KeyName } from '../../keys.ts';
 import { line, span, wrapText, type Line } from '../../spans.ts';

@@ -1,5 +1,5 @@
 /** Draws a dependency cycle between transactions. Each edge is labeled with the reason that one precedes the next. */
-import type { Anomaly } from '../../checkers/transactions/explain.ts';
+import type { Anomaly } from '../../../checkers/transactions/explain.ts';
 
 /**
  * Returns the drawing, one string per line:

@@ -1,5 +1,5 @@
 /** Generates docs/reference/plan-fields.md from the plan schema. */
-import { planJsonSchema } from './json-schema.ts';
+import { planJsonSchema } from '../schema/json-schema.ts';
 import {
   alternativesOf,
   narrowToFieldSchema,

@@ -1,4 +1,4 @@
-/** A small catalogue of systems, workloads and hosts for the tests in this folder. */
+/** A small catalogue of systems, workloads and hosts for tests. */
 import { shapes } from '../../../nemesis/grudge.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 

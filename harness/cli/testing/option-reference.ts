@@ -1,6 +1,6 @@
 /** Generates the table of commands and the section "Options" of the manual from the commands' own definitions. */
 import type { Command, Option } from 'commander';
-import { COMMAND_GROUPS } from '../../platform/text/command-groups.ts';
+import { COMMAND_GROUPS } from '../../../platform/text/command-groups.ts';
 
 export const OPTIONS_HEADING = '## Options';
 
