@@ -35,6 +35,10 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   report: { measures: 'the page of a long run' },
   gfs: { measures: 'the throughput of GFS' },
   mapreduce: { measures: 'a word count by MapReduce' },
+  mutations: {
+    measures: 'the share of wrong conditions that the quick tests catch',
+    node: [built('mutations/main.js')],
+  },
 };
 
 const [name = '', ...args] = process.argv.slice(2);
