@@ -21,9 +21,9 @@ test(
       for (const mark of Object.keys(result.marks)) reached.add(mark);
       operations += result.completedCount;
     }
-    if (seeds.length < 100) return;
-    // Check that the runs were meaningful: operations succeeded, and every mark was reached.
     expect(operations / seeds.length).toBeGreaterThan(50);
+    // Only the many seeds of the deep run reach the rare marks.
+    if (seeds.length < 100) return;
     const nonLeaseMarks = Object.keys(marks).filter((mark) => !LEASE_MARKS.includes(mark));
     expect([...reached].sort()).toEqual(nonLeaseMarks.sort());
   },

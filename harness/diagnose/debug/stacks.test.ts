@@ -85,7 +85,9 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       });
   });
 
-  test("a core dump leaves the run's hash unchanged, and is unwound by elfutils or reported with the missing package", async () => {
+  test("a core dump leaves the run's hash unchanged, and is unwound by elfutils or reported with the missing package", async ({
+    skip,
+  }) => {
     const { folder: cwd } = await Project.create(BUILD_FAILURES);
     const argv = ['sh', '-c', './failures crash; date'];
     const { hash, folder } = await trace(argv, { cwd, tools: { dumps: true } });
@@ -95,7 +97,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     vi.stubEnv('PATH', bin);
     try {
       expect((await unwindDumps(folder))[0]!.problem).toContain('apt-get install gdb');
-      if (!canRun('eu-stack')) return;
+      skip(!canRun('eu-stack'), 'needs eu-stack');
       mkdirSync(bin);
       symlinkSync(elfutils!, join(bin, 'eu-stack'));
       const [dump] = await unwindDumps(folder);
