@@ -20,7 +20,7 @@ rmSync(resultsFolder, { recursive: true, force: true });
 try {
   const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', resultsFolder];
   // Capture the second half of the run, while a fault is active.
-  const isBroken = (screen: string): boolean => /, \d s left/.test(screen) && / ✗ /.test(screen);
+  const isBroken = (screen: string): boolean => / 1[2-9]\.\d s, until /.test(screen) && / ✗ /.test(screen);
   await captureTerminalScreenshot('dashboard', plan, [{ expectedScreen: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', resultsFolder];
   execaSync(process.execPath, [CLI_PATH, ...bug]);

@@ -21,6 +21,9 @@ const OPTIONS_BY_VERB = new Map([
   ['run', ['--set', '--time', '--host', '--bin', '--seed']],
 ]);
 
+/** The name of a built-in plan, such as `bugs/gfs/no-checksum`, works in every directory. */
+const PLAN_NAME = /^\w[\w-]*(\/[\w-]+)*$/;
+
 /** Returns a path as a word of a command that is typed in the current directory. */
 export function formatPathArgument(path: string): string {
   const relativePath = relative(process.cwd(), path) || '.';
@@ -44,7 +47,9 @@ export function followUpCommands(run: RunFolder, written: readonly string[]): re
       : path;
   return commands
     .map((command) => ({ ...command, path: now(command.path) }))
-    .filter(({ verb, path }) => (verb === 'replay' ? canBeReplayed(path) : existsSync(path)))
+    .filter(({ verb, path }) =>
+      verb === 'replay' ? canBeReplayed(path) : PLAN_NAME.test(path) || existsSync(path),
+    )
     .map(formatCommand);
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shippedPlans } from './bug-plans.ts';
-import { findPlans } from './find-plans.ts';
+import { findPlans, planArgumentFor } from './find-plans.ts';
 import { loadPlan } from '../load.ts';
 import { planNames } from './plan-names.ts';
 import { componentCatalogue } from '../testing/catalogue.ts';
@@ -86,4 +86,12 @@ test('each listed plan name can be run and has a description', { tags: ['deep'] 
 
 test("a system's name selects its plan in plans/real, not another plan of the same name", () => {
   expect(findPlansFor('galera')).toEqual(findPlansFor('real/galera'));
+});
+
+test("a built-in plan is offered by its name, unless a plan of the user's has that name", () => {
+  const [file = ''] = findPlansFor('bugs/gfs/no-checksum');
+  expect(planArgumentFor(file)).toBe('bugs/gfs/no-checksum');
+  createFiles('plans/bugs/gfs/no-checksum.yaml');
+  expect(planArgumentFor(file)).toBe(file);
+  expect(planArgumentFor('plans/bugs/gfs/no-checksum.yaml')).toBe('plans/bugs/gfs/no-checksum.yaml');
 });

@@ -3,9 +3,10 @@
  * of a built-in plan.
  */
 import { readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { basePlanFiles, readRawSections } from '../load.ts';
+import { shippedPlans } from './bug-plans.ts';
 import { planNames, YAML_EXTENSION, findYamlFiles } from './plan-names.ts';
 import { readText } from '../read-text.ts';
 import { parseYaml, documentToPlainData } from '../source.ts';
@@ -41,6 +42,15 @@ export function findBuiltInSwarmPlan(name: string): string | undefined {
   return all.some((plan) => plan.name === name)
     ? undefined
     : all.find((plan) => plan.name === `explore/${name}`)?.file;
+}
+
+/** Returns the argument that selects a plan file: the name of a built-in plan, unless a plan of the user's hides it. */
+export function planArgumentFor(file: string): string {
+  const folder = shippedPlans();
+  if (folder === undefined) return file;
+  const name = relative(folder, file).replace(YAML_EXTENSION, '').replaceAll(sep, '/');
+  const isBuiltIn = !name.startsWith('..') && !isAbsolute(name);
+  return isBuiltIn && resolve(resolvePlanArgument(name)[0]!) === resolve(file) ? name : file;
 }
 
 function resolvePlanArgument(planArgument: string): readonly string[] {

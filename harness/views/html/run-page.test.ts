@@ -93,6 +93,31 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.locator('#timeline .bar text').allTextContents()).toEqual(labels);
   });
 
+  test.each([1200, 1280, 400])(
+    "at %i px, the failing operation's label is whole, and each label starts at its bar",
+    async (width) => {
+      const example = runExample('plain').counterexample!;
+      const text = `get k4 → "${'57 75 '.repeat(8)}"`;
+      const operations = example.operations.map((one) =>
+        one.id === example.blocked ? { ...one, text } : one,
+      );
+      const page = await open(
+        { counterexample: { ...example, operations } },
+        { viewport: { width, height: 800 } },
+      );
+      const label = page.locator('#timeline .blocked text');
+      expect(await label.textContent()).toBe(`✗ n1: ${text}`);
+      const box = (await label.boundingBox())!;
+      // Only on a phone may the picture scroll.
+      const frame = (await page.locator(width < 1000 ? '#timeline .rows' : '#timeline').boundingBox())!;
+      expect(box.x + box.width).toBeLessThan(frame.x + frame.width);
+      for (const bar of await page.locator('#timeline .bar').all())
+        expect(await bar.locator('text').getAttribute('x')).toBe(
+          await bar.locator('.body').getAttribute('x'),
+        );
+    },
+  );
+
   test('the run page labels a fault in the counterexample, the history and the charts', async () => {
     const page = await open();
     for (const id of ['timeline', 'operations', 'rate', 'why-chart'])

@@ -23,10 +23,10 @@ export interface BarOptions {
   readonly right: number;
   readonly row: number;
   readonly classes: string;
-  /** Text before the label, such as the operation's place in an order. */
-  readonly prefix?: string;
   /** The free range of x around the bar. If given, a label that is too long for the bar is put beside it. */
   readonly freeRange?: readonly [left: number, right: number];
+  /** Set for the failing operation, whose label is never cut. If it has no room, it covers others within this range of x. */
+  readonly uncutRange?: readonly [left: number, right: number];
   readonly details: string;
   readonly onSelect: () => void;
 }
@@ -46,31 +46,27 @@ export function describeOperation(
 }
 
 export function drawOperationBar({ id, text, node }: DrawnOperation, options: BarOptions): SVGElement {
-  const { left, right, row, classes, prefix = '', freeRange, details, onSelect } = options;
+  const { left, right, row, classes, freeRange, uncutRange, details, onSelect } = options;
   const y = row * ROW_HEIGHT;
   const isNodeShown = node !== null && (freeRange !== undefined || right - left > MIN_WIDTH_FOR_NODE);
-  const label = `${prefix}${isNodeShown ? `${node}: ` : ''}${text}`;
-  const insidePlacement = { x: left + 5, width: right - left - 8, anchor: 'start' };
+  const label = `${isNodeShown ? `${node}: ` : ''}${text}`;
+  const inside = { x: left + 5, width: right - left - 8, anchor: 'start' };
   const places =
-    freeRange === undefined || label.length * CHAR_WIDTH <= insidePlacement.width
-      ? [insidePlacement]
-      : [
-          insidePlacement,
-          { x: right + 5, width: freeRange[1] - right - 8, anchor: 'start' },
-          { x: left - 5, width: left - freeRange[0] - 8, anchor: 'end' },
-        ];
-  const { x, width, anchor } = places.reduce((best, place) => (place.width > best.width ? place : best));
-  const shownLabel = truncateToWidth(label, width);
+    freeRange === undefined || label.length * CHAR_WIDTH <= inside.width
+      ? [inside]
+      : [inside, ...placesBeside(left, right, freeRange)];
+  const tightPlace = widest(places);
+  const { x, width, anchor } =
+    uncutRange !== undefined && label.length * CHAR_WIDTH > tightPlace.width
+      ? widest([inside, ...placesBeside(left, right, uncutRange)])
+      : tightPlace;
+  const shownLabel = uncutRange === undefined ? truncateToWidth(label, width) : label;
   // A label beside its bar covers the bars of other operations.
   const length = shownLabel.length * CHAR_WIDTH + 6;
   const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };
-  const group = svgElement(
-    'g',
-    { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(freeRange && { tabindex: 0 }) },
-    svgElement('title', {}, details),
-    ...(x === insidePlacement.x
-      ? []
-      : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
+  return selectableBar(
+    { id, classes, details, onSelect, isFocusable: freeRange !== undefined },
+    ...(x === inside.x ? [] : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
     svgElement('rect', {
       class: 'body',
       x: left,
@@ -80,6 +76,40 @@ export function drawOperationBar({ id, text, node }: DrawnOperation, options: Ba
       rx: 3,
     }),
     svgElement('text', { x, y: y + 18, 'text-anchor': anchor }, shownLabel),
+  );
+}
+
+interface LabelPlace {
+  readonly x: number;
+  readonly width: number;
+  readonly anchor: string;
+}
+
+function placesBeside(left: number, right: number, [from, to]: readonly [number, number]): LabelPlace[] {
+  return [
+    { x: right + 5, width: to - right - 8, anchor: 'start' },
+    { x: left - 5, width: left - from - 8, anchor: 'end' },
+  ];
+}
+
+function widest(places: readonly LabelPlace[]): LabelPlace {
+  return places.reduce((best, place) => (place.width > best.width ? place : best));
+}
+
+/** Groups the shapes of one operation, so that a click or a key selects it. */
+export function selectableBar(
+  bar: Pick<BarOptions, 'classes' | 'details' | 'onSelect'> & {
+    readonly id: number;
+    readonly isFocusable: boolean;
+  },
+  ...shapes: readonly SVGElement[]
+): SVGElement {
+  const { id, classes, details, onSelect, isFocusable } = bar;
+  const group = svgElement(
+    'g',
+    { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(isFocusable && { tabindex: 0 }) },
+    svgElement('title', {}, details),
+    ...shapes,
   );
   group.addEventListener('click', onSelect);
   bindKeyActions(group, { Enter: onSelect, ' ': onSelect });
@@ -107,9 +137,9 @@ export function markSelected(frame: HTMLElement, id: number | undefined): void {
     barElement.classList.toggle('selected', barElement.dataset['id'] === String(id));
 }
 
-export function processLabels(processes: readonly string[]): SVGElement[] {
+export function processLabels(processes: readonly string[], rowHeight = ROW_HEIGHT): SVGElement[] {
   return processes.map((process, row) =>
-    svgElement('text', { class: 'label', x: 8, y: row * ROW_HEIGHT + 18 }, `process ${process}`),
+    svgElement('text', { class: 'label', x: 8, y: (row + 0.5) * rowHeight + 4 }, `process ${process}`),
   );
 }
 

@@ -1,18 +1,17 @@
 /** The timeline of a counterexample, with a row per process and controls to step through its orders. */
 import {
   axisLabels,
-  drawOperationBar,
   describeOperation,
   gridLines,
   LABEL_WIDTH,
   markSelected,
   processLabels,
-  ROW_HEIGHT,
+  selectableBar,
   operationToSelection,
   type AxisTick,
 } from './bars.ts';
 import type { Counterexample, FaultWindow, Operation, OrderStep } from './data.ts';
-import { byId, element, bindKeyActions, onResize, svgElement } from './dom.ts';
+import { byId, element, bindKeyActions, CHAR_WIDTH, onResize, svgElement, truncateToWidth } from './dom.ts';
 import { faultBand, drawFaultShading, type TimeAxis } from './fault-band.ts';
 import type { SelectionListener } from './log-view.ts';
 import { ticks, formatTickSeconds } from './ticks.ts';
@@ -21,6 +20,17 @@ const MAX_ZOOM = 40;
 /** The least width in px for each invocation or completion. A wider counterexample scrolls. */
 const MIN_EVENT_WIDTH = 36;
 const TICK_WIDTH = 100;
+/** A row has each label above its bar, and both start at the same x. So a label cannot be taken for a neighbor's. */
+const ROW_HEIGHT = 34;
+const BAR_HEIGHT = 11;
+const LEFT_MARGIN = LABEL_WIDTH + 32;
+const MIN_RIGHT_MARGIN = 48;
+
+const FAILING_PREFIX = '✗ ';
+
+function labelOf({ node, text }: Operation, prefix: string): string {
+  return `${prefix}${node === null ? '' : `${node}: `}${text}`;
+}
 
 export class CounterexampleView {
   readonly #counterexample: Counterexample;
@@ -83,7 +93,7 @@ export class CounterexampleView {
   }
 
   /** Unless the axis is to scale, events are evenly spaced, which separates operations that are microseconds apart. */
-  #timeAxis(width: number): TimeAxis {
+  #timeAxis(length: number): TimeAxis {
     const times = this.#eventTimes;
     const from = times[0]!;
     const until = times.at(-1)!;
@@ -95,7 +105,7 @@ export class CounterexampleView {
       );
       return (next - (times[next]! - ms) / (times[next]! - times[next - 1]!)) / (times.length - 1);
     };
-    return { from, until, x: (ms) => LABEL_WIDTH + 32 + fraction(ms) * (width - LABEL_WIDTH - 80) };
+    return { from, until, x: (ms) => LEFT_MARGIN + fraction(ms) * length };
   }
 
   #axisTicks({ from, until, x }: TimeAxis, width: number): readonly AxisTick[] {
@@ -108,24 +118,61 @@ export class CounterexampleView {
     return shownTicks;
   }
 
+  /** Shortens the axis until the failing operation's label fits into the frame. If that is not enough, the picture scrolls. */
+  #layout(): { readonly axis: TimeAxis; readonly width: number } {
+    const room = this.#frame.clientWidth - LEFT_MARGIN;
+    const failing = this.#failingLabelExtent(this.#timeAxis(1));
+    const longest = Math.min(
+      room - MIN_RIGHT_MARGIN,
+      (room - failing.width) / Math.max(1e-6, failing.left - LEFT_MARGIN),
+    );
+    const length =
+      Math.max(MIN_EVENT_WIDTH * (this.#eventTimes.length - 1), Math.floor(longest)) * this.#zoom;
+    const axis = this.#timeAxis(length);
+    const label = this.#failingLabelExtent(axis);
+    const end = Math.max(LEFT_MARGIN + length + MIN_RIGHT_MARGIN, label.left + label.width);
+    return { axis, width: Math.max(this.#frame.clientWidth, Math.floor(end)) };
+  }
+
+  #failingLabelExtent({ x }: TimeAxis): { readonly left: number; readonly width: number } {
+    const { operations, blocked } = this.#counterexample;
+    const failing = operations.find(({ id }) => id === blocked);
+    if (failing === undefined) return { left: LEFT_MARGIN, width: 0 };
+    return { left: x(failing.from), width: labelOf(failing, FAILING_PREFIX).length * CHAR_WIDTH + 8 };
+  }
+
+  /** Each process has a row. The failing operation gets a second one if its label and a neighbor's would collide. */
+  #rows({ x }: TimeAxis): readonly (readonly Operation[])[] {
+    const { operations, blocked } = this.#counterexample;
+    const collide = (first: Operation | undefined, second: Operation | undefined): boolean =>
+      first !== undefined &&
+      second !== undefined &&
+      x(first.from) + labelOf(first, '00. ').length * CHAR_WIDTH > x(second.from);
+    return [...new Set(operations.map(({ process }) => process))].flatMap((process) => {
+      const row = operations.filter((operation) => operation.process === process);
+      const at = row.findIndex(({ id }) => id === blocked);
+      const isCrowded = collide(row[at - 1], row[at]) || collide(row[at], row[at + 1]);
+      return isCrowded ? [row.filter(({ id }) => id !== blocked), [row[at]!]] : [row];
+    });
+  }
+
   #draw(): void {
-    const { operations } = this.#counterexample;
-    const width =
-      Math.max(LABEL_WIDTH + 80 + MIN_EVENT_WIDTH * (this.#eventTimes.length - 1), this.#frame.clientWidth) *
-      this.#zoom;
-    const axis = this.#timeAxis(width);
+    const { axis, width } = this.#layout();
     const shownTicks = this.#axisTicks(axis, width);
-    const processes = [...new Set(operations.map(({ process }) => process))];
-    const height = processes.length * ROW_HEIGHT + 4;
+    const rows = this.#rows(axis);
+    const height = rows.length * ROW_HEIGHT + 4;
     const orderedIds = this.#steps.slice(1, this.#step + 1).map(({ operation }) => operation!);
     const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'Operations of the counterexample' },
       drawFaultShading(this.#faults, axis, height),
       ...gridLines(shownTicks, height),
-      ...processLabels(processes),
-      ...operations.map((operation) =>
-        this.#drawBar(operation, processes.indexOf(operation.process), axis, width, orderedIds),
+      ...processLabels(
+        rows.map(([first]) => first!.process),
+        ROW_HEIGHT,
+      ),
+      ...rows.flatMap((row, index) =>
+        row.map((operation, at) => this.#drawBar(operation, row[at + 1], index, axis, width, orderedIds)),
       ),
     );
     this.#frame.replaceChildren(axisLabels(shownTicks, width), faultBand(this.#faults, axis, width), picture);
@@ -135,32 +182,46 @@ export class CounterexampleView {
 
   #drawBar(
     operation: Operation,
+    next: Operation | undefined,
     row: number,
-    { x }: TimeAxis,
+    axis: TimeAxis,
     width: number,
     orderedIds: readonly number[],
   ): SVGElement {
-    const { id, process, from, until } = operation;
-    const { operations, blocked } = this.#counterexample;
-    const siblings = operations.filter((other) => other.process === process);
-    const index = siblings.indexOf(operation);
-    const before = siblings[index - 1];
-    const after = siblings[index + 1];
+    const { id, from, until } = operation;
+    const { blocked } = this.#counterexample;
     const place = orderedIds.indexOf(id);
     const kind = id === blocked ? 'blocked' : place >= 0 ? 'placed' : 'waiting';
-    return drawOperationBar(operation, {
-      left: x(from),
-      right: until === null ? width - 4 : Math.max(x(from) + 6, x(until)),
-      row,
-      classes: until === null ? `${kind} outcome-info` : kind,
-      prefix: id === blocked ? '✗ ' : place >= 0 ? `${place + 1}. ` : '',
-      freeRange: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
-      details: describeOperation(operation),
-      onSelect: () => {
-        markSelected(this.#frame, (this.#selectedOperation = id));
-        this.#onSelect(operationToSelection(operation));
+    const left = axis.x(from);
+    const right = until === null ? width - 4 : Math.max(left + 6, axis.x(until));
+    const label = labelOf(operation, id === blocked ? FAILING_PREFIX : place >= 0 ? `${place + 1}. ` : '');
+    const room = (next === undefined ? width : axis.x(next.from)) - left - 6;
+    const bottom = (row + 1) * ROW_HEIGHT - 2;
+    return selectableBar(
+      {
+        id,
+        classes: until === null ? `${kind} outcome-info` : kind,
+        isFocusable: true,
+        details: describeOperation(operation),
+        onSelect: () => {
+          markSelected(this.#frame, (this.#selectedOperation = id));
+          this.#onSelect(operationToSelection(operation));
+        },
       },
-    });
+      svgElement('rect', {
+        class: 'body',
+        x: left,
+        y: bottom - BAR_HEIGHT,
+        width: right - left,
+        height: BAR_HEIGHT,
+        rx: 3,
+      }),
+      svgElement(
+        'text',
+        { x: left, y: bottom - BAR_HEIGHT - 5 },
+        id === blocked ? label : truncateToWidth(label, room),
+      ),
+    );
   }
 
   #explainStep(orderedCount: number): void {

@@ -190,6 +190,7 @@ export class HistoryView {
       row,
       classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}${isBlocked ? ' blocked' : ''}`,
       ...(isInvolved && { freeRange: room }),
+      ...(isBlocked && { uncutRange: [LABEL_WIDTH, axis.x(Infinity)] as const }),
       details: describeOperation(operation, this.#excerpt.hasTimes),
       onSelect: () => this.#selectOperation(operation),
     });

@@ -36,6 +36,7 @@ import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summ
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
+import { planArgumentFor } from '../../../plan/index.ts';
 import { failureConfirmer } from './confirm-failure.ts';
 
 export interface RunCliOptions extends OverrideOptions, VerboseOptions {
@@ -230,7 +231,7 @@ async function runOne(
       reproduce: (folder) => [
         `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
         options.again?.(plan.seed) ??
-          `faultline run ${shellWord(file)}${formatOverrideArguments(options)} --seed ${plan.seed}`,
+          `faultline run ${shellWord(planArgumentFor(file))}${formatOverrideArguments(options)} --seed ${plan.seed}`,
       ],
     });
     if (view.close()) await inspectFinishedRun(folder, view.showMessage);

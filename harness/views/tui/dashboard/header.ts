@@ -74,11 +74,9 @@ function progressBar({ plan, nodesUpAt, phase }: DashboardState, now: number): L
   return [
     span('█'.repeat(full), 'chart'),
     span('░'.repeat(BAR_WIDTH - full), 'dim'),
-    // The timeline below uses the same clock, which includes the start of the nodes.
+    // Both times are on the clock of the timeline below, which includes the start of the nodes.
     span(` ${seconds(now)} s`),
-    ...(phase === 'running'
-      ? [span(`, ${Math.ceil(Math.max(0, time - elapsed) / 1000)} s left`, 'dim')]
-      : []),
+    ...(phase === 'running' ? [span(`, until ${seconds((nodesUpAt ?? now) + time)} s`, 'dim')] : []),
   ];
 }
 
