@@ -16,6 +16,15 @@ deep_tests() {
   [ "$share" = all ] || shard=(--shard "$((share + 1))/$SHARES")
   npm run --silent test:deep -- "${shard[@]}"
 }
+# This step runs last, for at most five minutes, and only for as long as the whole run stays below 37 minutes.
+changed_deep_tests() {
+  local seconds=$((37 * 60 - SECONDS))
+  [ "$share" != all ] || { echo 'all deep tests have run' && return 77; }
+  git rev-parse HEAD >/dev/null 2>&1 || { echo 'needs a Git checkout' && return 77; }
+  [ "$seconds" -ge 30 ] || { echo 'the other steps left no time' && return 77; }
+  CHANGED_SECONDS=$((seconds < 300 ? seconds : 300)) FAULTLINE_TESTS=deep \
+    npx vitest run --shard "$((share + 1))/$SHARES" --passWithNoTests
+}
 # Each share compares other histories.
 soak() {
   local part status=0
@@ -130,11 +139,17 @@ guards() {
     files-on-full-disk proxy-variable silent-redis)
   bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run "${slow[@]}"
 }
-# The two tutorials have their own steps, which also compare the output.
+# Besides its examples, the README has a table of plans. `run` fails unless a plan has the verdict that it expects.
+readme() {
+  local plans
+  mapfile -t plans < <(grep -E '^\|.*`bugs/' README.md | grep -oE '`[^`]+`' | tr -d '`')
+  node .ci/tutorial.mjs README.md && faultline run "${plans[@]}" --host sim --seed 1 --out "$scratch/readme"
+}
+# The README and the two tutorials have their own steps, which also compare the output.
 pages() {
   local page pages=()
   for page in docs/{guides,reference}/*.md; do [[ $page =~ /(tutorial|javascript)\.md$ ]] || pages+=("$page"); done
-  node .ci/pages.mjs README.md systems/README.md "${pages[@]}"
+  node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
 
 step computes test "the README's test command" npm test
@@ -161,6 +176,7 @@ step waits track-record 'published bugs are found, and not in the releases that 
 step waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
 step waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
 step waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
+step waits readme 'the README prints what it shows' readme
 step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
 step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/guides/javascript.md
 step waits pages 'every command in the documentation runs' pages
@@ -169,6 +185,8 @@ step waits full-disk 'a full disk for results' bash .ci/full-disk.sh "$scratch/f
 step waits correct 'correct systems are valid on processes' correct_plans
 step waits seeds 'other seeds of the main job' other_seeds
 step waits bugs 'seeded bugs are found on processes' seeded_bugs
+
+step last changed 'the deep tests that belong to recent changes' changed_deep_tests
 
 # The remaining steps read third-party histories and programs, which are kept beside the repository. Steps that need
 # only the repository go above this line.

@@ -1,12 +1,18 @@
-/** Divides the test files into shards of about equal duration, and starts the slowest files first. */
+/**
+ * Divides the test files into shards of about equal duration, and starts the slowest files first.
+ * With `CHANGED_SECONDS`, runs only the files that belong to recent changes, except those of the given shard.
+ */
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { readChanges, selectForChanges } from './changed-tests.ts';
 import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
 
 /** Estimates for files that `deep-seconds.json` does not list, with and without a tag. */
 const TAGGED_FILE_ESTIMATE_SECONDS = 8;
 const UNTAGGED_FILE_ESTIMATE_SECONDS = 0.2;
+
+const CHANGED_SECONDS = process.env['CHANGED_SECONDS'];
 
 export class DurationSequencer extends BaseSequencer {
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -17,14 +23,32 @@ export class DurationSequencer extends BaseSequencer {
       shortest.files.push(file);
       shortest.seconds += seconds;
     }
-    return shards[index - 1]!.files;
+    const own = shards[index - 1]!.files;
+    return CHANGED_SECONDS === undefined ? own : files.filter((file) => !own.includes(file));
   }
 
   /** Keeps each project's files together, because a worker is reused only for consecutive files of one project. */
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return this.#slowestFirst(files)
+    return this.#slowestFirst(CHANGED_SECONDS === undefined ? files : this.#ofChanges(files))
       .map(({ file }) => file)
       .sort((a, b) => Number(b.project.config.isolate) - Number(a.project.config.isolate));
+  }
+
+  #ofChanges(files: readonly TestSpecification[]): TestSpecification[] {
+    const { root } = this.ctx.config;
+    const deepFiles = this.#slowestFirst(files)
+      .filter(({ seconds }) => seconds > UNTAGGED_FILE_ESTIMATE_SECONDS)
+      .map(({ file, seconds }) => {
+        const path = relative(root, file.moduleId);
+        const imports = [...readFileSync(file.moduleId, 'utf8').matchAll(/from '(\.[^']*)'/g)];
+        return { file, seconds, path, imports: imports.map(([, name]) => join(dirname(path), name!)) };
+      });
+    const { selected, leftOut } = selectForChanges(deepFiles, readChanges(root), Number(CHANGED_SECONDS));
+    console.log(
+      `Deep files that belong to the changes: ${selected.length} run, and ${leftOut.length} do not fit into ${CHANGED_SECONDS} s.`,
+    );
+    for (const { path } of leftOut) console.log(`  left out: ${path}`);
+    return selected.map(({ file }) => file);
   }
 
   #slowestFirst(files: readonly TestSpecification[]): { file: TestSpecification; seconds: number }[] {
