@@ -3,7 +3,7 @@
  * Runs every `faultline` command in the given pages, in a folder with the shipped plans, a recorded violation and sample
  * histories. Long commands are shortened. Any verdict is accepted; a usage error or a crash is not.
  *
- *   node .ci/pages.mjs README.md docs/guides/*.md docs/reference/*.md
+ *   node .ci/pages.mjs docs/guides/*.md docs/reference/*.md
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

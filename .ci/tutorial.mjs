@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 /**
- * Runs the `sh` blocks of a document in order, in a temporary folder. Each must exit with the code in its fence
- * (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may differ, and an ellipsis
- * stands for any text. A block `text example` is not compared. A block `yaml FILE` or `js FILE` is written to that file.
+ * Runs the `sh` blocks of a document in order, in a temporary folder. A block stops at its first failing command. It must
+ * exit with the code in its fence (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may
+ * differ, and an ellipsis stands for any text. A block `text example` is not compared. A block `yaml FILE` or `js FILE` is
+ * written to that file.
  *
  *   node .ci/tutorial.mjs docs/guides/tutorial.md
  */
@@ -56,7 +57,8 @@ for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^
   const expected = Number(/exit=(\d+)/.exec(fence)?.[1] ?? 0);
   console.log(`$ ${body.trim()}`);
   // The next block starts in this block's final working directory.
-  const ran = spawnSync('bash', ['--norc', '-c', `${body}\ncode=$?\npwd >"${scratch}/pwd"\nexit $code`], {
+  const script = `trap 'pwd >"${scratch}/pwd"' EXIT\n${body.replaceAll(/^npx faultline/gm, 'faultline')}`;
+  const ran = spawnSync('bash', ['--norc', '-ec', script], {
     cwd: folder,
     env,
     encoding: 'utf8',
