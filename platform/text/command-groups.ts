@@ -25,7 +25,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
     task: 'Find a failure in tests',
     commands: {
       exec: 'search the schedules of any command or test suite',
-      'go-test': 'run each test of one Go package alone, on any OS',
+      'go-test': 'run each test of one Go package alone, in WebAssembly',
     },
   },
   { task: 'Check a history', commands: { check: 'check a history from Faultline, Jepsen or your own code' } },

@@ -1,5 +1,5 @@
 /**
- * The `createGeneralAlgorithm` algorithm: a search that works for any model and ignores the model's hints.
+ * The algorithm `general`: a search that works for any model and ignores the model's hints.
  *
  * If some outcomes are unknown, two searches alternate. The `early` search applies operations of unknown outcome as
  * soon as possible: most took effect soon or never, and an applied operation is no longer an alternative at every later

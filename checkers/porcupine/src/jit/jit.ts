@@ -1,4 +1,4 @@
-/** The `createJitAlgorithm` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
+/** The algorithm `jit`: compiles the partition, runs the just-in-time search and builds the witness. */
 import {
   LazyLinearization,
   type Algorithm,
