@@ -128,9 +128,18 @@ test.each([
 });
 
 test('a stress test among many gets a bounded share of three seeds, and the others get all', async () => {
-  const { counts, rows, problem } = await search(['stress', ...busyTests(100)], { seeds: 3 });
+  const { cases, counts, rows, problem } = await search(['stress', ...busyTests(100)], { seeds: 3 });
   expect([counts['busy7'], problem]).toEqual([3, expect.stringMatching(/did not end/)]);
-  expect(rows.reduce((sum, { cpuMs }) => sum + cpuMs, 0)).toBeLessThan(240_000);
+  expect(rows.find(({ only }) => only === 'stress')!.cpuMs).toBeLessThan(20_000);
+  expect(cases.filter(({ limit }) => limit!.isFinal)).toEqual([cases.at(-1)]);
+});
+
+test.each([
+  ['is divided', ['long', 'busy'], undefined],
+  ['has too many files to be divided', ['long', ...busyTests(40)], true],
+] as const)('one seed is enough for the verdict of a suite of five minutes that %s', async (_, names, startsSlowly) => {
+  const { counts, problem } = await search(names, { seeds: 1, startsSlowly });
+  expect([counts['whole'], problem]).toEqual([1, undefined]);
 });
 
 test('a slow suite with too many tests to divide gets each seed', async () => {

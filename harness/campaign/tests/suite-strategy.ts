@@ -16,8 +16,11 @@ import { seedsOfShard, type SeedRange, type TestStrategy } from './test-strategy
 
 /** A seed is given up after this many ms of CPU time, if its tests are known to need less. */
 const FINAL_LIMIT = 120_000;
-/** The limit for the last run of the whole command. Some stress tests would take hours under the tracer. */
-const WHOLE_LIMIT = { perSeed: 40_000, most: 600_000 } as const;
+/**
+ * The limit for the last run of the whole command. Some stress tests would take hours under the tracer. The limit does not
+ * depend on the number of seeds, because no campaign passes without this run: a lower one would only turn a pass into `unknown`.
+ */
+const WHOLE_LIMIT = 600_000;
 /** The limit for a run of a suite that is not divided. Cutting it short is only worthwhile for a stress test. */
 const UNDIVIDED_LIMIT = 12_000;
 /** The limits are higher by this many times the expected cost. */
@@ -116,7 +119,7 @@ export class SuiteStrategy implements TestStrategy {
 
   /** The CPU time that `closingCases` may need, in ms. */
   get closingMs(): number {
-    if (!this.#whole.isMeasured) return this.#wholeLimit;
+    if (!this.#whole.isMeasured) return WHOLE_LIMIT;
     return FINAL_LIMIT * this.#all.filter((budget) => this.#needsLastAttempt(budget)).length;
   }
 
@@ -162,20 +165,16 @@ export class SuiteStrategy implements TestStrategy {
     return [...this.#tests, ...this.#rests.values(), this.#whole];
   }
 
-  get #wholeLimit(): number {
-    return Math.min(WHOLE_LIMIT.most, WHOLE_LIMIT.perSeed * this.#range.seeds);
-  }
-
   #lastAttemptOfWhole(): TestCase {
     const testCase = this.#caseOf(this.#whole, this.#whole.postponed!.seed, {
-      cpuMs: this.#wholeLimit,
+      cpuMs: WHOLE_LIMIT,
       isFinal: true,
     });
     const extent =
       this.#range.seeds === Infinity
         ? 'as far as the time allows'
-        : `for at most ${Math.round(testCase.limit!.cpuMs / 1000)} s of CPU time`;
-    this.#onNote(`running the whole suite once, ${extent}; --skip leaves out a slow test`);
+        : `for at most ${Math.round(testCase.limit!.cpuMs / 60_000)} minutes of CPU time`;
+    this.#onNote(`running the whole suite once, ${extent}; --skip leaves out a slow test, and --for sets a limit`);
     return testCase;
   }
 
